@@ -22,7 +22,10 @@ function decimalType(precision: number, scale: number) {
   return [{ type: 'bytes', logicalType: 'decimal', precision, scale }, encode] as const;
 }
 
-/** The Avro schema for each type of the benchmark, and the conversion of its values if they need one. */
+/**
+ * The Avro schema for each type of the benchmark, and the conversion of its values if they need
+ * one.
+ */
 const AVRO_TYPES: Record<string, readonly [schema: unknown, encode?: (value: never) => unknown]> = {
   string: ['string'],
   boolean: ['boolean'],

@@ -1,5 +1,6 @@
-// Measures a live cluster on the loopback interface: the latency of a small job, a word count against
-// the local engine, and the primary's memory, journal and restart time after many jobs. Linux only.
+// Measures a live cluster on the loopback interface: the latency of a small job, a word count
+// against the local engine, and the primary's memory, journal and restart time after many jobs.
+// Linux only.
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';

@@ -23,7 +23,9 @@ export function hash(a: number, b: number): number {
   return (h ^ (h >>> 13)) >>> 0;
 }
 
-/** Returns the events per CPU second of an event queue whose handler only schedules the next event. */
+/**
+ * Returns the events per CPU second of an event queue whose handler only schedules the next event.
+ */
 export function emptyLoopRate(pending: number, events: number): number {
   const queue = new EventQueue();
   for (let i = 0; i < pending; i++) queue.add(hash(i, 0) >>> 12, 1, i);

@@ -1,5 +1,5 @@
-// Counts how often a run waits for S3 while it reads. The baseline is the number of requests, each of which would be a
-// round trip of its own without concurrency.
+// Counts how often a run waits for S3 while it reads. The baseline is the number of requests, each
+// of which would be a round trip of its own without concurrency.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

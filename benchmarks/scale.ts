@@ -15,8 +15,8 @@ const REDUCES = 2;
 const SLOTS = 2;
 
 /**
- * Spreads job arrivals evenly over the hour. Tasks take 20 to 60 s, which keeps the slots about half
- * busy at 10 replicas per job.
+ * Spreads job arrivals evenly over the hour. Tasks take 20 to 60 s, which keeps the slots about
+ * half busy at 10 replicas per job.
  */
 function workloadOf(count: number): ModelWorkload {
   const last = HOUR - 150e6;

@@ -1,5 +1,5 @@
-// Runs selective queries on a sorted Parquet file, and prints their times. The baseline is the same query without the
-// optimizer, which skips no row group.
+// Runs selective queries on a sorted Parquet file, and prints their times. The baseline is the same
+// query without the optimizer, which skips no row group.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

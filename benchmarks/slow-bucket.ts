@@ -1,5 +1,5 @@
-// A read-only stand-in for S3 that counts round trips. It holds its responses until no request has arrived for a while,
-// and then sends them all, which is one round trip.
+// A read-only stand-in for S3 that counts round trips. It holds its responses until no request has
+// arrived for a while, and then sends them all, which is one round trip.
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';

@@ -1,6 +1,7 @@
-// Times the Hadoop Streaming mapper of a word count in a plain pipe, against `cat`, two hand-written
-// Node mappers and a Python mapper. Lisping's input has Hadoop's offset prefixes, which its rate does
-// not count. The hand-written baseline runs again before each candidate, to cancel machine noise.
+// Times the Hadoop Streaming mapper of a word count in a plain pipe, against `cat`, two
+// hand-written Node mappers and a Python mapper. Lisping's input has Hadoop's offset prefixes,
+// which its rate does not count. The hand-written baseline runs again before each candidate, to
+// cancel machine noise.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
-// Writes and reads one column of each type in each format, and prints the nanoseconds of CPU time per value. The peer
-// is a string in the same format: a scalar that costs several times as much is a cliff that users would not expect.
-// Each cell has its own process, since V8 optimizes shared code for the types that it has seen.
+// Writes and reads one column of each type in each format, and prints the nanoseconds of CPU time
+// per value. The peer is a string in the same format: a scalar that costs several times as much is
+// a cliff that users would not expect. Each cell has its own process, since V8 optimizes shared
+// code for the types that it has seen.
 import { execFileSync } from 'node:child_process';
 import type { InputFormat, OutputFormat } from '@lisping/core';
 import { createDecoder } from '@lisping/formats';
@@ -28,7 +29,10 @@ const FORMATS = ['csv', 'jsonLines', 'parquet', 'orc', 'avro'];
 
 const dateAt = (row: number): Date => new Date(Date.UTC(2026, 0) + row * 345_679);
 
-/** The declaration of each type, and its value in a row. Most values are unique, so no dictionary hides their cost. */
+/**
+ * The declaration of each type, and its value in a row. Most values are unique, so no dictionary
+ * hides their cost.
+ */
 const TYPES: Record<string, readonly [Schema[string], (row: number) => unknown]> = {
   string: ['string', (row) => `customer-${row * 7919}`],
   boolean: ['boolean', (row) => row % 3 === 0],

@@ -4,7 +4,10 @@ import type { Workload } from './workloads.ts';
 
 export interface Contender {
   readonly name: string;
-  /** Reads the inputs `$@`, and writes its answer to `$OUT/part-00000`, or to Parquet files below `$OUT`. */
+  /**
+   * Reads the inputs `$@`, and writes its answer to `$OUT/part-00000`, or to Parquet files below
+   * `$OUT`.
+   */
   readonly command: string;
   /** A command that fails if the contender is not installed. */
   readonly probe?: string;

@@ -3,7 +3,10 @@ import { median } from '../median.ts';
 import { type Comparison, type Measurement, type Report, type Run } from './results.ts';
 import type { Suite } from './workloads.ts';
 
-/** One row of a table, or one panel of the chart. A time is in seconds, or is the reason why there is none. */
+/**
+ * One row of a table, or one panel of the chart. A time is in seconds, or is the reason why there
+ * is none.
+ */
 interface Row {
   readonly title: string;
   readonly times: ReadonlyMap<string, number | string>;
@@ -45,7 +48,10 @@ function describeConditions({ suite, day, machine, rounds, scale }: Measurement)
   return `${suite}: measured on ${day} with ${machine}.${size} ${runs}`;
 }
 
-/** Tests whether a suite has so many workloads that its table has a row for each, rather than a column. */
+/**
+ * Tests whether a suite has so many workloads that its table has a row for each, rather than a
+ * column.
+ */
 const isLarge = (suite: Suite): boolean => suite === 'Events' || suite.startsWith('TPC-H');
 
 const hasDatasetPrograms = ({ suite }: Measurement): boolean => suite !== 'Hand-written jobs';
@@ -62,7 +68,9 @@ function markdownTable(header: readonly string[], body: readonly string[][]): st
 
 const SUMMARY_PEERS = ['DuckDB', 'Spark, running session', 'Spark'];
 
-/** Returns the table of the README, which has the geometric means of each suite of dataset programs. */
+/**
+ * Returns the table of the README, which has the geometric means of each suite of dataset programs.
+ */
 function formatSummary(report: Report): string {
   const means = rowsBySuite(report.filter(hasDatasetPrograms)).map(([suite, rows]) =>
     geometricMean(`${suite} (${rows.length})`, rows),

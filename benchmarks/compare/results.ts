@@ -2,8 +2,9 @@
 import { SUITES, type Suite } from './workloads.ts';
 
 /**
- * The times of one run, in seconds. Only Spark has the last two: `startUp` is the part of `wall` before it has
- * a session, and `repeat` is the time of the same work when that session then does it again.
+ * The times of one run, in seconds. Only Spark has the last two: `startUp` is the part of `wall`
+ * before it has a session, and `repeat` is the time of the same work when that session then does it
+ * again.
  */
 export type Run = Readonly<Record<'wall' | 'startUp' | 'repeat', number>>;
 
@@ -37,8 +38,9 @@ export interface Measurement {
 export type Report = readonly Measurement[];
 
 /**
- * Returns the report with a new measurement of one suite. A machine's speed varies from day to day, so a ratio of an old
- * and a new time means nothing. The suite therefore keeps no old time, even of a peer that the new measurement skipped.
+ * Returns the report with a new measurement of one suite. A machine's speed varies from day to day,
+ * so a ratio of an old and a new time means nothing. The suite therefore keeps no old time, even of
+ * a peer that the new measurement skipped.
  */
 export function replaceSuite(report: Report, measurement: Measurement): Report {
   return SUITES.flatMap((suite) =>

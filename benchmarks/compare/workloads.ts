@@ -89,7 +89,10 @@ function document(id: number): string {
   return JSON.stringify({ id, text: words.join(' ') });
 }
 
-/** A line of a web server's log. 200 of 50,000 visitors are active at a time, and one line in 1,000 is cut. */
+/**
+ * A line of a web server's log. 200 of 50,000 visitors are active at a time, and one line in 1,000
+ * is cut.
+ */
 function request(row: number): string {
   const visitor = hash(Math.floor(row / 2000), hash(row, 0) % 200) % 50_000;
   const time = new Date(1.7e12 + row * 200).toISOString().slice(0, 19);
@@ -155,7 +158,10 @@ function tpch(suite: Suite, format: 'csv' | 'parquet'): Workload[] {
 
 /** The path is relative to the compiled file, in `benchmarks/dist/compare`. */
 const EVENT_GENERATOR = fileURLToPath(new URL('../../compare/peers/events.py', import.meta.url));
-/** The approximate size of an event in JSON Lines. The files of all formats have the same number of events. */
+/**
+ * The approximate size of an event in JSON Lines. The files of all formats have the same number of
+ * events.
+ */
 const EVENT_BYTES = 320;
 
 function onEvents(name: string, extension: 'jsonl' | 'csv' | 'parquet'): Workload {

@@ -1,4 +1,5 @@
-// Usage: daily.ts LAKE FILE. Loads one delivery, whose name starts with its day. It is safe to repeat.
+// Usage: daily.ts LAKE FILE. Loads one delivery, whose name starts with its day. It is safe to
+// repeat.
 import { basename } from 'node:path';
 import { outputs, read, run, tryRead } from 'lisping';
 import { basketsOf, clean, inbox, problemOf, quarantine, raw, report } from './tables.ts';

@@ -1,4 +1,5 @@
-// Usage: erase.ts LAKE CUSTOMER. Deletes a customer for good, along with all earlier versions of the tables.
+// Usage: erase.ts LAKE CUSTOMER. Deletes a customer for good, along with all earlier versions of
+// the tables.
 import { read, run, vacuumTable } from 'lisping';
 import { clean, quarantine, raw, report } from './tables.ts';
 

@@ -1,9 +1,12 @@
-// Single-decree Paxos (L. Lamport, "Paxos Made Simple", 2001), with three textbook bugs that can be switched on.
+// Single-decree Paxos (L. Lamport, "Paxos Made Simple", 2001), with three textbook bugs that can be
+// switched on.
 import type { Machine, MachineEffect, NodeContext } from 'lisping/sim';
 
 export const BUGS = [
   'volatile-promise', // an acceptor promises without writing the promise to its disk
-  'first-value', // a proposer adopts the first accepted value that it hears of, and not that of the highest ballot
+  // A proposer adopts the first accepted value that it hears of, and not that of the highest
+  // ballot.
+  'first-value',
   'stale-promise', // a proposer counts a promise for an earlier ballot
 ] as const;
 export type Bug = (typeof BUGS)[number] | 'none';

@@ -1,5 +1,5 @@
-// A Raft server for a key-value store, after Figure 2 of D. Ongaro and J. Ousterhout, "In Search of an Understandable
-// Consensus Algorithm", 2014. It has no snapshots and no changes of membership.
+// A Raft server for a key-value store, after Figure 2 of D. Ongaro and J. Ousterhout, "In Search of
+// an Understandable Consensus Algorithm", 2014. It has no snapshots and no changes of membership.
 import type { Machine, MachineEffect, MachineEffectResult, NodeContext } from 'lisping/sim';
 import {
   MILLISECOND,
@@ -13,7 +13,9 @@ import {
 const HEARTBEAT = 50 * MILLISECOND;
 const ELECTION_TIMEOUT = 150 * MILLISECOND;
 
-/** With `stale-read`, a leader answers reads from its own copy, and does not put them in the log. */
+/**
+ * With `stale-read`, a leader answers reads from its own copy, and does not put them in the log.
+ */
 export type Bug = 'none' | 'stale-read';
 
 /** The state that survives a crash. */
@@ -27,7 +29,10 @@ export interface Durable {
 type Fact =
   { kind: 'leads'; term: number; uncommitted: number } | { kind: 'truncates'; index: number };
 
-/** What a leader knows of a follower's log: it sends the entries after `sent`, and those up to `matched` are stored. */
+/**
+ * What a leader knows of a follower's log: it sends the entries after `sent`, and those up to
+ * `matched` are stored.
+ */
 interface Progress {
   sent: number;
   matched: number;
@@ -55,7 +60,10 @@ export class Server implements Machine<Message, Fact, Durable> {
   #version = 0;
   #savedVersion = 0;
   #isSaving = false;
-  /** Each message waits until the state from which it was made is on the disk. A crash could otherwise undo a vote. */
+  /**
+   * Each message waits until the state from which it was made is on the disk. A crash could
+   * otherwise undo a vote.
+   */
   #outbox: { version: number; to: string; message: Message }[] = [];
 
   constructor(context: NodeContext<Durable>, bug: Bug) {
@@ -184,7 +192,8 @@ export class Server implements Machine<Message, Fact, Durable> {
     const [start, termAtStart] = message.after;
     if (this.#termAt(start) !== termAtStart) return this.#send(leader, rejection);
 
-    // A late message may repeat a part of the log. Only an entry that differs replaces what follows it.
+    // A late message may repeat a part of the log. Only an entry that differs replaces what follows
+    // it.
     const { entries } = message;
     const firstNew = entries.findIndex((entry, offset) => entry.term !== log[start + offset]?.term);
     if (firstNew >= 0) {
@@ -211,7 +220,8 @@ export class Server implements Machine<Message, Fact, Durable> {
     const { index, term } = message;
     progress.matched = Math.max(progress.matched, index);
     const copies = 1 + [...followers.values()].filter(({ matched }) => matched >= index).length;
-    // An entry of an earlier term can be overwritten even if a majority has it (Figure 8 of the paper).
+    // An entry of an earlier term can be overwritten even if a majority has it (Figure 8 of the
+    // paper).
     if (isMajority(copies) && this.#termAt(index) === term) this.#commit(index);
   }
 

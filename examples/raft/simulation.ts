@@ -1,4 +1,5 @@
-// The simulation of Raft: its nodes, its checks, and the situations that the faults must bring about.
+// The simulation of Raft: its nodes, its checks, and the situations that the faults must bring
+// about.
 import {
   keyValueModel,
   linearizable,
@@ -33,7 +34,8 @@ export function simulateRaft(bug: Bug, schedules: Schedules): MachinesResult {
       },
       'a committed entry never changes': {
         perRun() {
-          // A server forgets in a crash what it has applied, so the check remembers the term of each entry.
+          // A server forgets in a crash what it has applied, so the check remembers the term of
+          // each entry.
           const terms: number[] = [];
           return ({ machine }) => {
             for (const name of SERVERS) {

@@ -1,4 +1,5 @@
-// The pipeline. It turns four tables of a GTFS feed into the stops, routes and transfers of a network.
+// The pipeline. It turns four tables of a GTFS feed into the stops, routes and transfers of a
+// network.
 import { csv, outputs, read, type Dataset, type RowContext } from 'lisping/job';
 
 const DIALECT = { header: true, trim: true, relaxQuotes: true, relaxColumnCount: true } as const;

@@ -44,7 +44,8 @@ function temporaryFeed(): string {
   return directory;
 }
 
-process.chdir(process.env.INIT_CWD ?? '.'); // npm leaves the directory in which the user typed the paths.
+// npm leaves the directory in which the user typed the paths.
+process.chdir(process.env.INIT_CWD ?? '.');
 process.env.TZ = 'UTC'; // Lisping's tasks run in UTC, and threads share the zone of their process.
 const {
   values,

@@ -31,7 +31,8 @@ export class Network {
 
   /**
    * Returns the direct connections, then those with one transfer, each ordered by number of stops.
-   * A pair of routes appears once, with its best transfer stop, and only if neither route is direct.
+   * A pair of routes appears once, with its best transfer stop, and only if neither route is
+   * direct.
    */
   connections(from: Stop, to: Stop): Leg[][] {
     if (from === to) return [];

@@ -257,7 +257,8 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
       /^oklch\(0\.75 /,
     );
 
-    // The transfer is from a boarding area to another platform, and route 1 serves Église only on its way out.
+    // The transfer is from a boarding area to another platform, and route 1 serves Église only on
+    // its way out.
     await search(page, 'market (MARKET-west)', 'église');
     await cardsOf(page).toEqual(['Harbor Loop to Central Station 1 stop 1 to Église 1 stop']);
     await search(page, 'The "Old" Mill', 'Église');

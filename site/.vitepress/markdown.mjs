@@ -9,7 +9,9 @@ export const githubSlug = (heading) =>
     .replaceAll(/[^\p{L}\d_ -]/gu, '')
     .replaceAll(' ', '-');
 
-/** Draws diagrams, and captions a block by its info string, which tools/test/markdown.ts describes. */
+/**
+ * Draws diagrams, and captions a block by its info string, which tools/test/markdown.ts describes.
+ */
 export function codeBlocks(md) {
   const { escapeHtml } = md.utils;
   const { fence, code_inline: inlineCode } = md.renderer.rules;
@@ -32,7 +34,9 @@ export function codeBlocks(md) {
   md.renderer.rules.code_inline = (...args) => inlineCode(...args).replace('<code', '<code v-pre');
 }
 
-/** Points a link at the route of its page. A link to a file that is not on the site becomes text. */
+/**
+ * Points a link at the route of its page. A link to a file that is not on the site becomes text.
+ */
 export function repositoryLinks(md) {
   md.core.ruler.push('repository-links', ({ tokens, env }) => {
     const folder = posix.dirname(env.relativePath ?? '.');

@@ -1,4 +1,5 @@
-// Finds the pages of the site, and arranges them in the sidebar. Paths are relative to the repository.
+// Finds the pages of the site, and arranges them in the sidebar. Paths are relative to the
+// repository.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { posix } from 'node:path';
@@ -14,7 +15,10 @@ const linksIn = (text) =>
   Array.from(text.matchAll(/\]\(([^)#]+)/g), ([, link]) => posix.join('docs', link));
 const [introduction, ...chapters] = read(INDEX).split(/^## /m);
 
-/** The sections of the sidebar: those of the index, and then the other pages. A page is on the site if one has it. */
+/**
+ * The sections of the sidebar: those of the index, and then the other pages. A page is on the site
+ * if one has it.
+ */
 const SECTIONS = [
   { text: 'Start', pages: [INDEX, ...linksIn(introduction)] },
   ...chapters.map((text) => ({ text: text.split('\n')[0], pages: linksIn(text) })),

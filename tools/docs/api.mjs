@@ -27,7 +27,10 @@ const ON_DATASETS_PAGE = new Set(DATASET_TYPES.map(({ name }) => name));
 /** Their members are left out. */
 const OPAQUE = new Set(['Job', 'AnyJob', 'Pipeline', 'ERRORS', ...ON_DATASETS_PAGE]);
 
-/** These get a section of their own. The members of other base types are listed where they are inherited. */
+/**
+ * These get a section of their own. The members of other base types are listed where they are
+ * inherited.
+ */
 const BASE_TYPES = new Set(['JobProperties', 'ReduceProperties']);
 
 const NOT_EXPORTED = 'Types that are not exported';

@@ -1,11 +1,14 @@
-// Generates the page of the methods of datasets, from their doc comments. Their real signatures have many type parameters,
-// which infer rows and improve type errors, so the page shows only the parameters.
+// Generates the page of the methods of datasets, from their doc comments. Their real signatures
+// have many type parameters, which infer rows and improve type errors, so the page shows only the
+// parameters.
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 
 const ENTRY_POINT = fileURLToPath(new URL('../../packages/cli/dist/job.d.ts', import.meta.url));
 
-/** The types whose methods the page lists. `receiver` stands for a value of the type in a heading. */
+/**
+ * The types whose methods the page lists. `receiver` stands for a value of the type in a heading.
+ */
 export const DATASET_TYPES = [
   { name: 'Dataset', receiver: 'dataset' },
   { name: 'Sorted', receiver: 'sorted' },

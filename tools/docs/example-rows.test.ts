@@ -1,4 +1,5 @@
-// Runs each `@example` of a dataset's method that shows its rows. Its last statement is a dataset, and the rows follow:
+// Runs each `@example` of a dataset's method that shows its rows. Its last statement is a dataset,
+// and the rows follow:
 //
 //   fromRows([1, 1, 2]).distinct();
 //   // => 1

@@ -1,5 +1,5 @@
-// A theme that gives each name one short section: signatures, comment, and a table of members.
-// The default theme has a heading for every parameter list, and repeats a comment for each overload.
+// A theme that gives each name one short section: signatures, comment, and a table of members. The
+// default theme has a heading for every parameter list, and repeats a comment for each overload.
 import { ReflectionKind } from 'typedoc';
 import { MarkdownTheme } from 'typedoc-plugin-markdown';
 
@@ -35,7 +35,9 @@ function groupsOf({ groups = [] }) {
   return groups.map(({ title, children }) => ({ title, children: children.toSorted(byName) }));
 }
 
-/** Returns the URL of the section that shows a declaration, with the anchor that GitHub gives it. */
+/**
+ * Returns the URL of the section that shows a declaration, with the anchor that GitHub gives it.
+ */
 function urlOf({ page, router }, target) {
   if (target.kindOf(ReflectionKind.SomeModule | ReflectionKind.Project))
     return router.getFullUrl(target);
@@ -76,7 +78,8 @@ function formatDeclaration(context, model, level) {
     .map(({ name, comment }) => `- \`${name}\`: ${partials.comment(comment).trim()}`);
   const comments = [model, ...signatures].flatMap(({ comment }) => comment ?? []);
   const bases = model.extendedTypes?.filter(({ reflection }) => reflection?.isDeclaration()) ?? [];
-  // A member that comes from a base type without a section is listed here, since it would otherwise appear nowhere.
+  // A member that comes from a base type without a section is listed here, since it would otherwise
+  // appear nowhere.
   const isOwn = ({ name, inheritedFrom }) =>
     !inheritedFrom || !bases.some(({ reflection }) => reflection.getChildByName([name]));
   const members = [

@@ -1,4 +1,5 @@
-// The wording of the type errors for common mistakes. Each must be a single error, which names the mistake.
+// The wording of the type errors for common mistakes. Each must be a single error, which names the
+// mistake.
 import { beforeAll, expect, test } from 'vitest';
 import type ts from 'typescript';
 import { createProgram, errorsIn } from './type-check.ts';

@@ -6,7 +6,9 @@ import { VARIANTS, type Variant } from '@lisping/test-support/variants';
 import { SearchStats, VariantSearch, type Branch, type FailingSchedule } from './variant-search.ts';
 
 export interface SearchOptions {
-  /** The maximum number of faults per schedule: 0, 1 or 2. Each variant limits the pairs it tries. */
+  /**
+   * The maximum number of faults per schedule: 0, 1 or 2. Each variant limits the pairs it tries.
+   */
   readonly depth: number;
   /** The names of the variants to search. Defaults to all. */
   readonly variants?: readonly string[];
@@ -44,8 +46,8 @@ export interface SearchStep {
 }
 
 /**
- * Tries every placement of up to `depth` faults, and stops at the first invariant violation. Results
- * are reported through `onStep`.
+ * Tries every placement of up to `depth` faults, and stops at the first invariant violation.
+ * Results are reported through `onStep`.
  *
  * @example
  * let schedules = 0;

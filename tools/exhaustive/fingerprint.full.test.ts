@@ -1,4 +1,5 @@
-// The search prunes by fingerprint, so two runs with the same fingerprint must continue identically.
+// The search prunes by fingerprint, so two runs with the same fingerprint must continue
+// identically.
 import { describe, expect, test } from 'vitest';
 import { VARIANTS } from '@lisping/test-support/variants';
 import { combineChecks } from '../../packages/sim/src/checkers/index.ts';

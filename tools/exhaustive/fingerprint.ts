@@ -27,8 +27,8 @@ interface SkipRule {
 }
 
 /**
- * Fields that are not part of the state. Most are private, so the compiler cannot check their names;
- * fingerprint.full.test.ts does.
+ * Fields that are not part of the state. Most are private, so the compiler cannot check their
+ * names; fingerprint.full.test.ts does.
  */
 const SKIP_RULES: readonly SkipRule[] = [
   // Configuration, and references to parts of the state that are hashed separately.
@@ -57,8 +57,8 @@ export class Fingerprint {
   private readonly halves: Int32Array = new Int32Array(this.float.buffer);
 
   /**
-   * Returns a 53-bit hash. `next` is the event that has been dequeued but not yet handled. `salt` is
-   * any other value that must match, such as the current time.
+   * Returns a 53-bit hash. `next` is the event that has been dequeued but not yet handled. `salt`
+   * is any other value that must match, such as the current time.
    */
   compute(
     { schedule, checks }: VariantRun,
@@ -193,7 +193,9 @@ export class Fingerprint {
     for (let i = 0; i < names.length; i++) this.hashValue(fields[names[i]!]);
   }
 
-  /** Omits the event's random key. An operation's key, which decides how a write tears, is hashed. */
+  /**
+   * Omits the event's random key. An operation's key, which decides how a write tears, is hashed.
+   */
   private hashEvent(event: QueuedEvent<MapReduce>): void {
     this.add((event.type << 8) ^ event.node);
     this.hashNumber(event.incarnation);

@@ -1,5 +1,6 @@
 /**
- * Observes a run and collects its injection points: the moments at which another fault could matter.
+ * Observes a run and collects its injection points: the moments at which another fault could
+ * matter.
  *
  * All moments between two events of a process are equivalent for a fault of that process, so one
  * point just before each event is enough. The arrival of a request at the store counts as an event
@@ -88,8 +89,8 @@ export class PointCollector implements QueueListener {
   private readonly lastEventAt = new Map<number, Microseconds>();
 
   /**
-   * `hasPermanentCrash` means that a node stays down until the cluster heals. Every added fault then
-   * matters, because it postpones the healing.
+   * `hasPermanentCrash` means that a node stays down until the cluster heals. Every added fault
+   * then matters, because it postpones the healing.
    */
   constructor(schedule: Schedule, from: Microseconds, hasPermanentCrash = false) {
     this.schedule = schedule;

@@ -79,8 +79,8 @@ export class Traffic implements QueueListener {
   }
 
   /**
-   * Whether a broader fault could have changed this run. `before` is the time at which the run ended
-   * without its last fault.
+   * Whether a broader fault could have changed this run. `before` is the time at which the run
+   * ended without its last fault.
    *
    * A delayed or held packet matters only if it arrives before this run ends, and a duplicate only
    * if it arrives by `before`. A cut matters if it would have dropped a packet. A fault that starts

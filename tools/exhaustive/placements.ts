@@ -20,8 +20,8 @@ import type { InjectionPoint } from './injection-points.ts';
 export interface Placement {
   readonly fault: Fault;
   /**
-   * Faults that affect the same packet, but also affect other traffic or deliver the packet late. As a
-   * second fault, they are run only if they could change the execution.
+   * Faults that affect the same packet, but also affect other traffic or deliver the packet late.
+   * As a second fault, they are run only if they could change the execution.
    */
   readonly broader?: readonly BroaderPlacement[];
 }
@@ -230,7 +230,9 @@ const WRITE_DURATION: Microseconds = BASELINE_CLUSTER.journal.base + 1;
 
 // -------------------------------------------------------------------- links
 
-/** The client sends its first packet before a fault at the same instant applies, so start earlier. */
+/**
+ * The client sends its first packet before a fault at the same instant applies, so start earlier.
+ */
 function adjustForClientStart(at: Microseconds): Microseconds {
   return at === BASELINE_CLUSTER.clientStart ? at - 1 : at;
 }

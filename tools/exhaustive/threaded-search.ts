@@ -37,8 +37,9 @@ interface Fraction {
 }
 
 /**
- * Tries every placement of up to `depth` faults, in two stages. The first stage divides the variants
- * among the threads and tries at most one fault. The second divides the branches left open.
+ * Tries every placement of up to `depth` faults, in two stages. The first stage divides the
+ * variants among the threads and tries at most one fault. The second divides the branches left
+ * open.
  */
 export function searchExhaustively(
   depth: number,

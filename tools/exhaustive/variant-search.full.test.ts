@@ -1,6 +1,6 @@
 /**
- * The search skips faults that provably repeat an execution that it has already seen. This test runs
- * a sample of the skipped faults and checks that none produces a new execution.
+ * The search skips faults that provably repeat an execution that it has already seen. This test
+ * runs a sample of the skipped faults and checks that none produces a new execution.
  */
 import { describe, expect, test, vi } from 'vitest';
 import { nodeId } from '@lisping/protocol';

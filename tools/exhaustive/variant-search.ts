@@ -1,10 +1,10 @@
 /**
  * Tries every placement of up to two faults in one variant.
  *
- * The search runs a fault list, collects the injection points of that run, and extends the list with
- * each fault that applies there. If two lists reach the same state, only one is extended beyond it.
- * Each first fault starts an independent branch, so branches can run on any thread without changing
- * the counts.
+ * The search runs a fault list, collects the injection points of that run, and extends the list
+ * with each fault that applies there. If two lists reach the same state, only one is extended
+ * beyond it. Each first fault starts an independent branch, so branches can run on any thread
+ * without changing the counts.
  */
 import type { Microseconds } from '@lisping/protocol';
 import { BASELINE_CLUSTER, BASELINE_TIMING, type Variant } from '@lisping/test-support/variants';
@@ -40,7 +40,9 @@ export interface Branch {
   readonly faults: readonly Fault[];
   /** The time at which its run ended. */
   readonly end: Microseconds;
-  /** Faults from this time on need not be tried: they are too late, or another branch covers them. */
+  /**
+   * Faults from this time on need not be tried: they are too late, or another branch covers them.
+   */
   readonly until: Microseconds;
 }
 
@@ -170,8 +172,8 @@ export class VariantSearch {
   }
 
   /**
-   * Reruns a branch to find the placements that extend it, up to the first visited state. Healing is
-   * postponed past the end of the run, as an added fault would postpone it.
+   * Reruns a branch to find the placements that extend it, up to the first visited state. Healing
+   * is postponed past the end of the run, as an added fault would postpone it.
    */
   private findExtensions(
     { faults, end, until }: Branch,

@@ -1,6 +1,6 @@
 /**
- * The set of states from which the search has branched. Each state is stored with the kinds of fault
- * that led to it, because checkers tolerate some outcomes only after certain faults.
+ * The set of states from which the search has branched. Each state is stored with the kinds of
+ * fault that led to it, because checkers tolerate some outcomes only after certain faults.
  */
 import { assert } from '@lisping/core';
 import { FAULT_KINDS, type Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
@@ -29,8 +29,9 @@ export class VisitedStates {
   }
 
   /**
-   * Records a visit, and returns whether the state must be explored. An earlier visit covers this one
-   * only if its fault kinds are a subset of `kinds`, since more faults make checkers more tolerant.
+   * Records a visit, and returns whether the state must be explored. An earlier visit covers this
+   * one only if its fault kinds are a subset of `kinds`, since more faults make checkers more
+   * tolerant.
    */
   visit(state: number, kinds: number): boolean {
     const before = this.kinds.get(state);

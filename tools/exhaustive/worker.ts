@@ -7,7 +7,10 @@ import {
   type OpenBranches,
 } from './exhaustive-search.ts';
 
-/** One worker's share: some variants in the first stage, or a shard of the open branches in the second. */
+/**
+ * One worker's share: some variants in the first stage, or a shard of the open branches in the
+ * second.
+ */
 export type ExhaustiveTask =
   | { readonly stage: 'first'; readonly depth: number; readonly variants: readonly string[] }
   | {

@@ -1,6 +1,6 @@
 // Ends .ci/run: prints the time of each stage, the failed tests, and
-// `N passed, N failed, N skipped`. It exits with 1 on any failure.
-// Arguments: the seconds of the whole run, the file of the checks, and the JSON report of each run of vitest.
+// `N passed, N failed, N skipped`. It exits with 1 on any failure. Arguments: the seconds of the
+// whole run, the file of the checks, and the JSON report of each run of vitest.
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 
@@ -48,7 +48,9 @@ function addTests(report) {
   return tests.testResults;
 }
 
-/** Repeats the failures at the end, since a CI service may show only the last part of a long log. */
+/**
+ * Repeats the failures at the end, since a CI service may show only the last part of a long log.
+ */
 function printFailures(files) {
   for (const file of files.filter(({ status }) => status === 'failed')) {
     console.log(`── FAILED: ${relative('.', file.name)}`);

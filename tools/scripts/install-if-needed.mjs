@@ -1,6 +1,6 @@
-// Lets `npm start` and `npm run check` work on a fresh clone: runs `npm ci` in each given folder of the repository, by
-// default its root, unless node_modules already matches package-lock.json there. This script cannot import any package,
-// because none may be installed yet.
+// Lets `npm start` and `npm run check` work on a fresh clone: runs `npm ci` in each given folder of
+// the repository, by default its root, unless node_modules already matches package-lock.json there.
+// This script cannot import any package, because none may be installed yet.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -16,7 +16,9 @@ import { Marks, MARKS, noMarks } from '@lisping/test-support/marks';
 
 const USAGE = 'Usage: npm run -s swarm -- [SCHEDULES] [--seed TEXT] [--threads N]';
 
-/** A run of this many schedules also fails if a mark is never hit or a fault kind never injected. */
+/**
+ * A run of this many schedules also fails if a mark is never hit or a fault kind never injected.
+ */
 const FULL_COVERAGE_SCHEDULES = 20_000;
 /** The most schedules that a worker runs per message. */
 const BATCH = 100;
@@ -24,7 +26,10 @@ const BATCH = 100;
 const [small] = CLUSTERS;
 const reference = { ...referenceWorkload(), slots: 2, memo: true };
 
-/** Each cluster with its percentage of the schedules. The slowest come first, to balance the threads. */
+/**
+ * Each cluster with its percentage of the schedules. The slowest come first, to balance the
+ * threads.
+ */
 const PLAN = [
   [0.5, { ...reference, name: 'reference, 200 replicas', replicas: 200, reduces: 64 }],
   [1.5, { ...reference, name: 'reference, 50 replicas', replicas: 50, reduces: 16 }],

@@ -57,7 +57,10 @@ export function load(options = {}) {
   return run(byCity, { input: 'data', output: 't', ...options });
 }
 
-/** Asserts that `input` has the expected rows, in any order. It is a Parquet table, unless `dataset` reads another format. */
+/**
+ * Asserts that `input` has the expected rows, in any order. It is a Parquet table, unless `dataset`
+ * reads another format.
+ */
 export async function assertRows(input, expected, dataset = table) {
   const rows = [];
   for await (const { id, city, total } of await run(dataset, { input }))

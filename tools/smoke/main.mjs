@@ -1,5 +1,6 @@
-// `npm run smoke`: packs the last build, installs the tarball in a temporary directory whose name has a
-// space, and starts run.mjs there with the same arguments. The directory is kept after a failure.
+// `npm run smoke`: packs the last build, installs the tarball in a temporary directory whose name
+// has a space, and starts run.mjs there with the same arguments. The directory is kept after a
+// failure.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

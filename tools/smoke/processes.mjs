@@ -1,5 +1,5 @@
-// Starts the installed `lisping` without a shell. A command is split at spaces, so a path that may have
-// a space follows it as an argument of its own: `lisping('head -n 2', path)`.
+// Starts the installed `lisping` without a shell. A command is split at spaces, so a path that may
+// have a space follows it as an argument of its own: `lisping('head -n 2', path)`.
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,7 +9,8 @@ import { fileURLToPath } from 'node:url';
 const BIN = fileURLToPath(new URL('bin/lisping.js', import.meta.resolve('lisping/package.json')));
 
 const env = { ...process.env, NO_COLOR: '1' };
-// Windows keeps its locale and its time zone elsewhere. Wine and Git Bash add these variables, which would hide a leak.
+// Windows keeps its locale and its time zone elsewhere. Wine and Git Bash add these variables,
+// which would hide a leak.
 if (process.platform === 'win32') {
   for (const name of ['LANG', 'LC_ALL', 'LC_MESSAGES', 'TZ', 'SHELL']) delete env[name];
 }

@@ -1,10 +1,11 @@
-// Runs the steps of the smoke test, and exits with 1 if one fails. It needs only Node. Copy this folder into a
-// directory in which Lisping, typescript and @types/node are installed, and run:
+// Runs the steps of the smoke test, and exits with 1 if one fails. It needs only Node. Copy this
+// folder into a directory in which Lisping, typescript and @types/node are installed, and run:
 //
 //   node smoke/run.mjs [--log FILE] [PATTERN]
 //
-// PATTERN is a regular expression that selects steps by name. `--log` writes the results to a file instead of
-// stdout, because Node cannot print to a Unix pipe under Wine. Each step leaves its files in smoke/work/NUMBER.
+// PATTERN is a regular expression that selects steps by name. `--log` writes the results to a file
+// instead of stdout, because Node cannot print to a Unix pipe under Wine. Each step leaves its
+// files in smoke/work/NUMBER.
 import { mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -32,7 +33,10 @@ function print(text) {
   else writeSync(logFile, `${text}\n`);
 }
 
-/** Runs a step in a new working directory that has the fixtures. Prints the result, and returns whether the step passed. */
+/**
+ * Runs a step in a new working directory that has the fixtures. Prints the result, and returns
+ * whether the step passed.
+ */
 async function runStep({ name, step }, directory) {
   mkdirSync(directory, { recursive: true });
   process.chdir(directory);

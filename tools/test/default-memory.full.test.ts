@@ -1,4 +1,5 @@
-// Runs jobs on a cluster of their own, with Hadoop's default container sizes, and both of its limits on memory.
+// Runs jobs on a cluster of their own, with Hadoop's default container sizes, and both of its
+// limits on memory.
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

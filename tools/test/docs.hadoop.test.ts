@@ -1,4 +1,5 @@
-// Runs the examples of docs/deploy/hadoop.md and of the README on a real cluster. They start three YARN applications.
+// Runs the examples of docs/deploy/hadoop.md and of the README on a real cluster. They start three
+// YARN applications.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
-// The command line runs the same simulation as tools/scripts/golden.mjs, which checks all golden hashes.
+// The command line runs the same simulation as tools/scripts/golden.mjs, which checks all golden
+// hashes.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
-// Compares the local engine and the simulator with Hadoop's LocalJobRunner on generated jobs. `npm run soak -- hadoop`
-// runs many more.
+// Compares the local engine and the simulator with Hadoop's LocalJobRunner on generated jobs.
+// `npm run soak -- hadoop` runs many more.
 import { expect, test } from 'vitest';
 import { caseCount, SEED } from '@lisping/test-support/cases';
 import { STARTING_MS } from '@lisping/test-support/hadoop';

@@ -1,4 +1,5 @@
-// Loading a test file must have no effects, because vitest also loads the files in which it then runs no test or hook.
+// Loading a test file must have no effects, because vitest also loads the files in which it then
+// runs no test or hook.
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';

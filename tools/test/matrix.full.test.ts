@@ -1,5 +1,5 @@
-// Runs the reference workload over a matrix of cluster sizes, fail rates and reduce counts. In every
-// cell the job must finish with the same output as a sequential run.
+// Runs the reference workload over a matrix of cluster sizes, fail rates and reduce counts. In
+// every cell the job must finish with the same output as a sequential run.
 import { writeFileSync } from 'node:fs';
 import {
   referenceWorkload,
@@ -93,7 +93,8 @@ test('at a fail rate of 0.1, 5 of 50 replicas crash on average', () => {
     reduces: 16,
     schedules: 50,
   });
-  // The standard error over 50 schedules is 0.3. Crashes drawn for after the job's end do not count.
+  // The standard error over 50 schedules is 0.3. Crashes drawn for after the job's end do not
+  // count.
   const average = (faults['crash'] ?? 0) / schedules;
   expect(average).toBeGreaterThan(4.2);
   expect(average).toBeLessThan(5.6);

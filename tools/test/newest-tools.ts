@@ -1,5 +1,6 @@
-// Installs the tarball on the recommended Node, beside the newest vitest, fast-check and TypeScript. The other tests use the
-// versions that Node 20 can install. LISPING_NEWEST_TOOLS has the packages, which .ci/run pins.
+// Installs the tarball on the recommended Node, beside the newest vitest, fast-check and
+// TypeScript. The other tests use the versions that Node 20 can install. LISPING_NEWEST_TOOLS has
+// the packages, which .ci/run pins.
 import { spawnSync } from 'node:child_process';
 import { cpSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -27,7 +28,9 @@ test('faults shrink', async () => {
 });
 `;
 
-/** Defines the test. `tarball` is the path of the package, which must exist when the test starts. */
+/**
+ * Defines the test. `tarball` is the path of the package, which must exist when the test starts.
+ */
 export function testNewestTools(tarball: string): void {
   const sandbox = useSandbox({ 'package.json': '{ "type": "module" }', 'node/package.json': '{}' });
 

@@ -1,5 +1,6 @@
-// Packs Lisping, installs the tarball outside the repository, and uses it as a new user would. The projects, the smoke
-// test and the tutorial lie below that one installation and share it. tutorial.full.test.ts has the other ways to install.
+// Packs Lisping, installs the tarball outside the repository, and uses it as a new user would. The
+// projects, the smoke test and the tutorial lie below that one installation and share it.
+// tutorial.full.test.ts has the other ways to install.
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +21,10 @@ const tarball = join(home, 'lisping.tgz');
 const lisping = join(home, 'node_modules/.bin/lisping');
 const tsc = join(home, 'node_modules/.bin/tsc');
 const project = join(home, 'dataset');
-/** The project of the template `job`. Its parent is missing, and its name is not valid for a package. */
+/**
+ * The project of the template `job`. Its parent is missing, and its name is not valid for a
+ * package.
+ */
 const JOB_PROJECT = 'jobs/_Café (2026)';
 
 function execute(

@@ -41,7 +41,10 @@ const pages = [
 const scratch = useSandbox({ 'package.json': '{ "type": "module" }' }).path;
 const bin = join(scratch, 'bin');
 
-/** Returns the working directory of a page. A page that the README links to must not need the files of another. */
+/**
+ * Returns the working directory of a page. A page that the README links to must not need the files
+ * of another.
+ */
 function homeOf(path: string): string {
   const before = linkedByReadme.includes(path) ? [] : numbered.slice(0, numbered.indexOf(path) + 1);
   const owner = before.findLast((page) => OPENING.includes(page)) ?? path;

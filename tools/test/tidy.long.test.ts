@@ -24,7 +24,10 @@ const linesMax = 700;
 /** The packages that have no I/O, clock, randomness or promises. */
 const PURE = ['core', 'protocol'];
 
-/** The exhaustive search hashes the state of these packages by reflection, which cannot see a `#` field. */
+/**
+ * The exhaustive search hashes the state of these packages by reflection, which cannot see a `#`
+ * field.
+ */
 const REFLECTED = ['protocol', 'sim'];
 
 const isTest = (path: string): boolean => /\.test(-d)?\.ts$/.test(path);
@@ -39,7 +42,9 @@ function sourcesIn(directory: string): string[] {
 
 const packages = readdirSync(join(root, 'packages')).filter((name) => name !== 'README.md');
 
-/** Returns `path: problem` for each problem that `problemsIn` finds in the sources of the packages. */
+/**
+ * Returns `path: problem` for each problem that `problemsIn` finds in the sources of the packages.
+ */
 function offenders(names: readonly string[], problemsIn: (text: string) => string[]): string[] {
   return names
     .flatMap((name) => sourcesIn(join('packages', name, 'src')))

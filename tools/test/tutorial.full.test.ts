@@ -1,5 +1,6 @@
-// Follows docs/guide/tutorial.md as a newcomer would: in a directory that has nothing but the tarball, with the global
-// install and the project's own. package.long.test.ts follows it with a shared installation.
+// Follows docs/guide/tutorial.md as a newcomer would: in a directory that has nothing but the
+// tarball, with the global install and the project's own. package.long.test.ts follows it with a
+// shared installation.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';

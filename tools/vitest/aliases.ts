@@ -1,4 +1,5 @@
-// Maps each entry point in the `exports` of the workspace's packages to its source file, so that tests need no build.
+// Maps each entry point in the `exports` of the workspace's packages to its source file, so that
+// tests need no build.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';

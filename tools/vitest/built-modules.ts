@@ -1,9 +1,13 @@
-// Makes tests import the built modules, which Node loads by itself. Vite would transform every source file, and turn
-// each use of an imported name into a property access. The tests then take about 50% longer.
+// Makes tests import the built modules, which Node loads by itself. Vite would transform every
+// source file, and turn each use of an imported name into a property access. The tests then take
+// about 50% longer.
 import { existsSync } from 'node:fs';
 import type { Plugin } from 'vitest/config';
 
-/** Captures the package's directory and the module's path. Test support imports vitest, so Vite must load it. */
+/**
+ * Captures the package's directory and the module's path. Test support imports vitest, so Vite must
+ * load it.
+ */
 const SOURCE = /^(.*\/packages\/(?!test-support)[\w-]+)\/src\/(.*)(?<!\.test)\.ts$/;
 
 /** Matches the modules that Vite must leave to Node. */

@@ -14,7 +14,10 @@ interface Requirement {
 
 export const IS_WINDOWS: boolean = process.platform === 'win32';
 
-/** The packages whose tests run on Windows. They need no shell, signals, file modes or symbolic links. */
+/**
+ * The packages whose tests run on Windows. They need no shell, signals, file modes or symbolic
+ * links.
+ */
 export const PORTABLE_PACKAGES: readonly string[] = ['core', 'dataset', 'protocol'];
 
 function linux(feature: string): Requirement {
@@ -56,7 +59,10 @@ const REQUIREMENTS: Readonly<Record<string, Requirement>> = {
   },
 };
 
-/** One tag for each requirement. None has `skip: false`, which would override another tag of the same test. */
+/**
+ * One tag for each requirement. None has `skip: false`, which would override another tag of the
+ * same test.
+ */
 export const platformTags: TestTagDefinition[] = Object.entries(REQUIREMENTS).map(
   ([name, { isMet, description }]) =>
     isMet ? { name, description } : { name, description, skip: true },

@@ -1,4 +1,5 @@
-// Ends a run of several files with the slowest ones, so that a test that has become costly is noticed.
+// Ends a run of several files with the slowest ones, so that a test that has become costly is
+// noticed.
 import type { Reporter, TestModule } from 'vitest/node';
 
 const LISTED_FILES = 10;

@@ -1,4 +1,5 @@
-// Selects the test files of the tiers in LISPING_TIERS. Vitest does not load the files of other tiers.
+// Selects the test files of the tiers in LISPING_TIERS. Vitest does not load the files of other
+// tiers.
 import type { Reporter } from 'vitest/node';
 import { IS_QUICK_RUN, TIERS, type Tier } from '../../packages/test-support/src/tiers.ts';
 

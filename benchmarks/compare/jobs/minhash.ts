@@ -1,4 +1,5 @@
-// Finds pairs of similar documents with MinHash and banding (Leskovec et al., "Mining of Massive Datasets", chapter 3).
+// Finds pairs of similar documents with MinHash and banding (Leskovec et al., "Mining of Massive
+// Datasets", chapter 3).
 import { crc32 } from 'node:zlib';
 import { jsonLines, read } from 'lisping/job';
 import { asText } from './as-text.ts';

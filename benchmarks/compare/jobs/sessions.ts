@@ -1,4 +1,5 @@
-// Parses a web server's log, cuts each visitor's requests into sessions, and adds those up by their first page.
+// Parses a web server's log, cuts each visitor's requests into sessions, and adds those up by their
+// first page.
 import { lines, read } from 'lisping/job';
 import { asText } from './as-text.ts';
 

@@ -1,10 +1,12 @@
-// Caches builds on disk, so that running an unchanged job does not start esbuild. An entry has probes, which name the
-// files and directories that the build depends on, and a hash of their state. It is used only while that hash is the
-// same. The cache is optional: any problem with it results in an ordinary build.
+// Caches builds on disk, so that running an unchanged job does not start esbuild. An entry has
+// probes, which name the files and directories that the build depends on, and a hash of their
+// state. It is used only while that hash is the same. The cache is optional: any problem with it
+// results in an ordinary build.
 //
-// A file may change while esbuild runs, so a build is stored only if the state is the same before and after it. But only
-// a build reveals the probes. So the first build of a job stores just its probes, and the second can store its result.
-// After an edit that adds or removes no import, the probes are still right, and the next build is stored at once.
+// A file may change while esbuild runs, so a build is stored only if the state is the same before
+// and after it. But only a build reveals the probes. So the first build of a job stores just its
+// probes, and the second can store its result. After an edit that adds or removes no import, the
+// probes are still right, and the next build is stored at once.
 import { readdirSync, readFileSync, utimesSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -63,8 +65,8 @@ export async function cachedBuild(
 }
 
 /**
- * Identifies the build tools, for the cache key. It includes this package's code, which changes without a new version
- * during development.
+ * Identifies the build tools, for the cache key. It includes this package's code, which changes
+ * without a new version during development.
  */
 function builderVersion(): string[] {
   const here = new URL('.', import.meta.url);

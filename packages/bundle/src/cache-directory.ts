@@ -30,8 +30,8 @@ export function privateDirectory(name: string): string | null {
 }
 
 /**
- * Creates a directory and its missing parents. Node's recursive `mkdirSync` never returns on a file system such as
- * /proc.
+ * Creates a directory and its missing parents. Node's recursive `mkdirSync` never returns on a file
+ * system such as /proc.
  */
 function createDirectory(path: string): void {
   if (existsSync(path)) return;
@@ -50,7 +50,10 @@ export function writeEntry(file: string, contents: string | Uint8Array): void {
   }
 }
 
-/** Removes the files with the oldest modification times, including those that a killed run left behind. */
+/**
+ * Removes the files with the oldest modification times, including those that a killed run left
+ * behind.
+ */
 export function evict(directory: string): void {
   const files = readdirSync(directory).flatMap((name) => {
     const path = join(directory, name);
@@ -64,7 +67,10 @@ export function evict(directory: string): void {
   }
 }
 
-/** Returns the result of `action`, or null if it throws. A cache is optional, so its errors are ignored. */
+/**
+ * Returns the result of `action`, or null if it throws. A cache is optional, so its errors are
+ * ignored.
+ */
 export function nullOnError<T>(action: () => T): T | null {
   try {
     return action();

@@ -1,11 +1,15 @@
-// What an entry of the code cache holds after a thread exits. The tests of the command line cover corrupt entries.
+// What an entry of the code cache holds after a thread exits. The tests of the command line cover
+// corrupt entries.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { scratch } from '@lisping/test-support/cli';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openCodeCache } from './code-cache.ts';
 
-/** Acts as a thread that compiles the scripts at `paths` and exits. Returns whether each had cached bytecode. */
+/**
+ * Acts as a thread that compiles the scripts at `paths` and exits. Returns whether each had cached
+ * bytecode.
+ */
 function compileAndExit(...paths: readonly string[]): boolean[] {
   const earlier = process.listeners('exit');
   const compile = openCodeCache(['key']);

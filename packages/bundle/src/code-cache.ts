@@ -17,8 +17,8 @@ const HEADER_BYTES = 12;
 /**
  * Returns a function that compiles the script at a path. If the entry named `key` lacks valid
  * bytecode for any script, the thread replaces the entry when it exits. The bytecode then includes
- * the functions that the thread has called. The entry keeps the scripts that this thread has not loaded, so
- * two programs that load different scripts do not replace it in turn.
+ * the functions that the thread has called. The entry keeps the scripts that this thread has not
+ * loaded, so two programs that load different scripts do not replace it in turn.
  */
 export function openCodeCache(key: readonly string[]): (path: string) => Script {
   const directory = nullOnError(() => privateDirectory('code'));

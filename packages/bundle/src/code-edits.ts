@@ -1,8 +1,11 @@
-// Edits the code that esbuild has generated, and keeps its source map valid. Removed text becomes spaces, so only
-// inserted text moves anything, and only within its line.
+// Edits the code that esbuild has generated, and keeps its source map valid. Removed text becomes
+// spaces, so only inserted text moves anything, and only within its line.
 import { decode, encode } from '@jridgewell/sourcemap-codec';
 
-/** Inserts `text`, which has no line break, at the offset `start`, and removes the code from there to `end`. */
+/**
+ * Inserts `text`, which has no line break, at the offset `start`, and removes the code from there
+ * to `end`.
+ */
 export interface Edit {
   readonly start: number;
   readonly end: number;
@@ -41,7 +44,10 @@ export function applyEdits({ code, map }: GeneratedCode, edits: readonly Edit[])
   };
 }
 
-/** Moves each position in the source map of `code` by the text that is inserted before it in its line. */
+/**
+ * Moves each position in the source map of `code` by the text that is inserted before it in its
+ * line.
+ */
 function shiftColumns(json: string, code: string, insertions: readonly Edit[]): string {
   const map = JSON.parse(json) as { mappings: string }; // esbuild wrote it
   const lines = decode(map.mappings);

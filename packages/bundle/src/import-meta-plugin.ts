@@ -1,7 +1,8 @@
 // Gives each bundled module its own `import.meta`, which would otherwise describe the bundle. The
-// plugin appends an import to every module that uses it. Appending keeps source positions unchanged,
-// and imports are hoisted, so the value is available from the first line. CommonJS cannot import, so
-// `__dirname`, `__filename` and `require.resolve` are replaced in the module's text.
+// plugin appends an import to every module that uses it. Appending keeps source positions
+// unchanged, and imports are hoisted, so the value is available from the first line. CommonJS
+// cannot import, so `__dirname`, `__filename` and `require.resolve` are replaced in the module's
+// text.
 import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -13,7 +14,9 @@ import { readOptionsOfFile } from './tsconfig.ts';
 const NAMESPACE = 'import-meta';
 const NAME = '__lispingImportMeta';
 const USES_IMPORT_META = /\bimport\s*\.\s*meta\b/;
-/** In CommonJS, `import.meta` can only be in a comment or string, and an import would make it ESM. */
+/**
+ * In CommonJS, `import.meta` can only be in a comment or string, and an import would make it ESM.
+ */
 const IS_MODULE = /(^|[;}\n])\s*(import|export)\b\s*[\w{*"'$]/;
 const IS_COMMONJS = /\b(require\s*\(|module\.exports\b|exports\.)/;
 const LOADERS: Readonly<Record<string, Loader>> = { js: 'js', jsx: 'jsx', ts: 'ts', tsx: 'tsx' };
@@ -21,14 +24,14 @@ const LOADERS: Readonly<Record<string, Loader>> = { js: 'js', jsx: 'jsx', ts: 't
 const USES_COMMONJS_PATHS = /\b(__dirname|__filename|require\.resolve)\b/;
 const RESOLVE = '__lispingResolve';
 /**
- * The made-up directory of all modules in a bundle for another machine. It is nested, so that a path still starts with
- * `PLACEHOLDER_ROOT` after `../..`.
+ * The made-up directory of all modules in a bundle for another machine. It is nested, so that a
+ * path still starts with `PLACEHOLDER_ROOT` after `../..`.
  */
 const PLACEHOLDER = `${PLACEHOLDER_ROOT}lisping/files-next-to-the-code-are-not-bundled`;
 
 /**
- * The values of `import.meta`, `__dirname` and `__filename` in a bundle for another machine. If a job reads a file next
- * to its code, the path in the ENOENT error explains the problem.
+ * The values of `import.meta`, `__dirname` and `__filename` in a bundle for another machine. If a
+ * job reads a file next to its code, the path in the ENOENT error explains the problem.
  */
 export const PORTABLE_PATHS: Readonly<Record<string, string>> = {
   'import.meta.url': `"file://${PLACEHOLDER}/job.js"`,
@@ -41,7 +44,9 @@ export const PORTABLE_PATHS: Readonly<Record<string, string>> = {
 /** Replaces `import.meta` with the binding that the plugin imports. */
 export const LOCAL_IMPORT_META: Readonly<Record<string, string>> = { 'import.meta': NAME };
 
-/** Declares a fallback with the job file's path, for uses of `import.meta` that the plugin misses. */
+/**
+ * Declares a fallback with the job file's path, for uses of `import.meta` that the plugin misses.
+ */
 export function fallbackImportMeta(file: string): string {
   return `var ${NAME} = ${JSON.stringify(importMetaOf(file))};`;
 }
@@ -51,8 +56,9 @@ function importMetaOf(file: string): { url: string; dirname: string; filename: s
 }
 
 /**
- * Declares the `require.resolve` of a module. A library may resolve one of its files when it loads, and never use
- * it, as jsdom does with a worker. The call is still reported, since it fails in a portable bundle.
+ * Declares the `require.resolve` of a module. A library may resolve one of its files when it loads,
+ * and never use it, as jsdom does with a worker. The call is still reported, since it fails in a
+ * portable bundle.
  */
 function resolveFunction(file: string): string {
   return `function ${RESOLVE}(name, options) {
@@ -84,7 +90,8 @@ export function importMetaPlugin(): Plugin {
               loader,
               sourcefile: basename(path),
               sourcemap: 'inline',
-              // The transform compiles the module, so it needs the settings that the build would apply.
+              // The transform compiles the module, so it needs the settings that the build would
+              // apply.
               keepNames: true,
               tsconfigRaw: JSON.stringify({ compilerOptions: readOptionsOfFile(path) }),
             } as const;

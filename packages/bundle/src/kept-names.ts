@@ -1,7 +1,8 @@
 // Adjusts the calls with which esbuild's `keepNames` gives functions the names of their source.
 //
-// Such a call takes far longer than creating the function, which a job may do for each row. For a declared function it
-// also comes too late, since earlier statements can use the function. So this module rewrites the calls:
+// Such a call takes far longer than creating the function, which a job may do for each row. For a
+// declared function it also comes too late, since earlier statements can use the function. So this
+// module rewrites the calls:
 //
 //   f = __name(() => 1, "f")                     f = (() => 1)
 //   f2 = __name(() => 1, "f")                    f2 = ({ "f": (() => 1) })["f"]
@@ -19,10 +20,16 @@ interface Naming {
   readonly name: string;
 }
 
-/** The functions that a scope declares. Each variable maps to the edits that give its function a name. */
+/**
+ * The functions that a scope declares. Each variable maps to the edits that give its function a
+ * name.
+ */
 type Scope = ReadonlyMap<string, (name: string) => Edit[]>;
 
-/** Gives each function its name before any code can read the name, and without a call where that is possible. */
+/**
+ * Gives each function its name before any code can read the name, and without a call where that is
+ * possible.
+ */
 export async function adjustKeptNames(generated: GeneratedCode): Promise<GeneratedCode> {
   const program = HELPER.test(generated.code) ? await parseModule(generated.code) : undefined;
   if (program === undefined) return generated;
@@ -65,7 +72,8 @@ function findDeclaredFunctions(node: AnyNode): Scope | undefined {
       const variable = declaration.id.name;
       scope.set(variable, (name) => starts.flatMap((start) => nameBefore(start, variable, name)));
     } else if (declaration?.type === 'VariableDeclaration') {
-      // esbuild turns a function that a block declares into `let f2 = function () {}` at the block's start.
+      // esbuild turns a function that a block declares into `let f2 = function () {}` at the
+      // block's start.
       for (const { id, init } of declaration.declarations) {
         if (id.type === 'Identifier' && init && isAnonymousFunction(init))
           scope.set(id.name, (name) => nameByProperty(init, name));
@@ -81,7 +89,10 @@ function listStatements(node: AnyNode): AnyNode[][] {
   return 'body' in node && Array.isArray(node.body) ? [node.body] : [];
 }
 
-/** Rewrites the statement `__name(f2, "f")`. In a lazily loaded module, an outer scope declares the function. */
+/**
+ * Rewrites the statement `__name(f2, "f")`. In a lazily loaded module, an outer scope declares the
+ * function.
+ */
 function rewriteStatement(node: AnyNode, scopes: readonly Scope[]): Edit[] {
   const naming = node.type === 'ExpressionStatement' ? asNaming(node.expression) : undefined;
   if (naming?.target.type !== 'Identifier') return [];
@@ -118,7 +129,8 @@ function nameBefore(statement: AnyNode, variable: string, name: string): Edit[] 
 /** Makes an anonymous function the value of a property, after which JavaScript names it. */
 function nameByProperty({ start, end }: AnyNode, name: string): Edit[] {
   const literal = JSON.stringify(name);
-  const key = name === '__proto__' ? `[${literal}]` : literal; // the plain key would set the prototype
+  // The plain key would set the prototype.
+  const key = name === '__proto__' ? `[${literal}]` : literal;
   return [insert(start, `({${key}:`), insert(end, `})[${literal}]`)];
 }
 

@@ -1,5 +1,5 @@
-// Imports the analyzer, which reads the source of the user's functions for the optimizer and for warnings. Only the
-// planning of a run needs it, so it must not ship with a job.
+// Imports the analyzer, which reads the source of the user's functions for the optimizer and for
+// warnings. Only the planning of a run needs it, so it must not ship with a job.
 import {
   isJob,
   isPipeline,
@@ -16,7 +16,9 @@ export interface PlanningOptions {
   readonly optimize: boolean;
 }
 
-/** Returns undefined if `exported`, the default export of a job file, has no use for an analyzer. */
+/**
+ * Returns undefined if `exported`, the default export of a job file, has no use for an analyzer.
+ */
 export async function loadAnalyzer(exported: unknown): Promise<SourceAnalyzer | undefined> {
   if (isJob(exported) || isPipeline(exported)) return undefined;
   return (await import('./analysis/index.ts')).createAnalyzer();

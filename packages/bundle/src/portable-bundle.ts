@@ -1,5 +1,6 @@
-// Bundles code for another machine. A job and Lisping are separate modules, so that neither affects how the other is
-// compiled (ADR 115). The host module has Lisping, and passes its API to the job module.
+// Bundles code for another machine. A job and Lisping are separate modules, so that neither affects
+// how the other is compiled (ADR 115). The host module has Lisping, and passes its API to the job
+// module.
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseJson, type Warning } from '@lisping/core';
@@ -32,8 +33,9 @@ export interface PortableBundle {
 }
 
 /**
- * Bundles Lisping's own code. `entry` is the source text of the entry module, whose imports start at the directory of
- * `file`. The build takes seconds, so it depends on nothing of a job, and all jobs share its cache entry.
+ * Bundles Lisping's own code. `entry` is the source text of the entry module, whose imports start
+ * at the directory of `file`. The build takes seconds, so it depends on nothing of a job, and all
+ * jobs share its cache entry.
  */
 export function buildHostBundle({
   file,
@@ -49,8 +51,9 @@ export function buildHostBundle({
 const API = '__lispingApi';
 
 /**
- * Bundles a job file without Lisping. The module's default export is an async function, which takes an object with the
- * exports of `host`, evaluates the job file with that object as `lisping`, and returns the file's default export.
+ * Bundles a job file without Lisping. The module's default export is an async function, which takes
+ * an object with the exports of `host`, evaluates the job file with that object as `lisping`, and
+ * returns the file's default export.
  *
  * @throws LISPING_E_JOB_COMPILE with the file, line and column of the first error.
  */
@@ -97,7 +100,10 @@ async function build(
   };
 }
 
-/** Removes the paths with which esbuild labels some modules, as in `__commonJS({"../node_modules/pako/index.js"(…`. */
+/**
+ * Removes the paths with which esbuild labels some modules, as in
+ * `__commonJS({"../node_modules/pako/index.js"(…`.
+ */
 function removeModuleLabels(script: string, paths: readonly string[]): string {
   const known = new Set<unknown>(paths);
   return script.replaceAll(/(?<=\(\{(?:async ?)?)"(?:[^"\\]|\\.)*"(?=\()/g, (label) =>

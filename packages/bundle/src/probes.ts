@@ -1,9 +1,9 @@
-// Describes the state of the file system that a build depends on. Besides the bundled files, that includes files whose
-// creation would change how an import resolves, such as a util.ts next to util.js, or a closer node_modules. The probes
-// err on the side of too many.
+// Describes the state of the file system that a build depends on. Besides the bundled files, that
+// includes files whose creation would change how an import resolves, such as a util.ts next to
+// util.js, or a closer node_modules. The probes err on the side of too many.
 //
-// A probe names one thing to examine, such as `file:/app/util.js` or `similar:/app/util`. The build cache reuses a
-// build while all its probes give the same results.
+// A probe names one thing to examine, such as `file:/app/util.js` or `similar:/app/util`. The build
+// cache reuses a build while all its probes give the same results.
 import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
@@ -104,7 +104,9 @@ export function stateOf(probes: readonly Probe[]): string {
   return sha256Of(JSON.stringify([probes, states]));
 }
 
-/** Throws for a project with aliases, since no probe covers the directories that an alias searches. */
+/**
+ * Throws for a project with aliases, since no probe covers the directories that an alias searches.
+ */
 function readTrackableOptions(directory: string): unknown {
   const options = readCompilerOptions(directory);
   if (options?.paths !== undefined || options?.baseUrl !== undefined)
@@ -112,7 +114,9 @@ function readTrackableOptions(directory: string): unknown {
   return options;
 }
 
-/** Returns a name without its extensions, and in lower case, since some file systems ignore case. */
+/**
+ * Returns a name without its extensions, and in lower case, since some file systems ignore case.
+ */
 function stemOf(name: string): string {
   return name.toLowerCase().replace(/(?<=.)\..*$/, '');
 }

@@ -1,6 +1,6 @@
 // Makes CommonJS `require` of Node's built-in modules and of `lisping` work in an ES module bundle,
-// where esbuild would leave a call that throws. Each one is redirected to a one-line virtual module.
-// The calls that esbuild cannot follow go to a `require` that reports them.
+// where esbuild would leave a call that throws. Each one is redirected to a one-line virtual
+// module. The calls that esbuild cannot follow go to a `require` that reports them.
 import { isBuiltin } from 'node:module';
 import { REQUIRE_HOOK } from '@lisping/host';
 import type { OnResolveResult, Plugin } from 'esbuild';
@@ -19,8 +19,8 @@ export const REQUIRE_BANNER: string = `var require = (name) => {
 require.resolve = (name) => (require(name), name);`.replaceAll(/\n */g, ' ');
 
 /**
- * For `require('./locale/' + name)`, esbuild bundles the directory, but finds a file only by its full
- * name. This passes the other names to the banner's `require`, and keeps all source positions.
+ * For `require('./locale/' + name)`, esbuild bundles the directory, but finds a file only by its
+ * full name. This passes the other names to the banner's `require`, and keeps all source positions.
  */
 export function redirectGlobMisses(code: string): string {
   return code.replace(

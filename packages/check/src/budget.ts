@@ -1,7 +1,9 @@
-// Bounds the work of a check. Work is measured in milliseconds, or in rows if the result must not depend on the
-// machine. One `Meter` measures the whole check, and a `Budget` allots a part of its limit to one step.
+// Bounds the work of a check. Work is measured in milliseconds, or in rows if the result must not
+// depend on the machine. One `Meter` measures the whole check, and a `Budget` allots a part of its
+// limit to one step.
 //
-// For example, with 30 s left, `budget.part(1 / 3)` ends in 10 s. If that step takes only 4 s, 26 s remain.
+// For example, with 30 s left, `budget.part(1 / 3)` ends in 10 s. If that step takes only 4 s, 26 s
+// remain.
 import { errorCode, LispingError } from '@lisping/core';
 import { realNow } from './instrument/timers.ts';
 
@@ -11,7 +13,10 @@ export type Limit = { readonly seconds: number } | { readonly rows: number };
 /** The limit of the check that `lisping sim` runs. */
 export const SIM_ROW_LIMIT = 1_000_000;
 
-/** Reading the clock is costly, so `tick` skips this many readings after two that were less than 1 ms apart. */
+/**
+ * Reading the clock is costly, so `tick` skips this many readings after two that were less than 1
+ * ms apart.
+ */
 const TICKS_PER_READING = 16;
 /** The minimum time between two calls of `onStep`. */
 const STEP_INTERVAL_MS = 10;
@@ -43,7 +48,10 @@ export class Meter {
     return this.countsRows ? this.#rows : this.#readAt - this.#began;
   }
 
-  /** Returns a function that forgets the rows from now on, so that a restarted task does not count them twice. */
+  /**
+   * Returns a function that forgets the rows from now on, so that a restarted task does not count
+   * them twice.
+   */
   checkpoint(): () => void {
     const rows = this.#rows;
     return () => {
@@ -90,7 +98,9 @@ export class Budget {
   readonly end: number;
   readonly #start: number;
 
-  /** `end` is the reading of the meter at which the budget is spent. [default: the meter's limit] */
+  /**
+   * `end` is the reading of the meter at which the budget is spent. [default: the meter's limit]
+   */
   constructor(meter: Meter, end: number = meter.limit) {
     this.meter = meter;
     this.end = end;
@@ -105,7 +115,10 @@ export class Budget {
     return Math.max(0, this.end - this.meter.spent);
   }
 
-  /** Returns true if nothing is left. It takes a new reading of the meter, whereas `left` uses the last one. */
+  /**
+   * Returns true if nothing is left. It takes a new reading of the meter, whereas `left` uses the
+   * last one.
+   */
   isSpent(): boolean {
     return this.meter.read() >= this.end;
   }

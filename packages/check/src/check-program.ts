@@ -1,5 +1,6 @@
-// Checks a program on the calling thread. A dataset program is audited: it runs on its input while the calls of its
-// functions are watched and repeated. A job or a pipeline runs many times on a sample, and the outputs are compared.
+// Checks a program on the calling thread. A dataset program is audited: it runs on its input while
+// the calls of its functions are watched and repeated. A job or a pipeline runs many times on a
+// sample, and the outputs are compared.
 import { withJobDirectory } from '@lisping/bundle/evaluate';
 import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
@@ -27,14 +28,18 @@ import type { CheckResult } from './result.ts';
 import { checkSamples } from './sample/engine.ts';
 import { failOnProvenBugs } from './verdict.ts';
 
-/** Evaluating the job file counts toward the time limit, but leaves at least this share for the tests. */
+/**
+ * Evaluating the job file counts toward the time limit, but leaves at least this share for the
+ * tests.
+ */
 const SHARE_MIN = 1 / 4;
 
 /**
  * Checks a program. It yields to the event loop between tasks and properties.
  *
- * @throws `LISPING_E_USAGE` if there is no input or its paths have no records, the errors of reading it,
- * and `LISPING_E_PARAMETER` or `LISPING_E_SIDE_FILE` if the job asks for one that was not passed.
+ * @throws `LISPING_E_USAGE` if there is no input or its paths have no records, the errors of
+ * reading it, and `LISPING_E_PARAMETER` or `LISPING_E_SIDE_FILE` if the job asks for one that was
+ * not passed.
  */
 export async function checkProgram(
   compiled: CompiledProgram,
@@ -86,9 +91,11 @@ async function prepare(
       : optimizedInputs;
   const hasFiles = [...optimizedInputs.files.values()].some(({ length }) => length > 0);
   const request = {
-    // If the program's filters have skipped every file, read the skipped files, so that the filters are tested on rows.
+    // If the program's filters have skipped every file, read the skipped files, so that the filters
+    // are tested on rows.
     inputs: hasFiles ? optimizedInputs : await findPlainInputs(),
-    // A check chooses its own splits and parts, and its caller applies `strict` to the whole result.
+    // A check chooses its own splits and parts, and its caller applies `strict` to the whole
+    // result.
     settings: { ...run, parts: null, splitBytes: null, strict: false },
     environment: jobEnvironment(run.env, {}),
     warnings,

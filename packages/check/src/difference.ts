@@ -1,8 +1,10 @@
-// Compares runs of a job that must have the same output, and shrinks the input on which they differ.
+// Compares runs of a job that must have the same output, and shrinks the input on which they
+// differ.
 //
-// For example, a combiner that computes a mean gives 3 for the values 1, 2 and 6 in one split, but 3.75 if the 6 is in
-// a second split. `findDifference` first repeats both runs, to rule out a job whose output changes by itself. It then
-// removes records for as long as the two outputs still differ in the same way.
+// For example, a combiner that computes a mean gives 3 for the values 1, 2 and 6 in one split, but
+// 3.75 if the 6 is in a second split. `findDifference` first repeats both runs, to rule out a job
+// whose output changes by itself. It then removes records for as long as the two outputs still
+// differ in the same way.
 import { compareStrings, isOutputFormat, recordText } from '@lisping/core';
 import { Draws } from '@lisping/host/instruments';
 import { keyText, watchingReduce, type Outcome, type Plan, type Subject } from './harness.ts';
@@ -18,8 +20,8 @@ const VALUES_MAX = 10;
 /** Once a run has timed out, the runs that shrink its input get only this long for a record. */
 const SHRINK_TIMEOUT_MS = 250;
 /**
- * The runs to repeat to confirm a difference: 0 is the left run and 1 the right. The left one also runs last, in case
- * the right one has changed state that the runs share.
+ * The runs to repeat to confirm a difference: 0 is the left run and 1 the right. The left one also
+ * runs last, in case the right one has changed state that the runs share.
  */
 const RERUNS = [0, 1, 0] as const;
 const NUMBER = /-?\d+(?:\.\d+)?(?:e[+-]?\d+)?/g;
@@ -42,7 +44,9 @@ export interface Difference {
   readonly records: readonly InputRecord[];
   readonly variants: readonly [Variant, Variant];
   readonly outcomes: readonly [Outcome, Outcome];
-  /** A shortened counterexample. Present if the difference needs more than `RECORDS_MAX` records. */
+  /**
+   * A shortened counterexample. Present if the difference needs more than `RECORDS_MAX` records.
+   */
   readonly excerpt?: Counterexample | undefined;
 }
 
@@ -112,7 +116,9 @@ export function findDifference(
   return { ...smallest, excerpt };
 }
 
-/** Returns the first key for which `reduce` emits other pairs, with its values and both its outputs. */
+/**
+ * Returns the first key for which `reduce` emits other pairs, with its values and both its outputs.
+ */
 function oneKeyOf(subject: Subject, difference: Difference): Counterexample | null {
   const { kind, records, variants, outcomes } = difference;
   if (subject.reduces === 0) return null;
@@ -175,7 +181,10 @@ function run(subject: Subject, plan: Plan): Outcome {
   return { ...outcome, lines: outcome.lines.filter((line) => `${line}\n` !== header) };
 }
 
-/** Returns how two outcomes differ, or null if they agree. Two failed runs agree, whatever their errors. */
+/**
+ * Returns how two outcomes differ, or null if they agree. Two failed runs agree, whatever their
+ * errors.
+ */
 export function compare(left: Outcome, right: Outcome): Kind | null {
   if (left.error !== null || right.error !== null)
     return left.error !== null && right.error !== null ? null : 'error';

@@ -8,7 +8,10 @@ import { readRecords } from './sample/read.ts';
 
 const UNLIMITED = { files: Infinity, records: Infinity, bytes: Infinity };
 
-/** Returns how two runs of the job under test differ at the end of the pipeline, or null if they agree there. */
+/**
+ * Returns how two runs of the job under test differ at the end of the pipeline, or null if they
+ * agree there.
+ */
 export function compareFinalOutputs(
   subject: Subject,
   { outcomes: [one, other] }: Difference,
@@ -16,14 +19,18 @@ export function compareFinalOutputs(
   return compare(finalOutcome(subject, one), finalOutcome(subject, other));
 }
 
-/** Returns true if two runs of the job under test give the whole pipeline other lines, and not just another order. */
+/**
+ * Returns true if two runs of the job under test give the whole pipeline other lines, and not just
+ * another order.
+ */
 export function changesFinalLines(subject: Subject, difference: Difference): boolean {
   const kind = compareFinalOutputs(subject, difference);
   return kind !== null && kind !== 'order';
 }
 
 /**
- * Passes the output of the job under test through the later jobs of its pipeline, and returns the last job's outcome.
+ * Passes the output of the job under test through the later jobs of its pipeline, and returns the
+ * last job's outcome.
  */
 export function finalOutcome(subject: Subject, outcome: Outcome): Outcome {
   const [job, ...later] = subject.later ?? [];

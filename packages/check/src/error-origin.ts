@@ -26,8 +26,9 @@ export function isFromReduce(error: LispingError | null): boolean {
 }
 
 /**
- * Returns the place of a pass in the user's source: its call of `job()`, or the operator that it is named after. A failure
- * that no single call causes, such as a difference between two runs, is reported there.
+ * Returns the place of a pass in the user's source: its call of `job()`, or the operator that it is
+ * named after. A failure that no single call causes, such as a difference between two runs, is
+ * reported there.
  */
 export function locatePass(
   pass: CompiledPass,

@@ -30,7 +30,10 @@ export interface Tracker {
 /** Handles `process.exit()` for the innermost running call of `guarded`. */
 let onExit: ((code: number) => never) | null = null;
 
-/** Patches `process.exit`. A check holds the patch throughout, so that its many tasks need not install it. */
+/**
+ * Patches `process.exit`. A check holds the patch throughout, so that its many tasks need not
+ * install it.
+ */
 export const interceptExit: () => () => void = sharePatch(() => [
   intercept(process, 'exit', ([code]) => onExit?.(Number(code ?? 0))),
 ]);
@@ -39,8 +42,8 @@ export const interceptExit: () => () => void = sharePatch(() => [
  * Runs `action`. If it is slow but makes progress, it is started again with more time. An
  * `expectedMs` for the whole action avoids that.
  *
- * @throws `LISPING_E_TASK_STUCK` if one step takes `timeoutMs`, and `LISPING_E_TASK_DIED` if the job
- * calls `process.exit()`, even if it catches the resulting exception.
+ * @throws `LISPING_E_TASK_STUCK` if one step takes `timeoutMs`, and `LISPING_E_TASK_DIED` if the
+ * job calls `process.exit()`, even if it catches the resulting exception.
  */
 export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number, expectedMs = 0): T {
   const restoreExit = interceptExit();
@@ -72,7 +75,10 @@ export function guarded<T>(action: (tracker: Tracker) => T, timeoutMs: number, e
   }
 }
 
-/** Guards the filters that the driver calls outside any task, to decide whether it can skip a partition. */
+/**
+ * Guards the filters that the driver calls outside any task, to decide whether it can skip a
+ * partition.
+ */
 export function guardPartitionFilters(
   program: CompiledProgram,
   timeoutMs: number = CALL_TIMEOUT_MS,

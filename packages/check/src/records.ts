@@ -29,8 +29,8 @@ export function firstRecords(
 }
 
 /**
- * Copies a record or an emitted value, which a parser may reuse and a job may modify. An instance of
- * a user's class is shared, because its private fields cannot be copied.
+ * Copies a record or an emitted value, which a parser may reuse and a job may modify. An instance
+ * of a user's class is shared, because its private fields cannot be copied.
  */
 export function snapshot(value: unknown, depth = 0): unknown {
   if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return value;

@@ -41,7 +41,10 @@ export interface Counterexample {
   }[];
   /** The number of further records that it takes, if the input could not be shrunk to a few. */
   readonly omitted?: number;
-  /** If records are omitted: one key whose output differs. `records` and `outputs` then cover only this key. */
+  /**
+   * If records are omitted: one key whose output differs. `records` and `outputs` then cover only
+   * this key.
+   */
   readonly group?: {
     readonly key: string;
     /** The first few of the `count` values that `map` emitted for it. */
@@ -66,7 +69,10 @@ export interface PropertyResult {
   readonly code?: ErrorCode;
   /** The code of a warning. [default: `LISPING_W_PROPERTY`] */
   readonly warningCode?: WarningCode;
-  /** Set for a warning that proves a fault. Unless it is allowed, it becomes a failure with this code. */
+  /**
+   * Set for a warning that proves a fault. Unless it is allowed, it becomes a failure with this
+   * code.
+   */
   readonly failsAs?: ErrorCode;
   /** Set for a warning about outputs that have the same lines in another order. */
   readonly isLineOrder?: true;
@@ -100,7 +106,9 @@ export interface Skew {
   } | null;
 }
 
-/** A pass that a check has run. In a loop, the numbers are those of its first round with records. */
+/**
+ * A pass that a check has run. In a loop, the numbers are those of its first round with records.
+ */
 export interface CheckedPass extends Pick<PassRef, 'index' | 'name'> {
   /** In a dataset program, the place of the operator that it is named after. */
   readonly where?: SourceRef;
@@ -109,8 +117,8 @@ export interface CheckedPass extends Pick<PassRef, 'index' | 'name'> {
   /** The number of records that it wrote. */
   readonly recordsOut: number;
   /**
-   * For a broadcast join: the rows of its broadcast table. If the pass has read no other rows, a later pass does the
-   * join.
+   * For a broadcast join: the rows of its broadcast table. If the pass has read no other rows, a
+   * later pass does the join.
    */
   readonly broadcastRows?: number;
   /** Present if it has left out some of its records or groups to save time. */
@@ -125,7 +133,10 @@ export interface CheckedFunction {
   readonly source: string;
   /** The place of the method's call. */
   readonly where?: SourceRef;
-  /** The number of rows or groups that reached it, in all rounds of a loop. If it is 0, it was not tested. */
+  /**
+   * The number of rows or groups that reached it, in all rounds of a loop. If it is 0, it was not
+   * tested.
+   */
   readonly rows: number;
   /** About what fraction `rows` is of the rows that a full run gives the function, from 0 to 1. */
   readonly share: number;
@@ -134,16 +145,21 @@ export interface CheckedFunction {
 
 /** The outcome of `lisping check`. */
 export interface CheckResult {
-  /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, the name of its file. */
+  /**
+   * The job's name. For a pipeline, the names joined by ` + `. For a dataset, the name of its file.
+   */
   readonly job: string;
-  /** The passes of a `dataset` take and give rows, and those of a `job` pairs. Absent if a type error has prevented evaluation. */
+  /**
+   * The passes of a `dataset` take and give rows, and those of a `job` pairs. Absent if a type
+   * error has prevented evaluation.
+   */
   readonly kind?: ProgramKind;
   /** Pass it as `seed` to repeat the check. */
   readonly seed: string;
   /**
-   * `failed` if any property failed. Otherwise `inconclusive` if the check has read only a part of the input, and
-   * has stopped at an error that this may have caused, or has left a function or a property untested. Also
-   * `inconclusive` if the compiler is installed and cannot finish.
+   * `failed` if any property failed. Otherwise `inconclusive` if the check has read only a part of
+   * the input, and has stopped at an error that this may have caused, or has left a function or a
+   * property untested. Also `inconclusive` if the compiler is installed and cannot finish.
    */
   readonly verdict: 'passed' | 'failed' | 'inconclusive';
   /** The part of the input that was tested. `inputBytes` is the size of the input files. */
@@ -151,7 +167,10 @@ export interface CheckResult {
     readonly records: number;
     readonly bytes: number;
     readonly inputBytes: number;
-    /** About how much of the input that is, from 0 to 1. For a dataset, at most the `share` of its least covered function. */
+    /**
+     * About how much of the input that is, from 0 to 1. For a dataset, at most the `share` of its
+     * least covered function.
+     */
     readonly share: number;
     /** For a dataset: that share of each input, by its name. */
     readonly inputs?: Readonly<Record<string, number>>;
@@ -166,7 +185,9 @@ export interface CheckResult {
   readonly functions: readonly CheckedFunction[];
   /** One result for each property of a dataset program, or of each job that was tested. */
   readonly properties: readonly PropertyResult[];
-  /** One for each pass that shuffles pairs. In a dataset, only for those that hold groups of rows. */
+  /**
+   * One for each pass that shuffles pairs. In a dataset, only for those that hold groups of rows.
+   */
   readonly skew: readonly Skew[];
   /** The warnings of the job, and one for each property whose status is `warning`. */
   readonly warnings: readonly Warning[];

@@ -3,8 +3,9 @@ import { createWarning, type CompiledProgram, type Warning } from '@lisping/core
 import { keepsTaskState } from './harness.ts';
 
 /**
- * Warns that tasks will share variables, if one of the file's jobs has setup or cleanup functions and so keeps state. A
- * dataset program needs no warning: its functions must not keep state, which `lisping check` tests separately.
+ * Warns that tasks will share variables, if one of the file's jobs has setup or cleanup functions
+ * and so keeps state. A dataset program needs no warning: its functions must not keep state, which
+ * `lisping check` tests separately.
  */
 export function sharedStateWarnings(path: string, { kind, passes }: CompiledProgram): Warning[] {
   if (kind === 'dataset' || !passes.some(keepsTaskState)) return [];

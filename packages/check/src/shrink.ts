@@ -3,8 +3,9 @@
 // Input", 2002), preceded by whole key groups: records that fail together usually share a key,
 // however far apart they are in the input.
 //
-// For example, of 8 records it tries those of each half of the keys, then each half of the records, then quarters and
-// their complements, and so on. It starts over from the first candidate that still fails.
+// For example, of 8 records it tries those of each half of the keys, then each half of the records,
+// then quarters and their complements, and so on. It starts over from the first candidate that
+// still fails.
 /** Shrinking stops after this many candidates. */
 const CANDIDATES_MAX = 1000;
 /** It also stops once the candidates total this many times the input, plus `RECORDS_MIN`. */

@@ -4,7 +4,10 @@ import { encodedText, type Subject } from './harness.ts';
 import type { Skew } from './result.ts';
 
 export const HEAVIEST_KEYS = 5;
-/** The number of reduce tasks to measure with if the job has the default of one, which could show no imbalance. */
+/**
+ * The number of reduce tasks to measure with if the job has the default of one, which could show no
+ * imbalance.
+ */
 export const TYPICAL_REDUCES = 8;
 
 /** Returns null if the pass shuffles nothing, or fails. */

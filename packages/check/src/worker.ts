@@ -1,4 +1,5 @@
-// The worker thread of `lisping check`. It evaluates the job file in a task's environment and checks it.
+// The worker thread of `lisping check`. It evaluates the job file in a task's environment and
+// checks it.
 import { interceptSideEffects, jobEnvironment, watchPendingWork } from '@lisping/host';
 import { testWorkerMain, watchForAsyncWork } from '@lisping/runtime';
 import type { CheckRequest } from './check-in-worker.ts';

@@ -1,4 +1,5 @@
-// The audit finds the same mistakes in a job file with top-level `await`, which it cannot evaluate synchronously.
+// The audit finds the same mistakes in a job file with top-level `await`, which it cannot evaluate
+// synchronously.
 import { expect, test } from 'vitest';
 import { audit, failureOf, WRONG_PROGRAMS } from './support/audit.ts';
 

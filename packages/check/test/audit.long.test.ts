@@ -193,7 +193,8 @@ describe('with a limit', () => {
       fromRows(rows)
         .groupBy('group')
         .flatMapGroups((_, all) => ([...all].length === ROWS ? completed() : []));
-    // The limit suffices to shuffle the rows and to keep them, but not to pass them all to the function.
+    // The limit suffices to shuffle the rows and to keep them, but not to pass them all to the
+    // function.
     const { sample, functions } = await audit(program, { rows: 18_000, inputs: [] });
     expect({ sample, functions }).toMatchObject({
       sample: { records: ROWS, isWhole: false },

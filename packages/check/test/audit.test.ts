@@ -1,4 +1,5 @@
-// The audit compares the optimized plan of a dataset program with the plain one, and so finds a mistake of the optimizer.
+// The audit compares the optimized plan of a dataset program with the plain one, and so finds a
+// mistake of the optimizer.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

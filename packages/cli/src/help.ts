@@ -1,4 +1,5 @@
-// Groups the commands in oclif's generated help, and connects that help to --json, NO_COLOR and our exit codes.
+// Groups the commands in oclif's generated help, and connects that help to --json, NO_COLOR and our
+// exit codes.
 import { stripVTControlCharacters } from 'node:util';
 import { usageError } from '@lisping/core';
 import { Help, type Command, type Hook, type Interfaces } from '@oclif/core';
@@ -11,7 +12,10 @@ import { success } from './outcome.ts';
 const MAX_WIDTH = 100;
 const HELP_ARGS = ['--help', '-h', 'help'];
 
-/** The sections of `lisping --help`, with the ids of their commands and topics. The rest are listed under OTHER. */
+/**
+ * The sections of `lisping --help`, with the ids of their commands and topics. The rest are listed
+ * under OTHER.
+ */
 const SECTIONS = {
   PROGRAMS: ['init', 'head', 'run', 'explain'],
   TESTING: ['check', 'sim', 'replay'],

@@ -11,7 +11,7 @@ export const RUNNING_COPY: RunningCopy = {
 };
 
 /**
- * The URL of `lisping/job` as separate modules, from which a job is bundled for another machine. The entry point
- * itself cannot be bundled again, because it loads its scripts at run time.
+ * The URL of `lisping/job` as separate modules, from which a job is bundled for another machine.
+ * The entry point itself cannot be bundled again, because it loads its scripts at run time.
  */
 export const UNBUNDLED_JOB_API: string = new URL('dist/job.js', PACKAGE_ROOT).href;

@@ -3,8 +3,9 @@ import { readFileSync } from 'node:fs';
 import { declareSideFile, type SideFile } from '@lisping/dataset';
 
 /**
- * Declares the file that `--file name=PATH` binds, such as a lookup table or a model, for a dataset or a `job()`. A task calls
- * `parse` at most once, when it first needs the file. In Node, `bytes` is a `Buffer`.
+ * Declares the file that `--file name=PATH` binds, such as a lookup table or a model, for a dataset
+ * or a `job()`. A task calls `parse` at most once, when it first needs the file. In Node, `bytes`
+ * is a `Buffer`.
  *
  * @throws `LISPING_E_SIDE_FILE` for an invalid name. A run fails with it if the name is not bound.
  * @example

@@ -13,7 +13,8 @@
  * @module lisping/vitest
  */
 /// <reference types="node" preserve="true" />
-// This is the only entry point outside the bundle, since it imports vitest. The package's own name leads into the bundle.
+// This is the only entry point outside the bundle, since it imports vitest. The package's own name
+// leads into the bundle.
 import { matchers } from 'lisping/testing';
 import { expect } from 'vitest';
 

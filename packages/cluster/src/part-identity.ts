@@ -2,7 +2,10 @@
 import type { Part } from '@lisping/io';
 import type { PartIdentity } from '@lisping/protocol';
 
-/** Returns a part's length and checksum. The checksum is the first 52 bits of its SHA-256, which fit in a number. */
+/**
+ * Returns a part's length and checksum. The checksum is the first 52 bits of its SHA-256, which fit
+ * in a number.
+ */
 export function identityOf({ bytes, sha256 }: Pick<Part, 'bytes' | 'sha256'>): PartIdentity {
   return { length: bytes, checksum: Number.parseInt(sha256.slice(0, 13), 16) };
 }

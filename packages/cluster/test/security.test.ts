@@ -89,7 +89,10 @@ describe.each(['primary', 'replica'] as const)('a peer without the secret, on a 
 });
 
 describe('a peer with the secret', () => {
-  /** The number of malformed requests to each node. Messages are cheaper, so each link gets ten times as many. */
+  /**
+   * The number of malformed requests to each node. Messages are cheaper, so each link gets ten
+   * times as many.
+   */
   const REQUESTS = caseCount(450, { quick: 8 });
 
   /** Corrupts `text` by replacing a range of it, often with something that is valid JSON. */

@@ -11,7 +11,9 @@ export function shorten(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 }
 
-/** Rounds to an integer and groups the digits, as in `5,801`, without the cost of loading `Intl`. */
+/**
+ * Rounds to an integer and groups the digits, as in `5,801`, without the cost of loading `Intl`.
+ */
 export function formatCount(value: number): string {
   return String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ',');
 }

@@ -58,7 +58,8 @@ function jobOf({ combiner, hash }: Grammar): AnyJob {
     ...(hash === 'length' ? { partition: (key: string, n: number) => key.length % n } : {}),
     ...COMBINERS[combiner],
   };
-  return (job as (definition: unknown) => AnyJob)(definition); // no overload takes a union of combiners
+  // No overload takes a union of combiners.
+  return (job as (definition: unknown) => AnyJob)(definition);
 }
 
 function escaped(key: string): Buffer {

@@ -1,9 +1,10 @@
-// Passes the client's analysis of the user's functions to every task (ADR 65). Tasks have no analyzer, yet all tasks
-// must drop the same columns. So the client records the analyzer's answers, and each task replays them after
-// verifying that it has evaluated the same program.
+// Passes the client's analysis of the user's functions to every task (ADR 65). Tasks have no
+// analyzer, yet all tasks must drop the same columns. So the client records the analyzer's answers,
+// and each task replays them after verifying that it has evaluated the same program.
 //
-// The analyzer reads the source of a function. For `(sale) => sale.amount > 0`, it answers that only the column
-// `amount` is read, that the context is not used, and that no outer variable is assigned.
+// The analyzer reads the source of a function. For `(sale) => sale.amount > 0`, it answers that
+// only the column `amount` is read, that the context is not used, and that no outer variable is
+// assigned.
 import {
   hashText,
   assert,
@@ -24,7 +25,10 @@ export interface Analysis extends FunctionAnalyzer {
 /** A projection (the part of a row that a function reads) as JSON. Null means the whole value. */
 type Entries = readonly (readonly [string, Entries])[] | null;
 
-/** The analyzer's answers, with the fingerprints by which a task verifies that it has the same program. */
+/**
+ * The analyzer's answers, with the fingerprints by which a task verifies that it has the same
+ * program.
+ */
 interface Recording {
   /** A hash of the plan, apart from its functions. */
   readonly shape: number;
@@ -43,8 +47,8 @@ interface Recording {
 }
 
 /**
- * Returns an analysis that records answers on the client, or replays them in a task. Returns null if the optimizer is
- * off.
+ * Returns an analysis that records answers on the client, or replays them in a task. Returns null
+ * if the optimizer is off.
  *
  * @throws `LISPING_E_JOB_SHAPE` in a task whose program differs from the one that was analyzed.
  */
@@ -98,8 +102,9 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
 function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost): Analysis {
   const recording = JSON.parse(json) as Recording; // written by `record`
   const { shape, functions, columns } = outlinePlan(plan);
-  // If the task's code was bundled again, its source text differs: a bundler renames variables and folds expressions.
-  // So check only that no function reads a column that it did not name on the client. This misses any other difference.
+  // If the task's code was bundled again, its source text differs: a bundler renames variables and
+  // folds expressions. So check only that no function reads a column that it did not name on the
+  // client. This misses any other difference.
   const readsNoOtherColumn = (source: string, at: number): boolean =>
     propertiesIn(source).every(
       (name) => !columns.includes(name) || recording.columns[at]?.includes(name),
@@ -127,13 +132,17 @@ function answerInOrder<T>(answers: readonly T[]): () => T {
   };
 }
 
-/** Returns a hash of a plan without its functions, the source text of each function, and the columns of all schemas. */
+/**
+ * Returns a hash of a plan without its functions, the source text of each function, and the columns
+ * of all schemas.
+ */
 function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns: string[] } {
   const nodes = nodesOf(plan);
   const numbers = new Map<unknown, number>(nodes.map((node, at) => [node, at]));
   const functions: string[] = [];
   const replace = (name: string, value: unknown): unknown => {
-    if (name === 'site' && typeof value === 'string') return null; // a stack trace differs between hosts
+    // A stack trace differs between hosts.
+    if (name === 'site' && typeof value === 'string') return null;
     // A node that is the input of another, and a function, are each replaced by a number.
     if (typeof value !== 'function') return numbers.get(value) ?? value;
     functions.push(Function.prototype.toString.call(value));
@@ -143,7 +152,10 @@ function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns:
   return { shape: hashText(shape), functions, columns: [...new Set(nodes.flatMap(schemaOf))] };
 }
 
-/** Returns a copy of a node for hashing. It omits in-memory rows, and replaces the format with its column names. */
+/**
+ * Returns a copy of a node for hashing. It omits in-memory rows, and replaces the format with its
+ * column names.
+ */
 function argumentsOf(node: Node): object {
   return { ...node, rows: null, format: schemaOf(node) };
 }
@@ -152,7 +164,10 @@ function schemaOf(node: Node): readonly string[] {
   return node.kind === 'read' ? (node.format.table?.prunable ?? []) : [];
 }
 
-/** Returns the property names in a function's source: names after a dot, and destructured arrow function parameters. */
+/**
+ * Returns the property names in a function's source: names after a dot, and destructured arrow
+ * function parameters.
+ */
 function propertiesIn(source: string): string[] {
   const [parameters = ''] = /^\([^()]*\)(?=\s*=>)/.exec(source) ?? [];
   const patterns = parameters.match(/\{[^{}]*\}/g)?.join('') ?? '';

@@ -198,7 +198,8 @@ expectTypeOf(rowOf(spread)).toEqualTypeOf<{
   mean: Decimal;
 }>();
 
-// A row may have columns that the schema of its output lacks only as partitions, or if their names are unknown.
+// A row may have columns that the schema of its output lacks only as partitions, or if their names
+// are unknown.
 const ids = csv({ header: true, schema: { id: 'int' } });
 stops.write(ids, { partitionBy: ['name'] });
 read('json', lines())

@@ -1,10 +1,11 @@
-// Partition pruning: decides which `column=value` directories a program need not read. The user's filters are called
-// with a probe row that has only the directory's partition columns. A filter that returns false without accessing
-// anything else would return false for every row in that directory. A file of a table is judged in the same way, and
-// also by the ranges of its columns.
+// Partition pruning: decides which `column=value` directories a program need not read. The user's
+// filters are called with a probe row that has only the directory's partition columns. A filter
+// that returns false without accessing anything else would return false for every row in that
+// directory. A file of a table is judged in the same way, and also by the ranges of its columns.
 //
-// For example, `(row) => row.day >= '2026-03-02'` returns false for `day=2026-03-01/`, which is skipped.
-// `(row) => row.amount > 0` accesses a column that the probe row lacks, so the directory is read.
+// For example, `(row) => row.day >= '2026-03-02'` returns false for `day=2026-03-01/`, which is
+// skipped. `(row) => row.amount > 0` accesses a column that the probe row lacks, so the directory
+// is read.
 import {
   assert,
   WHOLE,
@@ -25,12 +26,15 @@ import {
 import { branchesOf, type Pass } from './planner/pass.ts';
 
 /**
- * After a filter has done one of these, none of its answers is trusted. It may have cached the time or a random number,
- * or have been aborted while it initialized itself from its context.
+ * After a filter has done one of these, none of its answers is trusted. It may have cached the time
+ * or a random number, or have been aborted while it initialized itself from its context.
  */
 const DISQUALIFYING: readonly Unknown['cause'][] = ['clock', 'random', 'context'];
 
-/** Returns a partition filter, by input name, for each input whose rows are filtered first wherever they are used. */
+/**
+ * Returns a partition filter, by input name, for each input whose rows are filtered first wherever
+ * they are used.
+ */
 export function createPartitionFilters(
   passes: readonly Pass[],
   host: ProbeHost,
@@ -43,10 +47,10 @@ export function createPartitionFilters(
   const judge = new DirectoryJudge(host);
   const filters = new Map<string, PartitionFilter>();
   for (const name of new Set(reads.map((read) => read.name))) {
-    // A directory is skipped only if every read of the input rejects it. All reads must get the same files, because
-    // only one of them reports the warnings.
-    // The read of an update's search is ignored, since it has no filters and would prevent all skipping. It need not see a
-    // skipped file, which the commit removes whole.
+    // A directory is skipped only if every read of the input rejects it. All reads must get the
+    // same files, because only one of them reports the warnings. The read of an update's search is
+    // ignored, since it has no filters and would prevent all skipping. It need not see a skipped
+    // file, which the commit removes whole.
     const ofInput = [...new Set(reads)].filter(
       (read) => read.name === name && read.update !== 'search',
     );
@@ -120,7 +124,8 @@ class DirectoryJudge {
       const inRanges = found && this.#askForRanges(step, known, found);
       if (found === null || inRanges === null) return 'skip';
       obstacles.push({ ...inRanges, site: step.call.site });
-      // Later filters cannot justify skipping if this one has modified the row, or might count rows in its context.
+      // Later filters cannot justify skipping if this one has modified the row, or might count rows
+      // in its context.
       if (probe.hasModifiedRow || (found.cause !== 'accepts' && step.mayUseContext)) break;
     }
     const obstacle = obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0];
@@ -128,11 +133,15 @@ class DirectoryJudge {
     return obstacle;
   }
 
-  /** Returns null if a filter rejects all rows with the `known` values, and otherwise what it has done. */
+  /**
+   * Returns null if a filter rejects all rows with the `known` values, and otherwise what it has
+   * done.
+   */
   #ask(filter: LeadingFilter, probe: Probe, known: ReadonlyMap<string, unknown>): Unknown | null {
     let outcome = probe.call(filter, probe.rowWith(known));
     if (outcome === 'rejects' && probe.hasReadColumn) {
-      // Native code, such as `structuredClone`, sees the proxy as an empty object. So confirm with a plain object.
+      // Native code, such as `structuredClone`, sees the proxy as an empty object. So confirm with
+      // a plain object.
       outcome = probe.call(filter, probe.plainRowWith(known));
       if (outcome === 'rejects') return null;
       if (outcome === 'accepts') return { cause: 'row' }; // native code has looked into the row
@@ -141,8 +150,8 @@ class DirectoryJudge {
   }
 
   /**
-   * Asks a filter again after it has accessed a column without a known value, as `found` says. This time, such
-   * columns get stand-ins. The result is null only if the filter rejects every row.
+   * Asks a filter again after it has accessed a column without a known value, as `found` says. This
+   * time, such columns get stand-ins. The result is null only if the filter rejects every row.
    */
   #askForRanges(filter: LeadingFilter, known: KnownValues, found: Unknown): Unknown | null {
     const { f, compares } = filter;
@@ -163,7 +172,10 @@ class DirectoryJudge {
   }
 }
 
-/** Examples of records that are not objects: a truthy and a falsy value, where possible, of each other JSON type. */
+/**
+ * Examples of records that are not objects: a truthy and a falsy value, where possible, of each
+ * other JSON type.
+ */
 const NON_ROWS: readonly unknown[] = [null, false, true, 0, 1, '', 'text', Object.freeze([])];
 
 /** Whether the steps drop, or fail on, every record that is not an object. */
@@ -180,8 +192,8 @@ function rejectsNonRows(steps: readonly LeadingStep[], host: ProbeHost): boolean
 }
 
 /**
- * Returns true if a filter reads only properties that are undefined on every non-object record. Its result for such
- * records can then be tested with `NON_ROWS`.
+ * Returns true if a filter reads only properties that are undefined on every non-object record. Its
+ * result for such records can then be tested with `NON_ROWS`.
  */
 function seesOnlyType({ observes }: LeadingFilter): boolean {
   const isOfNonRow = (name: string): boolean =>

@@ -1,4 +1,5 @@
-// A file of a table is skipped by the ranges of its columns only if its filter rejects every value in them.
+// A file of a table is skipped by the ranges of its columns only if its filter rejects every value
+// in them.
 import { compileProgram, type ColumnRange } from '@lisping/core';
 import { parquet } from '@lisping/formats';
 import fc from 'fast-check';

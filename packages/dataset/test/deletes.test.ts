@@ -1,4 +1,5 @@
-// The operators that delete rows by name, and the analysis that tells them from those that merely drop rows.
+// The operators that delete rows by name, and the analysis that tells them from those that merely
+// drop rows.
 import { csv, hive, json, jsonLines, parquet } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { DELETE, fromRows, outputs, read, tryRead } from '../src/index.ts';
@@ -15,7 +16,8 @@ const groups = t.groupBy('k').sortBy('n');
 const skipping = { malformed: 'skip' } as const;
 
 describe('the inputs that a program carries', () => {
-  // `t:filter` means that `filter` may drop rows of `t`. An input that is only consulted is not shown.
+  // `t:filter` means that `filter` may drop rows of `t`. An input that is only consulted is not
+  // shown.
   // prettier-ignore
   test.each<[string, Program, string]>([
     ['steps that keep every row', t.map(same).updateWhere(isLarge, same).cache().sortBy('k').expect('large', isLarge).select('k', 'n').drop('n'), 't'],

@@ -1,4 +1,5 @@
-// An error about a value that a row or a key cannot hold names the value's path, wherever the value is found.
+// An error about a value that a row or a key cannot hold names the value's path, wherever the value
+// is found.
 import { csv, jsonLines, parquet } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import { fromRows } from '../src/index.ts';

@@ -70,7 +70,9 @@ describe('a join', () => {
   /** The table of a broadcast may take 4,000 bytes, which is about 20 rows. */
   const SMALL = { optimize: true, taskMemoryBytes: 8000 };
 
-  /** The union keeps a join from being written at once, so that the memory of the engine decides. */
+  /**
+   * The union keeps a join from being written at once, so that the memory of the engine decides.
+   */
   async function strategiesOf<T>(
     rows: Dataset<T>,
     inputs: Record<string, string[]>,

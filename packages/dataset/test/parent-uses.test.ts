@@ -1,4 +1,5 @@
-// Puts the two mistakes that Lisping finds in a function's source into every place that takes a function of rows.
+// Puts the two mistakes that Lisping finds in a function's source into every place that takes a
+// function of rows.
 import { compileProgram, decimal, type Decimal } from '@lisping/core';
 import { csv } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';

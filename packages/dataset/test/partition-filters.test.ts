@@ -14,7 +14,10 @@ type Row = Readonly<Record<string, unknown>>;
 type Filter = (row: Row, context: RowContext) => boolean;
 type Rows = Dataset<Row>;
 
-/** Returns the skipped directories, after it has compared the answer with that of a run of everything. */
+/**
+ * Returns the skipped directories, after it has compared the answer with that of a run of
+ * everything.
+ */
 async function skippedBy(
   results: Rows | readonly Rows[],
   table: Table,

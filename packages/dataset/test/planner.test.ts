@@ -1,4 +1,5 @@
-// Tests how the planner cuts a plan into passes: what it fuses, stores, counts and validates, and what forbids each.
+// Tests how the planner cuts a plan into passes: what it fuses, stores, counts and validates, and
+// what forbids each.
 import { compileProgram, outlineProgram } from '@lisping/core';
 import { csv, jsonLines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
@@ -30,8 +31,9 @@ const SHUFFLE = { broadcast: false };
 const passesOf = (program: Program): Pass[] => listPasses(planPasses(rewrite(program, {})));
 
 /**
- * Shows each pass as its default branches and its reduce, such as `t filter + #0 | distinct map`. `#0` is the output of
- * the first pass, and `*` marks a source or a step whose counters another branch reports. A loop is a nested list.
+ * Shows each pass as its default branches and its reduce, such as `t filter + #0 | distinct map`.
+ * `#0` is the output of the first pass, and `*` marks a source or a step whose counters another
+ * branch reports. A loop is a nested list.
  */
 function showPasses(program: Program, context = {}): unknown[] {
   const whole = planPasses(rewrite(program, context));

@@ -1,4 +1,5 @@
-// Which filters and joins let the Parquet reader drop rows. The random programs check the answers more widely.
+// Which filters and joins let the Parquet reader drop rows. The random programs check the answers
+// more widely.
 import { adaptParsers, type InputBytes } from '@lisping/core';
 import { parquet } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
-// What `tryRead` and `tryMap` reject, and how it prints. The random programs test them with other operators.
+// What `tryRead` and `tryMap` reject, and how it prints. The random programs test them with other
+// operators.
 import { decimal, type InputFormat } from '@lisping/core';
 import { csv, jsonLines, lines } from '@lisping/formats';
 import fc from 'fast-check';

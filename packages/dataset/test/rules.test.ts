@@ -1,5 +1,6 @@
-// Tests each rule on plans: where it applies, and where exactly one of its conditions forbids it. The random programs
-// show that a rewrite keeps the rows, but seldom reach the edge of a condition, and do not notice a missing rewrite.
+// Tests each rule on plans: where it applies, and where exactly one of its conditions forbids it.
+// The random programs show that a rewrite keeps the rows, but seldom reach the edge of a condition,
+// and do not notice a missing rewrite.
 import { WHOLE, type Projection } from '@lisping/core';
 import { csv, jsonLines, lines, parquet } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
-// Which rows `sample` keeps, and how often `cache` computes them. The random programs test the rest.
+// Which rows `sample` keeps, and how often `cache` computes them. The random programs test the
+// rest.
 import { lines } from '@lisping/formats';
 import { expect, test, vi } from 'vitest';
 import { outputs, read, type Dataset } from '../src/index.ts';

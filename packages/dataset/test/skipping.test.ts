@@ -1,5 +1,5 @@
-// Skipping row groups, stripes and partitions in a task never changes the rows or the counters (ADR 102).
-// FC_RUNS sets the number of random cases.
+// Skipping row groups, stripes and partitions in a task never changes the rows or the counters
+// (ADR 102). FC_RUNS sets the number of random cases.
 import { readFileSync } from 'node:fs';
 import type { InputBytes, InputFormat, OutputFormat, TableFile } from '@lisping/core';
 import { csv, hive, jsonLines, orc, parquet } from '@lisping/formats';
@@ -126,7 +126,10 @@ function filterFrom(body: string): Step {
   return Object.assign(step, { toString: () => body });
 }
 
-/** `condition` names a column as in `row.id`. `{5}` is a computed constant, which is 5 only in the tasks. */
+/**
+ * `condition` names a column as in `row.id`. `{5}` is a computed constant, which is 5 only in the
+ * tasks.
+ */
 function filterBy(condition: string, destructures = false): Step {
   const columns = new Set(condition.match(/(?<=row\.)\w+/g));
   const text = destructures
@@ -307,7 +310,10 @@ const combine = (side: fc.Arbitrary<string>): fc.Arbitrary<string> =>
     side,
     fc.tuple(side, fc.constantFrom('&&', '||'), side).map((texts) => `(${texts.join(' ')})`),
   );
-/** A lone test of a time meets the bounds of adjusted values far more often than a random condition does. */
+/**
+ * A lone test of a time meets the bounds of adjusted values far more often than a random condition
+ * does.
+ */
 const timeCondition = fc
   .tuple(fc.constantFrom('row.day', 'row.at'), operator, day, clock)
   .map(([column, sign, ...texts]) => `${column} ${sign} '${texts.join('')}'`);

@@ -1,4 +1,5 @@
-// Tests that a sort fills its parts evenly, with enough rows for the sample to leave most of them out.
+// Tests that a sort fills its parts evenly, with enough rows for the sample to leave most of them
+// out.
 import { csv, lines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { read } from '../src/index.ts';

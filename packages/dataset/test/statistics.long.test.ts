@@ -21,7 +21,9 @@ beforeAll(async () => {
   );
 });
 
-/** Runs in one task, and with the rows reversed in many that spill. Both must give the same bytes. */
+/**
+ * Runs in one task, and with the rows reversed in many that spill. Both must give the same bytes.
+ */
 async function statistics(
   count: 'countDistinct' | 'approxCountDistinct',
   quantile: 'quantile' | 'approxQuantile',

@@ -5,7 +5,10 @@ import { expect, test } from 'vitest';
 import { read } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
-/** Each of 200 rows occurs three times. The one with `k` = 1 alone fills the memory for collected rows. */
+/**
+ * Each of 200 rows occurs three times. The one with `k` = 1 alone fills the memory for collected
+ * rows.
+ */
 const ROWS = Array.from({ length: 600 }, (_, at) => {
   const k = (at * 37) % 200;
   return { k, note: 'é'.repeat(k === 1 ? 10_000 : 1) };

@@ -1,5 +1,5 @@
-// A join whose rows reach an output without another shuffle. Its strategy shows in the output, so it must be
-// the same on every engine (ADR 66).
+// A join whose rows reach an output without another shuffle. Its strategy shows in the output, so
+// it must be the same on every engine (ADR 66).
 import { csv } from '@lisping/formats';
 import { expect, test } from 'vitest';
 import { read } from '../src/index.ts';
@@ -27,7 +27,10 @@ const ENGINES = [
   { taskMemoryBytes: 1e6, hasCounters: false },
 ];
 
-/** Runs a program on several engines, which must write the same parts. Describes the passes on the first. */
+/**
+ * Runs a program on several engines, which must write the same parts. Describes the passes on the
+ * first.
+ */
 async function passesOf(
   program: unknown,
   inputs: Record<string, string[]>,

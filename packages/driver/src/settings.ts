@@ -1,5 +1,6 @@
-// The settings that every command gives to the driver. They are resolved once, and then passed around as one object.
-// The identity of a run, its replay record and the printed commands are all derived from the `SETTINGS` table.
+// The settings that every command gives to the driver. They are resolved once, and then passed
+// around as one object. The identity of a run, its replay record and the printed commands are all
+// derived from the `SETTINGS` table.
 import {
   compareStrings,
   isReservedName,
@@ -19,46 +20,60 @@ import { toLocation } from '@lisping/io';
 
 type Named = Readonly<Record<string, string>>;
 
-/** The options that `run()`, `submit()` and `simulate()` share. `check()` has all but `parts` and `splitBytes`. */
+/**
+ * The options that `run()`, `submit()` and `simulate()` share. `check()` has all but `parts` and
+ * `splitBytes`.
+ */
 export interface SettingOptions {
   /** Reads the subdirectories of input directories, to any depth. [default: false] */
   readonly recursive?: boolean | undefined;
   /**
-   * The number of reduce tasks, unless the job sets `reduces`.
-   * [default: 1, or for a dataset one per 256 MiB that a pass reads, up to 1,000, and more for a small output]
+   * The number of reduce tasks, unless the job sets `reduces`. [default: 1, or for a dataset one
+   * per 256 MiB that a pass reads, up to 1,000, and more for a small output]
    */
   readonly reduces?: number | undefined;
   /**
    * The number of parts of each output of a dataset. It does not affect intermediate passes.
-   * [default: 1, 2, 4, 8 or 16 for up to 64 MiB of rows each, then one per 256 MiB up to 1,000, and then per GiB]
+   * [default: 1, 2, 4, 8 or 16 for up to 64 MiB of rows each, then one per 256 MiB up to 1,000, and
+   * then per GiB]
    */
   readonly parts?: number | undefined;
-  /** The size of an input split in bytes. [default: the HDFS block size, or 128 MiB; a dataset may choose less] */
+  /**
+   * The size of an input split in bytes. [default: the HDFS block size, or 128 MiB; a dataset may
+   * choose less]
+   */
   readonly splitBytes?: number | undefined;
   /** The values for `context.parameter()`. A name must not start with `lisping.`. */
   readonly parameters?: Readonly<Record<string, string>> | undefined;
   /** The side files for `context.file()`: a local path or a URL for each name. */
   readonly files?: Readonly<Record<string, string>> | undefined;
   /**
-   * Environment variables for the tasks of a job file. For tasks on this machine, `TZ` must be the zone of
-   * the calling process. [default: `{ TZ: 'UTC' }`]
+   * Environment variables for the tasks of a job file. For tasks on this machine, `TZ` must be the
+   * zone of the calling process. [default: `{ TZ: 'UTC' }`]
    */
   readonly env?: Readonly<Record<string, string>> | undefined;
-  /** Lets a dataset program skip unused columns and partitions, and choose broadcasts. [default: true] */
+  /**
+   * Lets a dataset program skip unused columns and partitions, and choose broadcasts.
+   * [default: true]
+   */
   readonly optimize?: boolean | undefined;
   /**
-   * Fails with `LISPING_E_STRICT`, and leaves no output, if a warning says that the output may be wrong.
-   * [default: false]
+   * Fails with `LISPING_E_STRICT`, and leaves no output, if a warning says that the output may be
+   * wrong. [default: false]
    */
   readonly strict?: boolean | undefined;
   /**
-   * The codes of the warnings that fail neither `strict` nor a test, such as `['LISPING_W_EMPTY_OUTPUT']`. The result still has
-   * these warnings. An unknown code fails with `LISPING_E_USAGE`. [default: none]
+   * The codes of the warnings that fail neither `strict` nor a test, such as
+   * `['LISPING_W_EMPTY_OUTPUT']`. The result still has these warnings. An unknown code fails with
+   * `LISPING_E_USAGE`. [default: none]
    */
   readonly allow?: readonly WarningCode[] | undefined;
 }
 
-/** The `SettingOptions` with their defaults applied. For a number that is null, the driver chooses the value. */
+/**
+ * The `SettingOptions` with their defaults applied. For a number that is null, the driver chooses
+ * the value.
+ */
 export interface RunSettings {
   readonly recursive: boolean;
   readonly reduces: number | null;
@@ -72,8 +87,8 @@ export interface RunSettings {
   readonly strict: boolean;
   readonly allow: readonly WarningCode[];
   /**
-   * The start time and the random seed with which the job file is evaluated. The user cannot set them. A run that
-   * continues an earlier one uses the values of that run.
+   * The start time and the random seed with which the job file is evaluated. The user cannot set
+   * them. A run that continues an earlier one uses the values of that run.
    */
   readonly loading: EvaluationConditions;
 }
@@ -81,12 +96,17 @@ export interface RunSettings {
 type SettingName = keyof SettingOptions;
 
 interface Setting<Value> {
-  /** The flag without its leading dashes. The flag of a boolean setting selects the opposite of the default. */
+  /**
+   * The flag without its leading dashes. The flag of a boolean setting selects the opposite of the
+   * default.
+   */
   readonly flag: string;
   readonly default: Value;
 }
 
-/** The flag and the default of each setting, in the order in which printed commands list the flags. */
+/**
+ * The flag and the default of each setting, in the order in which printed commands list the flags.
+ */
 const SETTINGS: { readonly [Name in SettingName]: Setting<RunSettings[Name]> } = {
   recursive: { flag: 'recursive', default: false },
   reduces: { flag: 'reduces', default: null },
@@ -103,9 +123,9 @@ const SETTINGS: { readonly [Name in SettingName]: Setting<RunSettings[Name]> } =
 const NAMES = Object.keys(SETTINGS) as SettingName[]; // the keys of a literal
 
 /**
- * The settings that are not part of a run's identity, the values that decide whether two runs are the same, as
- * resuming requires. `recursive` and `files` only select files, and the identity includes the files themselves.
- * `strict` and `allow` do not change the output.
+ * The settings that are not part of a run's identity, the values that decide whether two runs are
+ * the same, as resuming requires. `recursive` and `files` only select files, and the identity
+ * includes the files themselves. `strict` and `allow` do not change the output.
  */
 const NOT_IDENTIFYING = ['recursive', 'files', 'strict', 'allow'] as const;
 
@@ -118,9 +138,11 @@ export type IdentifyingSettings = Pick<
 export type WithSettings<Options> = Omit<Options, SettingName> & { readonly settings: RunSettings };
 
 /**
- * Returns the settings in `options`, with the defaults applied. Other members of `options` are ignored.
+ * Returns the settings in `options`, with the defaults applied. Other members of `options` are
+ * ignored.
  *
- * @throws `LISPING_E_USAGE` for a reserved parameter, an unknown warning code, or an invalid variable or time zone.
+ * @throws `LISPING_E_USAGE` for a reserved parameter, an unknown warning code, or an invalid
+ * variable or time zone.
  */
 export function resolveSettings(options: SettingOptions | Partial<RunSettings> = {}): RunSettings {
   const entries = NAMES.map((name) => [name, options[name] ?? SETTINGS[name].default]);
@@ -155,12 +177,18 @@ class Restart extends Error {
   }
 }
 
-/** Abandons a run before its first pass, because the job file must be evaluated again with other settings. */
+/**
+ * Abandons a run before its first pass, because the job file must be evaluated again with other
+ * settings.
+ */
 export function restartWith(changes: Partial<RunSettings>): never {
   throw new Restart(changes);
 }
 
-/** Calls `start`, which evaluates a program and runs it, and calls it again after each `restartWith`. */
+/**
+ * Calls `start`, which evaluates a program and runs it, and calls it again after each
+ * `restartWith`.
+ */
 export async function withRestarts<Options extends { readonly settings: RunSettings }, T>(
   options: Options,
   start: (options: Options) => Promise<T>,
@@ -179,7 +207,9 @@ export function environmentOf(
   return { ...jobEnvironment(env, local), loading };
 }
 
-/** Resolves the settings among the options of a public function. Throws as `resolveSettings` does. */
+/**
+ * Resolves the settings among the options of a public function. Throws as `resolveSettings` does.
+ */
 export function withSettings<const Options extends object>(
   options: Options & SettingOptions,
 ): WithSettings<Options> {

@@ -1,4 +1,5 @@
-// Tests how the driver binds paths to the inputs of a program, lists them and warns of them, on files in memory.
+// Tests how the driver binds paths to the inputs of a program, lists them and warns of them, on
+// files in memory.
 import { createAnalyzer } from '@lisping/bundle/analysis';
 import { compileProgram, counterOf, type PartitionVerdict } from '@lisping/core';
 import { fromRows, type Dataset } from '@lisping/dataset';

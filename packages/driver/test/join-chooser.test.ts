@@ -1,5 +1,6 @@
-// Tests each threshold and condition by which the driver chooses the strategy of a join, on both of its sides.
-// `planning/joins/chooser.ts` defines the terms. Sizes are in MiB. By default, a task has room for a table of 50.
+// Tests each threshold and condition by which the driver chooses the strategy of a join, on both of
+// its sides. `planning/joins/chooser.ts` defines the terms. Sizes are in MiB. By default, a task
+// has room for a table of 50.
 import { instructionsIn, type JoinSide } from '@lisping/core';
 import { read, type Dataset } from '@lisping/dataset';
 import type { PassPlan } from '@lisping/driver';
@@ -22,7 +23,10 @@ const counted = <T>(rows: Dataset<T>) => rows.aggregate((each) => ({ rows: each.
 const HUGE = 8192;
 const CHEAP_PASSES = { parallelism: 1 };
 
-/** The report of each trial, by its side, and of any other pass, by its role. A table is huge by default. */
+/**
+ * The report of each trial, by its side, and of any other pass, by its role. A table is huge by
+ * default.
+ */
 type Reports = Partial<Record<JoinSide | PassPlan['role'], Report>>;
 type Options = DryRunOptions & { readonly reports?: Reports };
 type Inputs = Parameters<typeof dryRun>[1];
@@ -40,7 +44,10 @@ function showTrial(plan: PassPlan): string {
   return `${plan.hasReduce ? 'exact' : inexact} ${sideOfTrial(plan)} ${Math.round(bytes / MIB)}`;
 }
 
-/** Shows the trials and merges of a run, and then its choices, such as `full other 50 → broadcast second`. */
+/**
+ * Shows the trials and merges of a run, and then its choices, such as
+ * `full other 50 → broadcast second`.
+ */
 async function decisions(program: unknown, inputs: Inputs, options?: Options): Promise<string> {
   const { plans, summary } = await run(program, inputs, options);
   const passes = plans

@@ -1,4 +1,5 @@
-// Tests further plans for many small files. Listing those takes most of the time, and large-plans.long.test.ts does it once.
+// Tests further plans for many small files. Listing those takes most of the time, and
+// large-plans.long.test.ts does it once.
 import { test } from 'vitest';
 import { expectPlan, SMALL_FILES } from './support/large-tables.ts';
 

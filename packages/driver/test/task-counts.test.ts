@@ -1,5 +1,5 @@
-// Tests each threshold and condition by which the driver chooses the splits, the reduce tasks and the samples of a
-// dataset's passes, and the rounds of its loops. Sizes are in MiB.
+// Tests each threshold and condition by which the driver chooses the splits, the reduce tasks and
+// the samples of a dataset's passes, and the rounds of its loops. Sizes are in MiB.
 import { createWarning, instructionsIn, LispingError, splitLength } from '@lisping/core';
 import { outputs, read, type Dataset } from '@lisping/dataset';
 import { DISCARDED, isDiscardable, stepsMax, type PassPlan } from '@lisping/driver';
@@ -235,7 +235,10 @@ describe('a tentative pass', () => {
 describe('a loop', () => {
   const converging = t.iterate(grouped, { maxIterations: 3, changes: (_, next) => totals(next) });
 
-  /** Returns the number of rounds, if the changes are empty from round `last` on. Until then, one of two parts has some. */
+  /**
+   * Returns the number of rounds, if the changes are empty from round `last` on. Until then, one of
+   * two parts has some.
+   */
   async function roundsUntil(last: number, request: DryRunOptions['request'] = {}) {
     const report = ({ pass, hasCombine, step }: PassPlan): Report => {
       if (!hasCombine) return {};

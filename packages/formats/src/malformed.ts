@@ -19,9 +19,15 @@ export interface MalformedOption {
 
 /** A record that cannot be parsed. */
 export interface MalformedRecord {
-  /** Says what is wrong, but not where. It must depend only on the record, since `tryRead()` writes it. */
+  /**
+   * Says what is wrong, but not where. It must depend only on the record, since `tryRead()` writes
+   * it.
+   */
   readonly problem: string;
-  /** More about the problem, shown after the file and offset. Like `problem`, it must depend only on the record. */
+  /**
+   * More about the problem, shown after the file and offset. Like `problem`, it must depend only on
+   * the record.
+   */
   readonly detail?: string;
   readonly record: Omit<RecordRef, 'kind'>;
   /** The line on which the record starts, counted from 1, if the format knows it. */

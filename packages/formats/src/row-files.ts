@@ -1,5 +1,6 @@
-// Rows in memory, which a test passes in place of an input's files. They travel as a file with one encoded row
-// per line, so that every engine can read them. The file's name tells it from those in the input's own format.
+// Rows in memory, which a test passes in place of an input's files. They travel as a file with one
+// encoded row per line, so that every engine can read them. The file's name tells it from those in
+// the input's own format.
 import {
   describeValue,
   InvalidValueError,
@@ -31,7 +32,10 @@ export function createRowFile(
   return { path, bytes: Buffer.from(Array.from(rows, toLine).join('')) };
 }
 
-/** Returns the name of an input's row file, and a function that encodes its next row. It throws as `createRowFile` does. */
+/**
+ * Returns the name of an input's row file, and a function that encodes its next row. It throws as
+ * `createRowFile` does.
+ */
 export function createRowFileWriter(input: string): {
   readonly path: string;
   readonly toLine: (row: unknown) => string;
@@ -51,7 +55,10 @@ export function createRowFileWriter(input: string): {
   return { path, toLine };
 }
 
-/** Returns a format that also reads row files. It checks their rows against its schema, if it has one. */
+/**
+ * Returns a format that also reads row files. It checks their rows against its schema, if it has
+ * one.
+ */
 export function withRowFiles(format: InputFormat<unknown>): InputFormat<unknown> {
   const { table } = format;
   const select = table?.select;
@@ -71,7 +78,10 @@ export function withRowFiles(format: InputFormat<unknown>): InputFormat<unknown>
   });
 }
 
-/** Returns the format that decides where a file can be divided. A row file has lines and no header, whatever its input's format. */
+/**
+ * Returns the format that decides where a file can be divided. A row file has lines and no header,
+ * whatever its input's format.
+ */
 export function layoutOf(
   format: InputFormat<unknown>,
   path: string,

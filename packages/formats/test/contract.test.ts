@@ -32,7 +32,10 @@ test('the hint for an invalid input names every format', () => {
 });
 
 const schema = { id: 'int', shop: 'string?' } as const;
-/** The partition column comes first, so that the others have different positions in the schema and in the file. */
+/**
+ * The partition column comes first, so that the others have different positions in the schema and
+ * in the file.
+ */
 const PARTITIONED = { day: 'int?', ...schema } as const;
 
 const SALES: Content = {
@@ -74,7 +77,8 @@ function parse(
 describe.each(Object.entries(SCHEMA_FORMATS))('%s', (_, { create, write, isPositional }) => {
   const createFormat = (options: Options) => create(options, Object.keys(SALES.columns));
 
-  // If only the reader refused the type, a program would fail or not depending on whether the column is pruned.
+  // If only the reader refused the type, a program would fail or not depending on whether the
+  // column is pruned.
   test('either refuses a nested type when it is created, or opens a file with it', () => {
     const codeOf = (action: () => unknown): unknown => {
       try {
@@ -122,7 +126,8 @@ describe.each(Object.entries(SCHEMA_FORMATS))('%s', (_, { create, write, isPosit
       expect(allRecords(reads)).toEqual(parse(format, file()).records);
       expect(reads.flatMap(({ warnings }) => warnings)).toEqual([]);
       expect(reads.filter(({ records }) => records.length > 0).length > 1).toBe(format.splittable);
-      // By Hadoop's rule, a split has the record at its end, and not the one at its start. A planned split is exact.
+      // By Hadoop's rule, a split has the record at its end, and not the one at its start. A
+      // planned split is exact.
       const shift = format.planSplits === undefined ? 1 : 0;
       for (const { split, records } of reads)
         for (const [, offset] of records)

@@ -1,10 +1,13 @@
-// Follows the hint of each conversion error in CSV literally, and checks the value that is then read.
+// Follows the hint of each conversion error in CSV literally, and checks the value that is then
+// read.
 import { decimal, isLispingError } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { allRecords, readSplits } from './support/read-splits.ts';
 import { csv, type CsvOptions, type Schema } from '../src/index.ts';
 
-/** Reads the column `v`. After an error, it makes the changes that the hint names, and reads again. */
+/**
+ * Reads the column `v`. After an error, it makes the changes that the hint names, and reads again.
+ */
 function follow(type: string, fields: string[], options: CsvOptions, hintsLeft: number): unknown[] {
   const schema = { v: type, other: 'string' } as Schema;
   const bytes = Buffer.from(fields.map((field) => `${field};other\n`).join(''));

@@ -1,4 +1,5 @@
-// Tests the fast paths of CSV and JSON Lines under flags of Node: without code generation, and for retained memory.
+// Tests the fast paths of CSV and JSON Lines under flags of Node: without code generation, and for
+// retained memory.
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 

@@ -43,7 +43,9 @@ function snapshot(value: unknown): unknown {
   ];
 }
 
-/** Reads a file in chunks of the given sizes, which repeat. Returns everything that a job can see. */
+/**
+ * Reads a file in chunks of the given sizes, which repeat. Returns everything that a job can see.
+ */
 function read(format: InputFormat<unknown>, file: Buffer | string, sizes = [65_536]) {
   const bytes = Buffer.from(file);
   const records: string[] = [];

@@ -1,4 +1,5 @@
-// Reads the files that Hive's serdes have written in New York. testdata/hive/write.py has their rows as SQL.
+// Reads the files that Hive's serdes have written in New York. testdata/hive/write.py has their
+// rows as SQL.
 import { readFileSync } from 'node:fs';
 import { decimal, isDecimal, type InputFormat } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
@@ -160,7 +161,10 @@ describe('times', () => {
     expect(rows[0]).toEqual({ since: '0000-12-30' });
   });
 
-  /** Adds an entry to the metadata of an Avro file. A count or a short length is stored as twice its value. */
+  /**
+   * Adds an entry to the metadata of an Avro file. A count or a short length is stored as twice its
+   * value.
+   */
   function withProperty(file: Buffer, key: string, value: string): Buffer {
     const sized = (text: string): string => String.fromCharCode(2 * text.length) + text;
     const block = Buffer.from(`\x02${sized(key)}${sized(value)}`);

@@ -19,7 +19,10 @@ function readValues(...args: Parameters<typeof read>): unknown[] {
   return read(...args).map(([value]) => value);
 }
 
-/** The model. A document is the longest prefix that `JSON.parse` accepts. Returns null for an invalid file. */
+/**
+ * The model. A document is the longest prefix that `JSON.parse` accepts. Returns null for an
+ * invalid file.
+ */
 function parseDocuments(text: string): unknown[] | null {
   if (/^[ \t\r\n]*$/.test(text)) return [];
   for (let end = text.length; end > 0; end--) {

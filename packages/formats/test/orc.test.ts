@@ -72,8 +72,9 @@ test('rounds no value without a schema', () => {
   });
 });
 
-// Java's writer changes the calendar in UTC, where the last Julian second of New York is already on October 15. So the
-// Gregorian file stores it exactly like a time on October 14, which Java's Gregorian reader returns too.
+// Java's writer changes the calendar in UTC, where the last Julian second of New York is already on
+// October 15. So the Gregorian file stores it exactly like a time on October 14, which Java's
+// Gregorian reader returns too.
 test.each([
   ['julian', '1582-10-04T23:59:59.000000'],
   ['gregorian', '1582-10-14T23:59:59.000000'],

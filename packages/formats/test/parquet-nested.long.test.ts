@@ -1,4 +1,5 @@
-// Exchanges Parquet files of random nested columns with DuckDB and pyarrow. FC_RUNS sets the number of cases.
+// Exchanges Parquet files of random nested columns with DuckDB and pyarrow. FC_RUNS sets the number
+// of cases.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDecimal } from '@lisping/core';
@@ -16,8 +17,8 @@ const timeout = 300_000 + 500 * numRuns;
 const root = useDirectory();
 
 /**
- * Copies `ours` with tiny pages of version 1, which may end within a row. It requires the same statistics in the copy,
- * and gives the rows as JSON.
+ * Copies `ours` with tiny pages of version 1, which may end within a row. It requires the same
+ * statistics in the copy, and gives the rows as JSON.
  */
 const COPY_WITH_PYARROW = `
 import datetime, json, pyarrow.parquet as pq
@@ -35,7 +36,10 @@ def plain(value):
 result = json.loads(json.dumps(table.to_pylist(), default=plain))
 `;
 
-/** Gives a value the form that `plain` gives it in Python. The copies check the digits that this rounds. */
+/**
+ * Gives a value the form that `plain` gives it in Python. The copies check the digits that this
+ * rounds.
+ */
 function asInPython(value: unknown): unknown {
   if (value instanceof Date) return value.toISOString().replace('Z', '000Z');
   if (value instanceof Uint8Array) return Buffer.from(value).toString('hex');

@@ -1,4 +1,5 @@
-// Writes and reads random nested columns, and compares the two ways to build their rows. FC_RUNS sets the number of cases.
+// Writes and reads random nested columns, and compares the two ways to build their rows. FC_RUNS
+// sets the number of cases.
 import { inspect } from 'node:util';
 import { type InputFormat } from '@lisping/core';
 import fc from 'fast-check';

@@ -1,5 +1,5 @@
-// Compares the conversion of whole Parquet pages with that of single values, and the decoder of runs
-// with hyparquet's. `FC_RUNS=100000` runs more cases.
+// Compares the conversion of whole Parquet pages with that of single values, and the decoder of
+// runs with hyparquet's. `FC_RUNS=100000` runs more cases.
 import fc from 'fast-check';
 import type { DecodedArray, SchemaElement } from 'hyparquet';
 import { ByteWriter } from 'hyparquet-writer';
@@ -71,7 +71,9 @@ const types = fc
   .constantFrom(...SCALAR_NAMES, 'decimal(18,2)', 'decimal(38,24)')
   .map((name) => parseScalar(name, 'x')!.type);
 
-/** Converts one value through its exact form, which needs no schema. Undefined if it does not fit. */
+/**
+ * Converts one value through its exact form, which needs no schema. Undefined if it does not fit.
+ */
 function plainValue(leaf: SchemaElement, type: ScalarType, physical: unknown): unknown {
   try {
     return convertValue(type, converterOf(leaf)(physical as never));

@@ -1,4 +1,5 @@
-// Compares the generated writer of Parquet rows with the plain path. FC_RUNS sets the number of cases.
+// Compares the generated writer of Parquet rows with the plain path. FC_RUNS sets the number of
+// cases.
 import { decimal, InvalidValueError, isStruct } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -30,7 +31,10 @@ function replacePart(value: unknown, [choice, ...rest]: readonly number[], odd: 
   return Array.isArray(value) ? entries.map(([, part]) => part) : Object.fromEntries(entries);
 }
 
-/** Returns the memory after each row, which decides where row groups end, and then the file or the error. */
+/**
+ * Returns the memory after each row, which decides where row groups end, and then the file or the
+ * error.
+ */
 function outcomeOf(
   schema: Schema,
   rows: readonly unknown[],

@@ -199,7 +199,8 @@ describe('input', () => {
   });
 
   test('verifies the checksum of a page', () => {
-    // DuckDB writes no checksums. This is Thrift for one page with one required INT32, and its footer.
+    // DuckDB writes no checksums. This is Thrift for one page with one required INT32, and its
+    // footer.
     const value = Buffer.from('2a000000', 'hex');
     const page = Buffer.from('15001508150815f3bea39302' + '1c1502150015061506' + '0000', 'hex');
     const size = (2 * (page.length + value.length)).toString(16);

@@ -1,5 +1,6 @@
-// The law of schemas: reading what was written gives the same rows, or the write fails. DuckDB must read
-// the same values and types from Parquet, and `lisping head` must print them. `FC_RUNS=20000` runs more cases.
+// The law of schemas: reading what was written gives the same rows, or the write fails. DuckDB must
+// read the same values and types from Parquet, and `lisping head` must print them. `FC_RUNS=20000`
+// runs more cases.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromUnscaled, isDecimal, type InputFormat, type OutputFormat } from '@lisping/core';
@@ -160,7 +161,10 @@ function models(depth: number): fc.Arbitrary<Model> {
   return maybeNull(fc.oneof(scalars, nested));
 }
 
-/** Enough rows are repeated for Parquet to use dictionaries. `partition` is the type of the column `p`. */
+/**
+ * Enough rows are repeated for Parquet to use dictionaries. `partition` is the type of the column
+ * `p`.
+ */
 function tables(depth: number) {
   return fc
     .tuple(fieldsOf(models(depth)), fc.option(models(0), { freq: 2 }))
@@ -183,7 +187,10 @@ interface WrittenFile {
   readonly rows: Row[];
 }
 
-/** Writes a file for each value of `p`, as `partitionBy` does. Returns null if the format refuses a row. */
+/**
+ * Writes a file for each value of `p`, as `partitionBy` does. Returns null if the format refuses a
+ * row.
+ */
 function write(format: OutputFormat<never>, rows: Row[]): WrittenFile[] | null {
   try {
     const type = format.typeOf?.('p');

@@ -154,7 +154,8 @@ describe('avro', () => {
 });
 
 describe('sequenceFile', () => {
-  // Each of the many compressed buffers needs a decoder of several MiB, so this file is read only once.
+  // Each of the many compressed buffers needs a decoder of several MiB, so this file is read only
+  // once.
   test('reads blocks that are compressed with bzip2', () => {
     expect(read(sequenceFile(), fileOf('words-block-bzip2.seq'), 333)).toStrictEqual(WORDS);
   });

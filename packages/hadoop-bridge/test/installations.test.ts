@@ -113,7 +113,9 @@ describe('files that name no ResourceManager', () => {
     });
   }
 
-  /** Starts a single node's ResourceManager, and returns a client's files that have only its port. */
+  /**
+   * Starts a single node's ResourceManager, and returns a client's files that have only its port.
+   */
   async function startLocal(ofClient: string): Promise<Properties> {
     const reply = {
       properties: [{ key: 'fs.defaultFS', value: SINGLE_NODE['fs.defaultFS'] }],

@@ -1,4 +1,5 @@
-// Stops a client at every one of its writes in turn. retries.long.test.ts tries a random sample of these cases.
+// Stops a client at every one of its writes in turn. retries.long.test.ts tries a random sample of
+// these cases.
 import { test } from 'vitest';
 import {
   checkRetry,

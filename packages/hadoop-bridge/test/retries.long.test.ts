@@ -1,5 +1,5 @@
-// Repeats a command of `lisping submit` on a stub cluster, after its client has died or while that is still running.
-// retries.test.ts has a few further cases, which `npm test` runs.
+// Repeats a command of `lisping submit` on a stub cluster, after its client has died or while that
+// is still running. retries.test.ts has a few further cases, which `npm test` runs.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isLispingError, job, pipeline, type LispingError } from '@lisping/core';
@@ -58,8 +58,9 @@ function restoreFirstVersion({ hdfs }: StubCluster): void {
 const writeCounts = new Map<Scenario, number>();
 
 /**
- * Runs `check` on random scenarios, with two random writes of the scenario's command. Neither is the first write, before
- * which a client has read nothing, so that its run would simply come after the other one.
+ * Runs `check` on random scenarios, with two random writes of the scenario's command. Neither is
+ * the first write, before which a client has read nothing, so that its run would simply come after
+ * the other one.
  */
 async function checkRandomWrites(
   scenarios: readonly Scenario[],

@@ -1,4 +1,5 @@
-// Repeats a command of `lisping submit` on a stub cluster. Each case takes several runs, so most are in retries.long.test.ts.
+// Repeats a command of `lisping submit` on a stub cluster. Each case takes several runs, so most
+// are in retries.long.test.ts.
 import { describe, expect, test } from 'vitest';
 import { runToEnd, runUntil } from './support/pausable-client.ts';
 import { useScenarios } from './support/scenarios.ts';

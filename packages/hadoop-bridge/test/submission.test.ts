@@ -1,5 +1,5 @@
-// Whole submissions to a stub cluster: what the tasks get, what is committed, and what remains after a failure, a kill
-// or a resumed run.
+// Whole submissions to a stub cluster: what the tasks get, what is committed, and what remains
+// after a failure, a kill or a resumed run.
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -518,7 +518,10 @@ describe('an interruption', () => {
 });
 
 describe('a run of two passes', () => {
-  /** Starts a run whose client loses contact during the second pass, and returns that pass's application. */
+  /**
+   * Starts a run whose client loses contact during the second pass, and returns that pass's
+   * application.
+   */
   async function loseSecondPass(cluster: StubCluster): Promise<StubApplication> {
     const { onRunning, intercept } = cluster;
     cluster.onRunning = (application) => {

@@ -1,4 +1,5 @@
-// The small decisions of a submission: its paths, queue and route, the files that it ships, and what it tells the user.
+// The small decisions of a submission: its paths, queue and route, the files that it ships, and
+// what it tells the user.
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -283,7 +284,8 @@ test.each([
   [{ sideFiles: { side: { size: 1 } } }, false],
 ])('a pass of 10 bytes with %j runs on a client that takes 10: %s', (change, runsThere) => {
   const plan = { step: 1, kind: 'dataset', files: [{ size: 10 }], sideFiles: {}, ...change };
-  expect(belongsOnClient(plan as unknown as PassPlan, 10)).toBe(runsThere); // the function reads no other member
+  // The function reads no other member.
+  expect(belongsOnClient(plan as unknown as PassPlan, 10)).toBe(runsThere);
 });
 
 test.each<[Interruption, boolean, string, string]>([
@@ -314,7 +316,8 @@ test('a warning without its description names the logs of the application that h
   const places = ['a', 'b', 'c', 'd', null].map(
     (application) => ({ ranOn: 'yarn', application, reused: false }) as const,
   );
-  const { warnings, applications } = withPlaces(summary as unknown as RunSummary, places); // it reads no other member
+  // It reads no other member.
+  const { warnings, applications } = withPlaces(summary as unknown as RunSummary, places);
   expect(warnings.map(({ hint }) => hint.match(/-applicationId \w+/g))).toEqual([
     null,
     ['-applicationId d'],

@@ -14,14 +14,14 @@ interface ConnectorOptions extends NamedClusters {
 }
 
 /**
- * A prefix that marks delegated credentials as the user's own token, from LISPING_HDFS_TOKEN. Lisping cancels the
- * tokens that it has requested itself, but must not cancel that one.
+ * A prefix that marks delegated credentials as the user's own token, from LISPING_HDFS_TOKEN.
+ * Lisping cancels the tokens that it has requested itself, but must not cancel that one.
  */
 const BORROWED = '=';
 
 /**
- * Returns the function that connects one run to its clusters. Credentials are a delegation token. A cluster that the
- * user has not named gets none, and no Kerberos ticket (ADR 90).
+ * Returns the function that connects one run to its clusters. Credentials are a delegation token. A
+ * cluster that the user has not named gets none, and no Kerberos ticket (ADR 90).
  *
  * @example
  * const files = new FileSystems(hdfsConnector({ nameNode, namedOrigins, environment: process.env, onWait }));
@@ -32,8 +32,8 @@ export function hdfsConnector({ onWait, ...clusters }: ConnectorOptions): Connec
     const options = { ...resolve(`${origin}/`).options, onWait };
     const token = credentials?.slice(credentials.startsWith(BORROWED) ? BORROWED.length : 0);
     const connect = await selectClient(clusters.environment);
-    // Credentials from another machine imply trust, since that machine delegates them only for clusters that its user
-    // has named.
+    // Credentials from another machine imply trust, since that machine delegates them only for
+    // clusters that its user has named.
     const isTrusted = credentials !== null || areNamed(options.nameNodes, clusters);
     if (!isTrusted) return hdfsFileSystem(connect({ ...options, isUntrusted: true }));
     return {

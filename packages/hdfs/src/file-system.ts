@@ -69,8 +69,8 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
     },
 
     async deleteAtMostOnce(location) {
-      // A retried DELETE could remove a new file that another client has created. So rename the file first: a rename is
-      // retried only while the source is still the same file.
+      // A retried DELETE could remove a new file that another client has created. So rename the
+      // file first: a rename is retried only while the source is still the same file.
       const aside = temporaryPathIn(parentOf(pathOf(location)));
       await hdfs.rename(pathOf(location), aside);
       await hdfs.delete(aside);

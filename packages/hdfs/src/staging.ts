@@ -37,9 +37,9 @@ export async function hdfsStaging(
 }
 
 /**
- * Creates the directory `name` for the files of a run, which only this user can read, and returns its path.
- * The name must be unique. If `output` exists, the directory is created in it and then moved next to it, so that
- * its files inherit the table's group and default ACL.
+ * Creates the directory `name` for the files of a run, which only this user can read, and returns
+ * its path. The name must be unique. If `output` exists, the directory is created in it and then
+ * moved next to it, so that its files inherit the table's group and default ACL.
  */
 export async function createWorkspace(hdfs: Hdfs, output: string, name: string): Promise<string> {
   const beside = childOf(parentOf(output), name);
@@ -54,8 +54,8 @@ export async function createWorkspace(hdfs: Hdfs, output: string, name: string):
     await hdfs.rename(inside, beside);
     return beside;
   } catch (error) {
-    // The move out of the output can fail: a user may own a table but not its parent, or the table may be an encryption
-    // zone. The workspace then stays inside.
+    // The move out of the output can fail: a user may own a table but not its parent, or the table
+    // may be an encryption zone. The workspace then stays inside.
     if (!isLispingError(error) || !(await exists(hdfs, inside))) throw error;
     return inside;
   }

@@ -1,5 +1,5 @@
-// The rest of the conformance suite: the known failures of the npm package, which must keep failing, and the cases that
-// are the same through HttpFS and over TLS as on a plain HDFS.
+// The rest of the conformance suite: the known failures of the npm package, which must keep
+// failing, and the cases that are the same through HttpFS and over TLS as on a plain HDFS.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, test } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';

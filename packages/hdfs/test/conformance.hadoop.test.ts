@@ -1,5 +1,6 @@
-// Runs the conformance suite on both HDFS clients, against a real HDFS behind the fault proxy. The npm package's known
-// failures are in conformance.full.test.ts, because many of them wait for a timeout.
+// Runs the conformance suite on both HDFS clients, against a real HDFS behind the fault proxy. The
+// npm package's known failures are in conformance.full.test.ts, because many of them wait for a
+// timeout.
 import { describe, expect, test } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
 import { NPM_WEBHDFS_FAILURES } from './support/conformance/npm-webhdfs-failures.ts';

@@ -10,7 +10,10 @@ const NO_NODE = '{"RemoteException":{"exception":"IOException","message":"No act
 
 afterEach(() => void vi.restoreAllMocks());
 
-/** Returns a function that reads while one DataNode is dead, and lists the DataNodes that it has tried. */
+/**
+ * Returns a function that reads while one DataNode is dead, and lists the DataNodes that it has
+ * tried.
+ */
 async function createReader(): Promise<(dead: string) => Promise<string[]>> {
   const nameNode = await serve((url) => {
     const host = [FIRST, SECOND].find((address) => !url.includes(address));

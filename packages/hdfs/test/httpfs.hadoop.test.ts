@@ -1,5 +1,5 @@
-// Runs the conformance cases that differ on a gateway against a real HttpFS behind the fault proxy. It also tests
-// delegation tokens, which HttpFS issues without Kerberos.
+// Runs the conformance cases that differ on a gateway against a real HttpFS behind the fault proxy.
+// It also tests delegation tokens, which HttpFS issues without Kerberos.
 import { describe, expect, test } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
 import { CONFORMANCE_CASES } from './support/conformance/index.ts';

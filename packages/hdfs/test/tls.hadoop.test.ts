@@ -1,5 +1,5 @@
-// Certificates, redirects, and the conformance cases that interrupt a transfer, over TLS. The fault proxy terminates
-// TLS with a self-signed certificate.
+// Certificates, redirects, and the conformance cases that interrupt a transfer, over TLS. The fault
+// proxy terminates TLS with a self-signed certificate.
 import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { beforeAll, describe, expect, test } from 'vitest';

@@ -1,7 +1,9 @@
-// Publishes a task's current record or key in shared memory. Another thread can read it while the job
-// is stuck in a loop, and after it has run out of memory.
+// Publishes a task's current record or key in shared memory. Another thread can read it while the
+// job is stuck in a loop, and after it has run out of memory.
 
-/** Tracks the input position. It is updated before `map` is called, since `map` may never return. */
+/**
+ * Tracks the input position. It is updated before `map` is called, since `map` may never return.
+ */
 export interface CurrentRecord {
   /** A map task starts reading `input`, or a task has finished if it is null. */
   readonly begin: (input: string | null) => void;
@@ -40,8 +42,9 @@ export function createRecordWriter(shared: SharedRecord): CurrentRecord {
 }
 
 /**
- * Describes the current record or key. It takes no lock, so the path and offset may briefly disagree.
- * Hadoop's heartbeat runs it from its source text, so it must not refer to anything outside.
+ * Describes the current record or key. It takes no lock, so the path and offset may briefly
+ * disagree. Hadoop's heartbeat runs it from its source text, so it must not refer to anything
+ * outside.
  */
 export function describeSharedRecord(shared: SharedRecord): string | null {
   const [offset = -1, length = 0] = new Float64Array(shared, 0, 2);

@@ -7,7 +7,10 @@ export function defaultOf(module: unknown): unknown {
     : undefined;
 }
 
-/** Returns the real export of a job that tsc compiled to CommonJS, which an ES module sees at `default.default`. */
+/**
+ * Returns the real export of a job that tsc compiled to CommonJS, which an ES module sees at
+ * `default.default`.
+ */
 export function unwrapTranspiled(exported: unknown): unknown {
   const isTranspiled =
     typeof exported === 'object' && exported !== null && '__esModule' in exported;

@@ -1,5 +1,6 @@
-// Gives a program the same time and the same random numbers whenever it is evaluated during one run (ADR 85). Each task
-// evaluates the job file anew, so a top-level `const cutoff = Date.now()` would otherwise differ between tasks.
+// Gives a program the same time and the same random numbers whenever it is evaluated during one run
+// (ADR 85). Each task evaluates the job file anew, so a top-level `const cutoff = Date.now()` would
+// otherwise differ between tasks.
 import crypto from 'node:crypto';
 import { FixedSources } from './fixed-sources.ts';
 import { interceptMath, substituteSources } from './impure-sources.ts';
@@ -8,7 +9,9 @@ import { interceptMath, substituteSources } from './impure-sources.ts';
 export interface EvaluationConditions {
   /** The start of the run, in milliseconds since 1970. */
   readonly time: number;
-  /** The seed of the random numbers. It must be kept secret, since the program may use them as keys. */
+  /**
+   * The seed of the random numbers. It must be kept secret, since the program may use them as keys.
+   */
   readonly seed: string;
 }
 
@@ -28,7 +31,10 @@ export class Evaluation {
     this.#sources = conditions && new FixedSources(conditions.time, conditions.seed);
   }
 
-  /** The stacks of the first calls with which the program has read the clock or drawn a random number. */
+  /**
+   * The stacks of the first calls with which the program has read the clock or drawn a random
+   * number.
+   */
   get uses(): readonly Error[] {
     return this.#sources?.uses ?? [];
   }

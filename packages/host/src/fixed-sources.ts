@@ -1,4 +1,5 @@
-// A fixed clock, and random numbers that a seed determines, in each form that `Math` and `crypto` offer.
+// A fixed clock, and random numbers that a seed determines, in each form that `Math` and `crypto`
+// offer.
 import { createCipheriv, createHash, type Cipher } from 'node:crypto';
 
 /** The bytes of a random fraction. `readUIntBE` takes no more. */
@@ -43,7 +44,9 @@ export class FixedSources {
   }
 }
 
-/** Replaces the result of a real call, which has validated the arguments, by seeded random numbers. */
+/**
+ * Replaces the result of a real call, which has validated the arguments, by seeded random numbers.
+ */
 type ReplaceResult = (sources: FixedSources, result: never, args: readonly unknown[]) => unknown;
 
 /** How to replace the result of each random function of `crypto`, by the name of the function. */

@@ -1,9 +1,12 @@
-// Asks V8's inspector for what JavaScript does not reveal about a function: where it was declared, which variables it
-// has captured, and the source of its script. Each request has its own inspector session, which stays within this
-// thread, opens no port, and replies synchronously.
+// Asks V8's inspector for what JavaScript does not reveal about a function: where it was declared,
+// which variables it has captured, and the source of its script. Each request has its own inspector
+// session, which stays within this thread, opens no port, and replies synchronously.
 import type { Debugger, Session } from 'node:inspector';
 
-/** A scope that a function has captured. Its description starts with "Module", "Closure", "Global" or the like. */
+/**
+ * A scope that a function has captured. Its description starts with "Module", "Closure", "Global"
+ * or the like.
+ */
 interface CapturedScope {
   readonly description: string;
   readonly object: Readonly<Record<string, unknown>>;
@@ -18,13 +21,14 @@ export interface InspectedFunction {
 export type InspectedScript = Debugger.ScriptParsedEventDataType & { readonly source: string };
 
 /**
- * The name of a temporary global variable. The inspector's protocol carries only JSON and object ids, so the function
- * is passed in, and its scopes are passed out, through this variable.
+ * The name of a temporary global variable. The inspector's protocol carries only JSON and object
+ * ids, so the function is passed in, and its scopes are passed out, through this variable.
  */
 const SLOT = 'lisping.inspected';
 
 /**
- * Returns the position and captured scopes of `f`, or undefined if the inspector is unavailable or `f` has no source.
+ * Returns the position and captured scopes of `f`, or undefined if the inspector is unavailable or
+ * `f` has no source.
  */
 export function inspectFunction(f: object): InspectedFunction | undefined {
   return withSession((session) => {
@@ -63,7 +67,10 @@ export function findCaptured(f: InspectedFunction | undefined, name: string): un
   return scope && Object.getOwnPropertyDescriptor(scope.object, name)?.value;
 }
 
-/** Evaluates an expression in the global scope, and returns the inspector's id for the resulting object. */
+/**
+ * Evaluates an expression in the global scope, and returns the inspector's id for the resulting
+ * object.
+ */
 function evaluate(session: Session, expression: string): string | undefined {
   let objectId: string | undefined;
   session.post('Runtime.evaluate', { expression, silent: true }, (error, reply) => {
@@ -73,8 +80,9 @@ function evaluate(session: Session, expression: string): string | undefined {
 }
 
 /**
- * Returns the source, URL and position of a script. Only V8's debugger provides them, so it is enabled until the
- * session ends. When enabled, the debugger sends a `scriptParsed` event for every existing script.
+ * Returns the source, URL and position of a script. Only V8's debugger provides them, so it is
+ * enabled until the session ends. When enabled, the debugger sends a `scriptParsed` event for every
+ * existing script.
  */
 export function inspectScript(scriptId: string): InspectedScript | undefined {
   return withSession((session) => {

@@ -2,8 +2,8 @@
 import { syncImports } from './sync-imports.ts';
 
 /**
- * Calls `before` ahead of each call of `owner[name]`, whose arguments it may change. Returns a function
- * that undoes this.
+ * Calls `before` ahead of each call of `owner[name]`, whose arguments it may change. Returns a
+ * function that undoes this.
  */
 export function intercept(
   owner: object,
@@ -34,8 +34,9 @@ export function replaceCalls(owner: object, name: string, apply: Apply): () => v
 }
 
 /**
- * Shares a patch of Node's modules among callers that nest or overlap. Each call of the result returns a function that
- * releases the patch. The first call installs the patch, and the last release undoes it.
+ * Shares a patch of Node's modules among callers that nest or overlap. Each call of the result
+ * returns a function that releases the patch. The first call installs the patch, and the last
+ * release undoes it.
  */
 export function sharePatch(install: () => readonly (() => void)[]): () => () => void {
   let users = 0;

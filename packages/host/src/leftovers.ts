@@ -5,14 +5,18 @@ import { DECLARATION_SCOPE } from '@lisping/core';
 
 let wasTerminated = false;
 
-/** Records that the watchdog has terminated code on this thread. That skips `finally` blocks, so any state may be left. */
+/**
+ * Records that the watchdog has terminated code on this thread. That skips `finally` blocks, so any
+ * state may be left.
+ */
 export function noteTermination(): void {
   wasTerminated = true;
 }
 
 /**
- * Call before the job's code runs. Call the result after `waitUntilIdle`. It resolves to true if the job has left a timer,
- * a socket or other work behind, has changed a built-in object, or was terminated.
+ * Call before the job's code runs. Call the result after `waitUntilIdle`. It resolves to true if
+ * the job has left a timer, a socket or other work behind, has changed a built-in object, or was
+ * terminated.
  */
 export function watchLeftovers(): () => Promise<boolean> {
   const hasOpenHandles = trackHandles();
@@ -24,7 +28,9 @@ export function watchLeftovers(): () => Promise<boolean> {
     (await hasOpenHandles()) || !hasDrained || wasTerminated || hasChangedBuiltIns();
 }
 
-/** Watches the properties of global objects, such as `console` and `Array`, and of their prototypes. */
+/**
+ * Watches the properties of global objects, such as `console` and `Array`, and of their prototypes.
+ */
 function trackBuiltIns(): () => boolean {
   // These are behind getters or in a namespace, so they are not among the values of `globalThis`.
   const hidden = [Buffer, crypto, performance, ...valuesOf(Intl)];
@@ -48,13 +54,19 @@ function trackBuiltIns(): () => boolean {
   };
 }
 
-/** Returns true for a global that cannot be deleted. Lisping's own does not count, since it holds nothing between runs. */
+/**
+ * Returns true for a global that cannot be deleted. Lisping's own does not count, since it holds
+ * nothing between runs.
+ */
 function isPermanentGlobal(key: string | symbol): boolean {
   if (key === DECLARATION_SCOPE) return false;
   return Object.getOwnPropertyDescriptor(globalThis, key)?.configurable === false;
 }
 
-/** Returns the values of an object's own properties. It calls no getter, because Node's getters load modules. */
+/**
+ * Returns the values of an object's own properties. It calls no getter, because Node's getters load
+ * modules.
+ */
 function valuesOf(object: object): unknown[] {
   return Reflect.ownKeys(object).map(
     (key): unknown => Object.getOwnPropertyDescriptor(object, key)?.value,
@@ -62,8 +74,9 @@ function valuesOf(object: object): unknown[] {
 }
 
 /**
- * Returns a function that tells whether a timer, socket or other handle that was created since this call is still open.
- * Unlike `process.getActiveResourcesInfo()`, this also sees timers and sockets after `unref()`.
+ * Returns a function that tells whether a timer, socket or other handle that was created since this
+ * call is still open. Unlike `process.getActiveResourcesInfo()`, this also sees timers and sockets
+ * after `unref()`.
  */
 function trackHandles(): () => Promise<boolean> {
   const open = new Set<number>();

@@ -6,8 +6,8 @@ import { LispingError } from '@lisping/core';
 import { printSynchronously } from './printing.ts';
 
 /**
- * The resources that a job can start. Message ports are excluded, since printing activates them. So are
- * immediates, since garbage collection schedules one for a native addon's objects. A job's own
+ * The resources that a job can start. Message ports are excluded, since printing activates them. So
+ * are immediates, since garbage collection schedules one for a native addon's objects. A job's own
  * immediates run before the task ends, so their calls of `emit` are still reported.
  */
 const USER_RESOURCE = /^(Timeout|FSReq|GetAddrInfo|TCP|ProcessWrap)/;
@@ -16,19 +16,24 @@ const POLL_MS = 20;
 const DRAIN_TIMEOUT_MS = 10_000;
 const SHORT_DRAIN_TIMEOUT_MS = 500;
 
-/** Call before a job runs. The result returns a `LISPING_E_ASYNC` error if the job has left work pending. */
+/**
+ * Call before a job runs. The result returns a `LISPING_E_ASYNC` error if the job has left work
+ * pending.
+ */
 export function watchPendingWork(): () => LispingError | null {
   const before = countResources(USER_RESOURCE);
   return () => pendingWorkError(countResources(USER_RESOURCE) - before);
 }
 
 /**
- * Like `watchPendingWork`, for one synchronous task, which may load a module with `require`, as the formats do. A loader
- * such as tsx then writes its cache in the background. Those requests are not the job's, and do not count.
+ * Like `watchPendingWork`, for one synchronous task, which may load a module with `require`, as the
+ * formats do. A loader such as tsx then writes its cache in the background. Those requests are not
+ * the job's, and do not count.
  */
 export function watchTask(): () => LispingError | null {
   const restorePrinting = printSynchronously();
-  // In vitest's `vm` pools, an import of `node:module` gives an imitation, whose `require` cannot be replaced.
+  // In vitest's `vm` pools, an import of `node:module` gives an imitation, whose `require` cannot
+  // be replaced.
   const { prototype } = process.getBuiltinModule('node:module');
   let expected = countResources(USER_RESOURCE);
   // oxlint-disable-next-line typescript/unbound-method -- it is called with its module below
@@ -57,8 +62,8 @@ function pendingWorkError(pending: number): LispingError | null {
 }
 
 /**
- * The kinds of asynchronous resources with which a job might fetch data: timers, files, the network and child
- * processes.
+ * The kinds of asynchronous resources with which a job might fetch data: timers, files, the network
+ * and child processes.
  */
 const CALLBACK = /^(Timeout|Immediate|FSREQ|GETADDRINFOREQ|TCPCONNECT|PROCESSWRAP)/;
 /** Node's streams start to read in these ticks. Others belong to printing and the like. */
@@ -86,8 +91,9 @@ interface Stream {
 }
 
 /**
- * Returns true for an open transform stream that holds no data, such as a logger of winston. It has nothing to deliver
- * until it is written to, and a source that is piped into it has a tick of its own.
+ * Returns true for an open transform stream that holds no data, such as a logger of winston. It has
+ * nothing to deliver until it is written to, and a source that is piped into it has a tick of its
+ * own.
  */
 function isIdleTransform(stream: Stream | undefined): boolean {
   const { _transform: transform, _readableState: output, _writableState: input } = stream ?? {};
@@ -95,8 +101,9 @@ function isIdleTransform(stream: Stream | undefined): boolean {
 }
 
 /**
- * Returns true if `origin` is a call of `setImmediate` in the `log` method of a logger's destination. winston's transports
- * announce each message in this way, after they have printed it. The stack is then:
+ * Returns true if `origin` is a call of `setImmediate` in the `log` method of a logger's
+ * destination. winston's transports announce each message in this way, after they have printed it.
+ * The stack is then:
  *
  *     at setImmediate (node:timers:307:10)
  *     at Console.log (winston/transports/console.js:48:5)
@@ -108,7 +115,8 @@ function announcesMessage(origin: Error): boolean {
 
 /**
  * Watches for callbacks that are scheduled from now on. The result stops watching, and returns a
- * `LISPING_E_ASYNC` error for each that has yet to run. The error's `cause` has the stack of its origin.
+ * `LISPING_E_ASYNC` error for each that has yet to run. The error's `cause` has the stack of its
+ * origin.
  *
  * @param subject - Starts the message, such as `mapSetup()`.
  * @param withPromises - Also counts `then` and `await`. Node's loader uses them itself.
@@ -161,9 +169,9 @@ function here(): Error {
 
 /**
  * Waits for the event loop to drain, so that late errors and emits are reported. Thread pool work
- * (crypto, zlib) is not listed as a resource, yet its callbacks may still emit, so the wait is long if
- * nothing is listed. A timer or server that the job file started on import would never drain, so the
- * wait is short otherwise.
+ * (crypto, zlib) is not listed as a resource, yet its callbacks may still emit, so the wait is long
+ * if nothing is listed. A timer or server that the job file started on import would never drain, so
+ * the wait is short otherwise.
  */
 export async function waitUntilIdle(): Promise<void> {
   // Let zero-delay timers, which Node delays by 1 ms, and then immediates run.

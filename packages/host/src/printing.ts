@@ -1,12 +1,15 @@
-// Makes `fs.write` to stdout and stderr complete at once. A logger such as pino prints with it, which would count as
-// pending work.
+// Makes `fs.write` to stdout and stderr complete at once. A logger such as pino prints with it,
+// which would count as pending work.
 import fs from 'node:fs';
 import { errorCode } from '@lisping/core';
 import { replaceCalls, sharePatch } from './intercept.ts';
 
 const FULL_PIPE_WAIT_MS = 1;
 
-/** Patches `fs.write`, and returns a function that undoes this. Runs in one thread may overlap, so they share the patch. */
+/**
+ * Patches `fs.write`, and returns a function that undoes this. Runs in one thread may overlap, so
+ * they share the patch.
+ */
 export const printSynchronously: () => () => void = sharePatch(() => [
   replaceCalls(fs, 'write', (write, self, args): void => {
     const done = args.at(-1);
@@ -20,7 +23,10 @@ export const printSynchronously: () => () => void = sharePatch(() => [
   }),
 ]);
 
-/** Calls `fs.writeSync`, and waits while the pipe is full. A logger would retry with a timer, which is pending work too. */
+/**
+ * Calls `fs.writeSync`, and waits while the pipe is full. A logger would retry with a timer, which
+ * is pending work too.
+ */
 function writeBlocking(args: readonly unknown[]): unknown {
   for (;;) {
     try {

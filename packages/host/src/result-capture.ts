@@ -51,7 +51,10 @@ export function resultsPath(directory: string, task: number): string {
   return join(directory, `results-${task}`);
 }
 
-/** Prints rows in their internal encoding. They go only to the caller of `run()`, and JSON would refuse NaN and bytes. */
+/**
+ * Prints rows in their internal encoding. They go only to the caller of `run()`, and JSON would
+ * refuse NaN and bytes.
+ */
 export function withEncodedOutput(job: AnyJob): AnyJob {
   const isPlainOutput = isOutputFormat(job.output) && job.output.archived === undefined;
   if (job.kind === 'job' || !isPlainOutput) return job;
@@ -60,7 +63,10 @@ export function withEncodedOutput(job: AnyJob): AnyJob {
   return { ...job, output: { openOutput: () => ({ header: '', format }) } };
 }
 
-/** A structured clone cannot hold a Decimal. A result with one is stored as an encoded row, which is a string. */
+/**
+ * A structured clone cannot hold a Decimal. A result with one is stored as an encoded row, which is
+ * a string.
+ */
 function serializeResult([key, value]: Result, codec: RowCodec): Buffer {
   try {
     return serialize([key, value]);
@@ -71,7 +77,8 @@ function serializeResult([key, value]: Result, codec: RowCodec): Buffer {
 
 function deserializeResult(body: Buffer, codec: RowCodec): Result {
   const stored: unknown = deserialize(body);
-  const [key, value] = (typeof stored === 'string' ? codec.fromText(stored) : stored) as Result; // written by `serializeResult`
+  // Written by `serializeResult`.
+  const [key, value] = (typeof stored === 'string' ? codec.fromText(stored) : stored) as Result;
   return [key, value];
 }
 
@@ -119,12 +126,16 @@ function* resultsIn(path: string): Generator<Result> {
   };
   while (position < size) {
     const length = take(LENGTH_BYTES).readUInt32LE();
-    // A deserialized byte array is a view of its source. The copy keeps it from retaining the whole chunk.
+    // A deserialized byte array is a view of its source. The copy keeps it from retaining the whole
+    // chunk.
     yield deserializeResult(Buffer.from(take(length)), codec);
   }
 }
 
-/** Reads up to `length` bytes. It closes the file each time, because a caller may abandon its iterator without ending it. */
+/**
+ * Reads up to `length` bytes. It closes the file each time, because a caller may abandon its
+ * iterator without ending it.
+ */
 function readChunk(path: string, position: number, length: number): Buffer {
   const chunk = Buffer.allocUnsafe(length);
   const fd = openSync(path, 'r');

@@ -121,8 +121,9 @@ interface Blocker {
 let blocker: Blocker | null = null;
 
 /**
- * Wraps Node's functions, and returns a function that restores them. A job file may keep references to them when it is
- * evaluated, so a thread that only tests a job calls this before evaluating the file.
+ * Wraps Node's functions, and returns a function that restores them. A job file may keep references
+ * to them when it is evaluated, so a thread that only tests a job calls this before evaluating the
+ * file.
  */
 export const interceptSideEffects: () => () => void = sharePatch(() => [
   // A format may load a module during a task, and a loader such as tsx then writes to its cache.
@@ -143,8 +144,8 @@ export const interceptSideEffects: () => () => void = sharePatch(() => [
 ]);
 
 /**
- * Calls `work`, and blocks its side effects, provided that `interceptSideEffects` is in force. Call it outside the
- * watchdog: a terminated call skips its `finally` blocks.
+ * Calls `work`, and blocks its side effects, provided that `interceptSideEffects` is in force. Call
+ * it outside the watchdog: a terminated call skips its `finally` blocks.
  */
 export function blockSideEffects<T>(own: Blocker | null, work: () => T): T {
   const outer = blocker;
@@ -156,12 +157,18 @@ export function blockSideEffects<T>(own: Blocker | null, work: () => T): T {
   }
 }
 
-/** Calls `work` without blocking, for code within a task that may have side effects: Lisping's own, and the top level of a module. */
+/**
+ * Calls `work` without blocking, for code within a task that may have side effects: Lisping's own,
+ * and the top level of a module.
+ */
 export function allowSideEffects<T>(work: () => T): T {
   return blockSideEffects(null, work);
 }
 
-/** Blocks the side effects of `work` without reporting them, for a run whose calls a task will repeat. */
+/**
+ * Blocks the side effects of `work` without reporting them, for a run whose calls a task will
+ * repeat.
+ */
 export function suppressSideEffects<T>(work: () => T): T {
   return blockSideEffects({ onBlocked() {} }, work);
 }

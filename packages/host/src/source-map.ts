@@ -1,8 +1,8 @@
 // Maps a stack trace in a bundle back to a position in the user's source.
 //
-// Node's --enable-source-maps does the same, but slows down every stack trace in the process. This module parses the
-// source map only after a failure. It must not import esbuild, because it is part of portable bundles: the
-// self-contained modules in which a job is shipped to other machines.
+// Node's --enable-source-maps does the same, but slows down every stack trace in the process. This
+// module parses the source map only after a failure. It must not import esbuild, because it is part
+// of portable bundles: the self-contained modules in which a job is shipped to other machines.
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
 import { fileURLToPath } from 'node:url';
@@ -37,7 +37,8 @@ export function findSourceLocation(error: unknown, bundle: MappedBundle): Source
   for (const { stack = '' } of causesOf(error).reverse()) {
     for (const [line, column] of stackPositions(stack, bundle.url)) {
       const map =
-        parsed.get(bundle) ?? new SourceMap(JSON.parse(bundle.sourceMap) as SourceMapPayload); // esbuild wrote it
+        // esbuild wrote it.
+        parsed.get(bundle) ?? new SourceMap(JSON.parse(bundle.sourceMap) as SourceMapPayload);
       parsed.set(bundle, map);
       // An unmapped position yields an empty object.
       const entry: Partial<SourceMapping> = map.findEntry(line - 1, column - 1);

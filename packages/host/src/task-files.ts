@@ -34,8 +34,8 @@ export function* readBlocks(path: string): Generator<Uint8Array> {
 }
 
 /**
- * Creates a temporary file for lines that do not fit in memory. The file has no name once it is open, so a task that is
- * killed leaves nothing behind.
+ * Creates a temporary file for lines that do not fit in memory. The file has no name once it is
+ * open, so a task that is killed leaves nothing behind.
  */
 export function createSpillFile({ scratchDirectory }: Context): SpillFile {
   const path = join(scratchDirectory ?? tmpdir(), `lisping-spill-${randomUUID()}`);

@@ -1,9 +1,10 @@
-// Notices the modules and files that a job uses but its bundle lacks, even if the job catches the error (ADR 59). It
-// ships with the job, so it must not import esbuild.
+// Notices the modules and files that a job uses but its bundle lacks, even if the job catches the
+// error (ADR 59). It ships with the job, so it must not import esbuild.
 //
-// For example, `readFileSync('./rates.csv')` works in a local run. But a cluster gets only a portable bundle, which is
-// one module with the job's code and imports, so its tasks would not find the file. This module intercepts `require`
-// and the reads of `node:fs`, and turns such uses into warnings.
+// For example, `readFileSync('./rates.csv')` works in a local run. But a cluster gets only a
+// portable bundle, which is one module with the job's code and imports, so its tasks would not find
+// the file. This module intercepts `require` and the reads of `node:fs`, and turns such uses into
+// warnings.
 import fs from 'node:fs';
 import { createRequire, isBuiltin, Module } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
@@ -52,21 +53,26 @@ interface Watch {
 }
 
 export interface UnbundledWatcher {
-  /** Adds warnings to `counters` for the uses since the last call. `sideFiles` has their local paths. */
+  /**
+   * Adds warnings to `counters` for the uses since the last call. `sideFiles` has their local
+   * paths.
+   */
   readonly reportUnbundled: (
     counters: Counters,
     locate: Locate,
     sideFiles?: Readonly<Record<string, string>>,
   ) => Counters;
-  /** Extends the hint of a job's error, which a library may have thrown in place of the real one. */
+  /**
+   * Extends the hint of a job's error, which a library may have thrown in place of the real one.
+   */
   readonly explainUnbundled: (error: LispingError, locate: Locate) => LispingError;
   /** Begins another run, which must not get the warnings of the last one. */
   readonly resetUnbundled: () => void;
 }
 
 /**
- * Watches for the rest of this thread's life. `jobFile` is null in a portable bundle, which cannot tell
- * whether a module or file exists on the user's machine.
+ * Watches for the rest of this thread's life. `jobFile` is null in a portable bundle, which cannot
+ * tell whether a module or file exists on the user's machine.
  */
 export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
   const uses = new Map<string, Use>();
@@ -149,7 +155,9 @@ function takeWarnings(
   return warnings;
 }
 
-/** Keeps only the frame that made the call, because Lisping also reads files for the job's calls. */
+/**
+ * Keeps only the frame that made the call, because Lisping also reads files for the job's calls.
+ */
 function callerOf({ stack = '' }: Error): Error {
   const frames = stack.split('\n').slice(OWN_STACK_LINES);
   const caller = frames.find((frame) => !/[ (]node:|\(<anonymous>\)/.test(frame));
@@ -157,8 +165,8 @@ function callerOf({ stack = '' }: Error): Error {
 }
 
 /**
- * Returns true if Node might find the module `name` from the file `caller`. A module that Node would not find either,
- * such as an optional dependency, changes nothing.
+ * Returns true if Node might find the module `name` from the file `caller`. A module that Node
+ * would not find either, such as an optional dependency, changes nothing.
  */
 function mayResolve(name: string, caller: string): boolean {
   try {
@@ -171,8 +179,8 @@ function mayResolve(name: string, caller: string): boolean {
 }
 
 /**
- * Returns true if `path` seems to belong to the user's project: it is relative, in node_modules, or in the package of
- * one of `sources`.
+ * Returns true if `path` seems to belong to the user's project: it is relative, in node_modules, or
+ * in the package of one of `sources`.
  */
 function isBeside(path: string, sources: readonly string[]): boolean {
   // Every host has its own Node, which npm may have installed under node_modules.
@@ -189,8 +197,8 @@ function packageOf(file: string): string {
 }
 
 /**
- * Returns true if a file exists, and was created by `time`. Other files need no warning: a missing file is missing on a
- * cluster too, and a task can create its own files there.
+ * Returns true if a file exists, and was created by `time`. Other files need no warning: a missing
+ * file is missing on a cluster too, and a task can create its own files there.
  */
 function existedAt(time: number, path: string): boolean {
   return fs.existsSync(path) && fs.statSync(path).birthtimeMs <= time;

@@ -1,11 +1,12 @@
 /**
- * Stops user code that makes no progress, so that an infinite loop becomes an error instead of hanging `sim` or `check`
- * (ADR 9). The watchdog can only abort or restart an action; it never changes a completed result.
+ * Stops user code that makes no progress, so that an infinite loop becomes an error instead of
+ * hanging `sim` or `check` (ADR 9). The watchdog can only abort or restart an action; it never
+ * changes a completed result.
  *
- * Synchronous code can be stopped only by a deadline that is set before it starts. So the action reports each step of
- * progress, and the time of its last step tells a hang from slow work. With a timeout of 10 s, the first deadline is 12
- * s. If the last step was at 1 s, the action hangs. If it was at 11 s, the action starts again, with a deadline of 12 +
- * 3 × 11 = 45 s.
+ * Synchronous code can be stopped only by a deadline that is set before it starts. So the action
+ * reports each step of progress, and the time of its last step tells a hang from slow work. With a
+ * timeout of 10 s, the first deadline is 12 s. If the last step was at 1 s, the action hangs. If it
+ * was at 11 s, the action starts again, with a deadline of 12 + 3 × 11 = 45 s.
  */
 import { performance } from 'node:perf_hooks'; // fake timers stop the global one
 import vm from 'node:vm';
@@ -21,25 +22,29 @@ export class WatchdogTimeout extends Error {
   }
 }
 
-/** Reports progress. It must be tied to something finite, such as the input, and never to `emit`. */
+/**
+ * Reports progress. It must be tied to something finite, such as the input, and never to `emit`.
+ */
 export type Step = () => void;
 
-const now = performance.now.bind(performance); // bound early, since `check` replaces the timer that a job sees
+// Bound early, since `check` replaces the timer that a job sees.
+const now = performance.now.bind(performance);
 
 /**
- * The base of each deadline, as a multiple of the timeout. It exceeds 1, so that a hang soon after the start is
- * recognized without a restart.
+ * The base of each deadline, as a multiple of the timeout. It exceeds 1, so that a hang soon after
+ * the start is recognized without a restart.
  */
 const TIMEOUT_FACTOR = 1.2;
 /**
- * A deadline is extended by this multiple of the time for which the previous try made progress, or at first, of the
- * expected duration.
+ * A deadline is extended by this multiple of the time for which the previous try made progress, or
+ * at first, of the expected duration.
  */
 const PROGRESS_FACTOR = 3;
 
 /**
  * Runs an action synchronously. V8 cannot extend a deadline, so an action that is still making
- * progress at its deadline is started again with a later one. Under a debugger, there is no deadline.
+ * progress at its deadline is started again with a later one. Under a debugger, there is no
+ * deadline.
  *
  * @param prepare Returns the action. It is called before each start, without a deadline.
  * @param expectedMs How long the action is expected to take. A good estimate avoids a restart.
@@ -63,7 +68,10 @@ export function runWithWatchdog<T>(
   }
 }
 
-/** Watches the tasks of one job. It expects each to be like the slowest so far, so restarts are rare. */
+/**
+ * Watches the tasks of one job. It expects each to be like the slowest so far, so restarts are
+ * rare.
+ */
 export class TaskWatchdog {
   #slowestMs = 0;
 
@@ -103,7 +111,9 @@ function runWithin<T>(action: () => T, milliseconds: number): { readonly result:
 /** The largest timeout that `node:vm` accepts. */
 const DEADLINE_MAX_MS = 2 ** 32 - 1;
 
-/** Returns a job that steps for each key and each value that `reduce` or a combine function gets. */
+/**
+ * Returns a job that steps for each key and each value that `reduce` or a combine function gets.
+ */
 export function withGroupSteps(job: AnyJob, step: Step): AnyJob {
   const { combine, reduce } = job;
   const stepping =
@@ -121,8 +131,8 @@ export function withGroupSteps(job: AnyJob, step: Step): AnyJob {
 }
 
 /**
- * Calls `step` for each value that is read. The engine's iterator is changed in place, so that it keeps its checks
- * against misuse.
+ * Calls `step` for each value that is read. The engine's iterator is changed in place, so that it
+ * keeps its checks against misuse.
  */
 export function withValueSteps(values: Iterable<unknown>, step: Step): IterableIterator<unknown> {
   const iterator = values as IterableIterator<unknown>; // the values are their own iterator

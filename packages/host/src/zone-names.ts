@@ -1,9 +1,11 @@
-// Translates the name of the time zone with which a date's `toString()` and `toTimeString()` end. V8 writes it in the
-// user's language, as in "00:00:00 GMT+0000 (Koordinierte Weltzeit)", and neither method takes a locale.
+// Translates the name of the time zone with which a date's `toString()` and `toTimeString()` end.
+// V8 writes it in the user's language, as in "00:00:00 GMT+0000 (Koordinierte Weltzeit)", and
+// neither method takes a locale.
 //
-// V8 uses the zone's present name for standard or daylight time, whatever the year. `Intl` uses the name that was valid
-// on the date. So this module asks `Intl` about a date of this year for which V8 writes the same name. That fails only
-// if a language has one name for both times, as Arabic has for Turkey.
+// V8 uses the zone's present name for standard or daylight time, whatever the year. `Intl` uses the
+// name that was valid on the date. So this module asks `Intl` about a date of this year for which
+// V8 writes the same name. That fails only if a language has one name for both times, as Arabic has
+// for Turkey.
 
 /** The built-in class and the real year, read before a host replaces them. */
 const { DateTimeFormat } = Intl;
@@ -37,7 +39,10 @@ export function translateZoneNames(prototype: DateMethods, locale: string): void
   }
 }
 
-/** Names the zone as on the day `dayThisYear`. There is no such day for a daylight time that has been abolished. */
+/**
+ * Names the zone as on the day `dayThisYear`. There is no such day for a daylight time that has
+ * been abolished.
+ */
 function createTranslator(locale: string, dayThisYear: Date | undefined): Translator {
   const format = new DateTimeFormat(locale, { timeZoneName: 'long' });
   const nameZone: Translator = (date) =>

@@ -1,5 +1,5 @@
-// Recognizes the files that a desktop creates in a folder without being asked. They hold nothing of the user's, so they
-// never keep a run from writing a directory.
+// Recognizes the files that a desktop creates in a folder without being asked. They hold nothing of
+// the user's, so they never keep a run from writing a directory.
 import { posix } from 'node:path';
 import { createWarning, type Warning } from '@lisping/core';
 import type { FileRef } from './file-system.ts';
@@ -11,7 +11,8 @@ const DESKTOP_NAMES: readonly RegExp[] = [
   /^\._./,
   // Windows: Explorer's settings and thumbnails.
   /^(desktop\.ini|(eh)?thumbs\.db)$/i,
-  // Windows: the origin of a download, which becomes a file in WSL. Windows sees its colon as U+F03A.
+  // Windows: the origin of a download, which becomes a file in WSL. Windows sees its colon as
+  // U+F03A.
   /.[:\uF03A]Zone\.Identifier$/,
   // KDE: Dolphin's settings.
   /^\.directory$/,
@@ -23,7 +24,10 @@ export function isDesktopFile(path: string): boolean {
   return DESKTOP_NAMES.some((pattern) => pattern.test(name));
 }
 
-/** Warns of the desktop's files among the files of an input. They are not skipped, since Hadoop would read them. */
+/**
+ * Warns of the desktop's files among the files of an input. They are not skipped, since Hadoop
+ * would read them.
+ */
 export function desktopFileWarnings(files: readonly FileRef[]): Warning[] {
   const found = files.filter(({ path, size }) => size > 0 && isDesktopFile(path));
   if (found[0] === undefined) return [];

@@ -21,7 +21,10 @@ export interface FileStatus {
   readonly blockSize?: number;
   /** Identifies a directory, if symbolic links can lead to it by several paths. */
   readonly id?: string;
-  /** If it is known: when a file was written, or when the entries of a directory last changed, in milliseconds since 1970. */
+  /**
+   * If it is known: when a file was written, or when the entries of a directory last changed, in
+   * milliseconds since 1970.
+   */
   readonly modifiedMs?: number;
 }
 
@@ -40,10 +43,16 @@ export interface FileRef extends InputFile {
 /** The bytes to write. A retry calls the function again, so it must start from the beginning. */
 export type Content = () => AsyncIterable<Uint8Array, void, undefined>;
 
-/** Starts to fetch ranges of any files for later reads. It cancels or frees those of the previous call that it omits. */
+/**
+ * Starts to fetch ranges of any files for later reads. It cancels or frees those of the previous
+ * call that it omits.
+ */
 export type Prefetch = (slices: readonly FileSlice<FileRef>[]) => void;
 
-/** Marks a read whose bytes may never be needed. Its transfer is not retried, so a failure gives the user no notice. */
+/**
+ * Marks a read whose bytes may never be needed. Its transfer is not retried, so a failure gives the
+ * user no notice.
+ */
 export interface Speculation {
   /** Cancels the read. */
   readonly signal: AbortSignal;
@@ -70,8 +79,8 @@ export interface FileSystem {
   /** Lists a directory in any order. Returns null if there is no such directory. */
   list(location: string): Promise<DirectoryEntry[] | null>;
   /**
-   * Lists the directories at any depth below `location`, by their relative paths. It may omit empty ones. Returns null
-   * if it is faster to list them one by one.
+   * Lists the directories at any depth below `location`, by their relative paths. It may omit empty
+   * ones. Returns null if it is faster to list them one by one.
    */
   listSubdirectories?(location: string): Promise<Map<string, DirectoryEntry[]> | null>;
   /**
@@ -85,41 +94,50 @@ export interface FileSystem {
     range: ByteRange,
     speculation?: Speculation,
   ): AsyncIterable<Uint8Array, void, undefined>;
-  /** Present if the file system can be read without the event loop. It does not check the version. */
+  /**
+   * Present if the file system can be read without the event loop. It does not check the version.
+   */
   readonly open?: OpenFile;
   /** Creates or replaces a file, and creates its parents. The file appears whole or not at all. */
   create(location: string, content: Content): Promise<void>;
   /**
    * Like `create`, but returns false if the file exists. Of concurrent calls, one creates the file.
-   * After a lost response, that call may also return false, so the content must identify the caller.
+   * After a lost response, that call may also return false, so the content must identify the
+   * caller.
    */
   createExclusive(location: string, bytes: Uint8Array): Promise<boolean>;
   /**
-   * Tests with a temporary file in `directory` whether the server makes `createExclusive` atomic. Absent if every
-   * server does.
+   * Tests with a temporary file in `directory` whether the server makes `createExclusive` atomic.
+   * Absent if every server does.
    */
   probeExclusiveCreate?(directory: string): Promise<boolean>;
   /**
-   * Moves a file or a directory to an unused location whose parent exists. This is atomic, except in
-   * S3. A failed move there leaves each file in at least one place, and a move back restores them.
+   * Moves a file or a directory to an unused location whose parent exists. This is atomic, except
+   * in S3. A failed move there leaves each file in at least one place, and a move back restores
+   * them.
    */
   move(source: string, target: string): Promise<void>;
   /** Deletes a file, or a directory with its contents, if it exists. This is not atomic. */
   delete(location: string): Promise<void>;
   /**
-   * Deletes a file that exists. Unlike `delete`, it does not repeat a request whose response was lost,
-   * which could delete a new file that another client has created meanwhile.
+   * Deletes a file that exists. Unlike `delete`, it does not repeat a request whose response was
+   * lost, which could delete a new file that another client has created meanwhile.
    */
   deleteAtMostOnce(location: string): Promise<void>;
   /** Creates a staging area for the output directory `location`, which need not exist. */
   stage(location: string): Promise<StagingArea>;
   /** Finds what the staging areas of any run hold for the output directory `location`. */
   findWorkspaces?(location: string): Promise<FoundWorkspace[]>;
-  /** Returns secret credentials with which another machine can act as this user, if it needs any. */
+  /**
+   * Returns secret credentials with which another machine can act as this user, if it needs any.
+   */
   delegate?(): Promise<string | null>;
   /** Invalidates a result of `delegate`. */
   revoke?(credentials: string): Promise<void>;
-  /** Present for `table://`. Returns the Hive metastore that resolves such names, or null if an Iceberg catalog does. */
+  /**
+   * Present for `table://`. Returns the Hive metastore that resolves such names, or null if an
+   * Iceberg catalog does.
+   */
   openMetastore?(): Promise<Metastore | null>;
   /** Closes the connections. */
   close?(): Promise<void>;
@@ -184,14 +202,18 @@ export interface OutputFile {
   /** The path within the output, such as `day=1/part-00000`. */
   readonly name: string;
   readonly content: Content;
-  /** A file that has the content. If it is in the `workspace` of the staging area, it may be moved. */
+  /**
+   * A file that has the content. If it is in the `workspace` of the staging area, it may be moved.
+   */
   readonly location?: string | undefined;
   /** The number of its records, if that is known. */
   readonly records?: number | undefined;
 }
 
 export interface StagedFile extends ListedFile {
-  /** The `records` of its `OutputFile`. Only an area whose files cannot be read keeps that number. */
+  /**
+   * The `records` of its `OutputFile`. Only an area whose files cannot be read keeps that number.
+   */
   readonly records?: number | undefined;
 }
 
@@ -208,8 +230,8 @@ export interface StagingArea {
   /** Lists the staged files, in any order. */
   list(): Promise<StagedFile[]>;
   /**
-   * Moves a staged file or directory to the same path in the output, where nothing must be. The path
-   * '' stands for the whole output.
+   * Moves a staged file or directory to the same path in the output, where nothing must be. The
+   * path '' stands for the whole output.
    */
   publish(path: string): Promise<void>;
   /** Removes the workspace and all files that are not published. It never throws. */

@@ -1,7 +1,8 @@
 // Selects the file system of a location by its URL scheme, and connects to it on first use.
 //
-// There is one connection for each origin, such as `hdfs://prod` or `s3://sales`. `delegate` collects the credentials
-// with which another machine can act as this user, as a JSON array of `[origin, secret]` pairs.
+// There is one connection for each origin, such as `hdfs://prod` or `s3://sales`. `delegate`
+// collects the credentials with which another machine can act as this user, as a JSON array of
+// `[origin, secret]` pairs.
 import { assert, parseJson, type ByteRange } from '@lisping/core';
 import {
   type Content,
@@ -20,8 +21,8 @@ import type { Metastore } from './metastore.ts';
 import { storeOf } from './stores.ts';
 
 /**
- * Connects to the remote file system at an origin such as `hdfs://prod`. `credentials` is a result of
- * its `delegate` on another machine.
+ * Connects to the remote file system at an origin such as `hdfs://prod`. `credentials` is a result
+ * of its `delegate` on another machine.
  *
  * @throws `LISPING_E_USAGE` for an unsupported scheme.
  */
@@ -35,7 +36,10 @@ export function credentialsFor(credentials: string | null, location: string): st
   return new Map(entriesOf(credentials)).get(splitOrigin(location)[0]) ?? null;
 }
 
-/** Removes the credentials that cannot be revoked from a result of `delegate`, so that the rest may be stored. */
+/**
+ * Removes the credentials that cannot be revoked from a result of `delegate`, so that the rest may
+ * be stored.
+ */
 export function withoutIrrevocableKeys(credentials: string): string {
   const entries = entriesOf(credentials);
   const others = entries.filter(([origin]) => !storeOf(origin)?.hasIrrevocableKeys);
@@ -125,7 +129,9 @@ export class FileSystems implements Required<FileSystem> {
     return (await (await this.#of(TABLE_SCHEME)).openMetastore?.()) ?? null;
   }
 
-  /** Covers the origins of `locations`, and keeps what an `earlier` result has for other origins. */
+  /**
+   * Covers the origins of `locations`, and keeps what an `earlier` result has for other origins.
+   */
   async delegate(
     locations: readonly string[] = [],
     earlier: string | null = null,
@@ -169,8 +175,8 @@ export class FileSystems implements Required<FileSystem> {
 }
 
 /**
- * Parses a result of `delegate`. It may come from another machine, so malformed entries are skipped, and leave their
- * origin without credentials.
+ * Parses a result of `delegate`. It may come from another machine, so malformed entries are
+ * skipped, and leave their origin without credentials.
  */
 function entriesOf(credentials: string | null): [origin: string, credentials: string][] {
   const entries = parseJson(credentials);

@@ -1,6 +1,7 @@
-// Decides whether two locations are the same, or whether one contains the other (ADR 97). The guards against lost rows
-// depend on the answer, and cannot get it from the text: `sales` may also be reached through a symbolic link, through a
-// second mount, or as `SALES` on a disk that ignores case.
+// Decides whether two locations are the same, or whether one contains the other (ADR 97). The
+// guards against lost rows depend on the answer, and cannot get it from the text: `sales` may also
+// be reached through a symbolic link, through a second mount, or as `SALES` on a disk that ignores
+// case.
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, posix } from 'node:path';
 import { isUrl } from '@lisping/core';
@@ -18,14 +19,20 @@ export interface Ancestor {
   readonly path: string;
 }
 
-/** Resolves locations. It remembers what it has seen, so an instance must not outlive the check for which it is created. */
+/**
+ * Resolves locations. It remembers what it has seen, so an instance must not outlive the check for
+ * which it is created.
+ */
 export class LocationResolver {
   readonly #names = new StoredNames();
   readonly #storedPaths = new Map<string, string>();
   readonly #identitiesByPath = new Map<string, string>();
   readonly #identitiesByInode = new Map<string, string>();
 
-  /** Returns an absolute location. As far as a local path exists, it has no links, and is spelled as on the disk. */
+  /**
+   * Returns an absolute location. As far as a local path exists, it has no links, and is spelled as
+   * on the disk.
+   */
   resolve(location: string): string {
     const [origin, path] = splitOrigin(location);
     if (origin !== '') return origin + posix.normalize(path);
@@ -34,9 +41,10 @@ export class LocationResolver {
   }
 
   /**
-   * Returns a key that is equal for all locations of one file or directory, and ends with a slash. The key of a file
-   * starts with that of its directory. Only the keys of one resolver can be compared, since a directory that is mounted
-   * twice is named after the path by which the resolver has reached it first.
+   * Returns a key that is equal for all locations of one file or directory, and ends with a slash.
+   * The key of a file starts with that of its directory. Only the keys of one resolver can be
+   * compared, since a directory that is mounted twice is named after the path by which the resolver
+   * has reached it first.
    */
   identify(location: string): string {
     if (!isUrl(location)) return this.#identifyLocal(this.resolve(location));
@@ -91,7 +99,10 @@ export function isSameLocation(a: string, b: string): boolean {
   return resolver.identify(a) === resolver.identify(b);
 }
 
-/** Returns a function that tests whether a location is among `locations`, even if spelled otherwise or via a link. */
+/**
+ * Returns a function that tests whether a location is among `locations`, even if spelled otherwise
+ * or via a link.
+ */
 export function createMatcher(locations: Iterable<string>): (location: string) => boolean {
   const resolver = new LocationResolver();
   const known = new Set(Array.from(locations, (location) => resolver.identify(location)));
@@ -109,8 +120,9 @@ export function contains(
 }
 
 /**
- * Returns a function that gives the path of a location within `directory`, or null if it lies outside. A local
- * file counts if a link leads to it from outside, and also if a link in the directory leads out to it.
+ * Returns a function that gives the path of a location within `directory`, or null if it lies
+ * outside. A local file counts if a link leads to it from outside, and also if a link in the
+ * directory leads out to it.
  */
 export function createRelativizer(directory: string): (location: string) => string | null {
   const resolver = new LocationResolver();
@@ -139,7 +151,10 @@ export function resolveLinks(path: string): string {
   }
 }
 
-/** Returns the device and inode of a directory. A file gets null, since each of its hard links can be deleted alone. */
+/**
+ * Returns the device and inode of a directory. A file gets null, since each of its hard links can
+ * be deleted alone.
+ */
 function findDirectoryInode(path: string): string | null {
   try {
     const stats = statSync(path, { bigint: true });

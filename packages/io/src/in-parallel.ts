@@ -33,8 +33,8 @@ export async function inParallel<T, R>(
 export const REQUESTS_MAX = 16;
 
 /**
- * Maps `items` with at most `REQUESTS_MAX` calls in flight. The result is that of a sequential loop:
- * it throws the error of the first item that fails, even if a later item has failed sooner.
+ * Maps `items` with at most `REQUESTS_MAX` calls in flight. The result is that of a sequential
+ * loop: it throws the error of the first item that fails, even if a later item has failed sooner.
  */
 export async function requestAll<T, R>(
   items: readonly T[],

@@ -1,6 +1,7 @@
-// The interface to a Hive metastore: the service that knows a warehouse's tables, their columns, and the directories of
-// their partitions. @lisping/metastore implements it, and @lisping/tables gives its answers their meaning. All values
-// are plain data, so that they can pass between threads.
+// The interface to a Hive metastore: the service that knows a warehouse's tables, their columns,
+// and the directories of their partitions. @lisping/metastore implements it, and @lisping/tables
+// gives its answers their meaning. All values are plain data, so that they can pass between
+// threads.
 
 /** Both parts are in lower case, as the metastore keeps them. */
 export interface TableName {
@@ -16,11 +17,16 @@ export interface MetastoreColumn {
   readonly type: string;
 }
 
-/** Where and how the files of a table, or of one partition, are stored. A member that is not set is empty, or 0. */
+/**
+ * Where and how the files of a table, or of one partition, are stored. A member that is not set is
+ * empty, or 0.
+ */
 export interface StorageDescriptor {
   /** Without the partition columns. */
   readonly columns: readonly MetastoreColumn[];
-  /** A URL as Hadoop prints it, such as `hdfs://prod/warehouse/sales`. It is not percent-encoded. */
+  /**
+   * A URL as Hadoop prints it, such as `hdfs://prod/warehouse/sales`. It is not percent-encoded.
+   */
   readonly location: string;
   /** The name of the Java class that divides a file into records. */
   readonly inputFormat: string;
@@ -55,8 +61,8 @@ export interface LoadedPartition extends Pick<MetastorePartition, 'values'> {
 }
 
 /**
- * The calls that change nothing. Each throws `LISPING_E_CONFIG` if no server accepts a connection, and an error with
- * the exit code 4 if a connection breaks or times out.
+ * The calls that change nothing. Each throws `LISPING_E_CONFIG` if no server accepts a connection,
+ * and an error with the exit code 4 if a connection breaks or times out.
  */
 export interface MetastoreReader {
   /** Returns null if there is no such table or database. */
@@ -70,13 +76,17 @@ export interface MetastoreReader {
 /** Each change can be repeated, with the same result. None touches a file. */
 export interface Metastore extends MetastoreReader {
   /**
-   * Adds partitions with the table's columns and format. One that exists gets those too, and its new location. It loses
-   * its statistics, and keeps its other properties. Returns how many of the partitions existed.
+   * Adds partitions with the table's columns and format. One that exists gets those too, and its
+   * new location. It loses its statistics, and keeps its other properties. Returns how many of the
+   * partitions existed.
    */
   registerPartitions(name: TableName, partitions: readonly LoadedPartition[]): Promise<number>;
   /** Drops those of the named partitions that exist, never with their data. */
   dropPartitions(name: TableName, partitionNames: readonly string[]): Promise<void>;
-  /** Removes the statistics of the table itself, from which Hive would answer `count(*)`, and keeps its other properties. */
+  /**
+   * Removes the statistics of the table itself, from which Hive would answer `count(*)`, and keeps
+   * its other properties.
+   */
   clearStatistics(name: TableName): Promise<void>;
 }
 

@@ -1,15 +1,22 @@
-// Finds out how a disk spells a name. The usual disks of macOS and Windows ignore case, and some also ignore how an
-// accent is encoded. There, the path `sales/country=us` opens the directory that was created as `sales/country=US`.
+// Finds out how a disk spells a name. The usual disks of macOS and Windows ignore case, and some
+// also ignore how an accent is encoded. There, the path `sales/country=us` opens the directory that
+// was created as `sales/country=US`.
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, posix } from 'node:path';
 import { isUrl } from '@lisping/core';
 import { childOf } from './location.ts';
 
-/** Lists each directory at most once, so an instance must not outlive the check for which it is created. */
+/**
+ * Lists each directory at most once, so an instance must not outlive the check for which it is
+ * created.
+ */
 export class StoredNames {
   readonly #listings = new Map<string, ReadonlySet<string>>();
 
-  /** Returns the last name of a location as its directory lists it. A name that does not exist is returned as it is. */
+  /**
+   * Returns the last name of a location as its directory lists it. A name that does not exist is
+   * returned as it is.
+   */
   find(location: string): string {
     if (isUrl(location)) return posix.basename(location);
     const name = basename(location);
@@ -26,7 +33,10 @@ export class StoredNames {
   }
 }
 
-/** Tests other spellings of a name. On a disk that tells them apart, this saves the listing of a large directory. */
+/**
+ * Tests other spellings of a name. On a disk that tells them apart, this saves the listing of a
+ * large directory.
+ */
 function opensByOtherSpelling(path: string): boolean {
   const name = basename(path);
   const inOtherCase = name.replace(/\p{Lu}|\p{Ll}/u, (letter) =>

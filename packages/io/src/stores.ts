@@ -1,5 +1,5 @@
-// Describes each remote store, so that other code asks what a store can do, and not which one it is.
-// CONTRIBUTING.md says how to add one.
+// Describes each remote store, so that other code asks what a store can do, and not which one it
+// is. CONTRIBUTING.md says how to add one.
 
 export type StoreId = 'hdfs' | 's3';
 
@@ -10,13 +10,25 @@ interface Store {
   readonly schemes: readonly string[];
   /** Other spellings of the first scheme. `toLocation` replaces them, so no location has one. */
   readonly aliases: readonly string[];
-  /** Whether it has directories, and renames them atomically. An object store has only keys in a bucket. */
+  /**
+   * Whether it has directories, and renames them atomically. An object store has only keys in a
+   * bucket.
+   */
   readonly canRename: boolean;
-  /** Whether `read` checks a file's version before the first byte. If not, engines check it again after their tasks. */
+  /**
+   * Whether `read` checks a file's version before the first byte. If not, engines check it again
+   * after their tasks.
+   */
   readonly checksVersionFirst: boolean;
-  /** Whether `delegate` returns credentials that cannot be revoked. A live cluster never writes those to a disk. */
+  /**
+   * Whether `delegate` returns credentials that cannot be revoked. A live cluster never writes
+   * those to a disk.
+   */
   readonly hasIrrevocableKeys: boolean;
-  /** Whether two origins may have the same files, as two addresses of one cluster do. Only paths are then compared. */
+  /**
+   * Whether two origins may have the same files, as two addresses of one cluster do. Only paths are
+   * then compared.
+   */
   readonly originsMayCoincide: boolean;
 }
 
@@ -43,7 +55,9 @@ export const STORES: Readonly<Record<StoreId, Store>> = {
 
 const STORE_IDS = Object.keys(STORES) as StoreId[]; // `Object.keys` loses the type
 
-/** Returns undefined for a local path, a file in memory, the name of a table, or an unknown scheme. */
+/**
+ * Returns undefined for a local path, a file in memory, the name of a table, or an unknown scheme.
+ */
 export function storeIdOf(location: string): StoreId | undefined {
   return STORE_IDS.find((id) =>
     STORES[id].schemes.some((scheme) => location.startsWith(`${scheme}://`)),

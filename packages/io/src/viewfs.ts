@@ -1,4 +1,5 @@
-// Refuses viewfs, Hadoop's mount table. Only Hadoop's Java client resolves its paths, and no server does.
+// Refuses viewfs, Hadoop's mount table. Only Hadoop's Java client resolves its paths, and no server
+// does.
 import { LispingError } from '@lisping/core';
 
 /** Returns true for a URL such as `viewfs://cluster/data` or `viewfs:/data`. */

@@ -1,5 +1,6 @@
-// Injects each kind of fault at every step of a few small commits to a directory: a crash, an error before or after the
-// request takes effect, and the loss of the lock. crashes.test.ts combines faults at random, in racing processes.
+// Injects each kind of fault at every step of a few small commits to a directory: a crash, an error
+// before or after the request takes effect, and the loss of the lock. crashes.test.ts combines
+// faults at random, in racing processes.
 import { errorCode, LispingError } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
 import {
@@ -102,7 +103,9 @@ class Trial {
     this.#load = load;
   }
 
-  /** Commits with a fault at the step `at` of `commitJob`. Returns `acknowledged` or an error code. */
+  /**
+   * Commits with a fault at the step `at` of `commitJob`. Returns `acknowledged` or an error code.
+   */
   async commit(at = -1, fault = crash): Promise<string> {
     const { before, output = '', staged, options } = this.#load;
     await createTree(this.store, TABLE, before);
@@ -168,7 +171,10 @@ function numberOf(steps: readonly NumberedStep[], label: RegExp): number {
   return steps.find((step) => label.test(step.label))?.at ?? expect.unreachable();
 }
 
-/** The step at which a commit takes effect: the marker of the journal, or the rename of the whole staging area. */
+/**
+ * The step at which a commit takes effect: the marker of the journal, or the rename of the whole
+ * staging area.
+ */
 const COMMIT_POINT = /^create .*\/committed$|^rename .*\/output$/;
 const partsOf = (tree: Tree): Tree =>
   Object.fromEntries(Object.entries(tree).filter(([path]) => /part-/.test(path)));
@@ -250,8 +256,8 @@ test('a commit whose undo fails too leaves the table unreadable until a repair',
   expect(await treeOf(trial.store, TABLE)).toEqual(PARTITIONS.before);
 });
 
-// `lisping repair --take-over` breaks the lock of an owner that may only have paused. No file system can fence off that
-// owner (ADR 55), so it goes on until its next check of the lock.
+// `lisping repair --take-over` breaks the lock of an owner that may only have paused. No file
+// system can fence off that owner (ADR 55), so it goes on until its next check of the lock.
 describe.each([PARTITIONS, PARTS, WITHOUT_RENAMES])('the lock of a commit that $name', (load) => {
   const { before, after } = load;
   const lockFile = `${TABLE}/${LOCK}`;
@@ -260,7 +266,8 @@ describe.each([PARTITIONS, PARTS, WITHOUT_RENAMES])('the lock of a commit that $
   async function listLockedSteps(): Promise<NumberedStep[]> {
     const steps = await listSteps(load);
     const claim = numberOf(steps, /^claim /);
-    // The owner learns from the next two steps that it has the lock. It reads the lock again before it deletes it.
+    // The owner learns from the next two steps that it has the lock. It reads the lock again before
+    // it deletes it.
     return steps.slice(claim + 3, numberOf(steps, /^delete .*\.lock$/));
   }
 
@@ -305,8 +312,9 @@ describe.each([PARTITIONS, PARTS, WITHOUT_RENAMES])('the lock of a commit that $
         continue;
       }
       expect(outcome, label).toBe('LISPING_E_OUTPUT_TAKEN');
-      // A move into the backup fails once the recovery has deleted that directory. Nothing stops a delayed request to
-      // publish, or a delayed copy in S3, so the error tells the user to check the partitions.
+      // A move into the backup fails once the recovery has deleted that directory. Nothing stops a
+      // delayed request to publish, or a delayed copy in S3, so the error tells the user to check
+      // the partitions.
       const isPublishing = at > publishStart && at < commitPoint;
       const isCopying = !load.hasRename && at > backupStart && at < commitPoint;
       const unchanged = partsOf({ ...before, ...added });
@@ -318,7 +326,10 @@ describe.each([PARTITIONS, PARTS, WITHOUT_RENAMES])('the lock of a commit that $
 });
 
 describe('a stored record', () => {
-  /** Returns a table whose commit has crashed just before its commit point, and the text of one of its files. */
+  /**
+   * Returns a table whose commit has crashed just before its commit point, and the text of one of
+   * its files.
+   */
   async function interrupt(name: string): Promise<{ trial: Trial; text: string }> {
     const trial = new Trial(PARTITIONS);
     await trial.commit(numberOf(await listSteps(PARTITIONS), COMMIT_POINT), crash);

@@ -1,4 +1,5 @@
-// Breaks the lock of a table in HDFS while its owner is only paused, at every step of the owner's work.
+// Breaks the lock of a table in HDFS while its owner is only paused, at every step of the owner's
+// work.
 import { errorCode, LispingError } from '@lisping/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { TableLock } from '../src/commit/lock.ts';
@@ -29,8 +30,8 @@ const days = (first: string, second: string) => ({
 });
 
 /**
- * One process replaces two days. At the step `pausedAt` after it has got the lock, another one replaces the second day.
- * Returns null if there is no such step.
+ * One process replaces two days. At the step `pausedAt` after it has got the lock, another one
+ * replaces the second day. Returns null if there is no such step.
  */
 async function race(pausedAt: number, failsAtCommitPoint: boolean) {
   const storage = { store: new MemoryFileSystem(), hasRename: true };

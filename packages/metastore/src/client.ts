@@ -17,7 +17,8 @@ import { buildPartition, isStatistic, removeTableStatistics, type Fetched } from
 const BATCH_SIZE = 300;
 
 /**
- * Returns a client of the metastore that the variables configure, or null if there is none. It connects on first use.
+ * Returns a client of the metastore that the variables configure, or null if there is none. It
+ * connects on first use.
  *
  * @throws `LISPING_E_CONFIG` if a setting is invalid or unsupported.
  */
@@ -120,7 +121,9 @@ export class MetastoreClient implements Metastore {
   }
 }
 
-/** Returns the name under which the metastore keeps a partition, such as `dt=2026-03-01/shop=a%2Fb`. */
+/**
+ * Returns the name under which the metastore keeps a partition, such as `dt=2026-03-01/shop=a%2Fb`.
+ */
 function formatPartitionName(table: MetastoreTable, values: readonly string[]): string {
   return table.partitionColumns
     .map(

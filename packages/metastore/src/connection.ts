@@ -1,5 +1,5 @@
-// One connection to one server of the metastore. It carries one call at a time, and is unusable after an error.
-// Only the timer of a pending step keeps the process alive.
+// One connection to one server of the metastore. It carries one call at a time, and is unusable
+// after an error. Only the timer of a pending step keeps the process alive.
 import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -10,7 +10,10 @@ import { logInWithKerberos } from './thrift/sasl.ts';
 import { framedTransport, socketTransport, type Transport } from './thrift/transport.ts';
 import { MalformedReply, text, textList, type Fields } from './thrift/values.ts';
 
-/** The time limit to connect, and again to log in. It is short, so that a server that hangs delays failover little. */
+/**
+ * The time limit to connect, and again to log in. It is short, so that a server that hangs delays
+ * failover little.
+ */
 const CONNECT_TIMEOUT_MS = 20_000;
 
 type Phase = 'connecting' | 'logging-in' | 'open';
@@ -70,7 +73,8 @@ export class Connection {
       return;
     }
     if (isFramed) this.#transport = framedTransport(this.#transport);
-    // The server then accesses files as this user. Like Hive's client, go on if the server declines.
+    // The server then accesses files as this user. Like Hive's client, go on if the server
+    // declines.
     await this.#exchange('set_ugi', { 1: text(login.user), 2: textList([]) });
   }
 

@@ -9,7 +9,10 @@ export interface Failure extends Pick<Connection, 'server' | 'phase'> {
   readonly error: unknown;
 }
 
-/** Returns one error for the failures of all servers. Unless Kerberos has failed, the connection that came furthest decides. */
+/**
+ * Returns one error for the failures of all servers. Unless Kerberos has failed, the connection
+ * that came furthest decides.
+ */
 export function explainFailures(failures: readonly Failure[], settings: MetastoreSettings): Error {
   const reasons = [...new Set(failures.map(describeFailure))].join(', ');
   const loginError = failures.map(({ error }) => error).find(isLispingError);

@@ -1,5 +1,6 @@
-// The methods of hive_metastore.thrift that Lisping calls. Hive is replacing each method by one that ends in `_req` and
-// takes a single struct, and 4.0.1 began to remove the old ones. The alternative that most versions have comes first.
+// The methods of hive_metastore.thrift that Lisping calls. Hive is replacing each method by one
+// that ends in `_req` and takes a single struct, and 4.0.1 began to remove the old ones. The
+// alternative that most versions have comes first.
 import type { MetastorePartition, MetastoreTable, TableName } from '@lisping/io';
 import { RESULT, type Alternatives, type Call } from './rpc.ts';
 import { readPartition, readTable, type Fetched } from './structs.ts';
@@ -22,10 +23,15 @@ import {
   type Value,
 } from './thrift/values.ts';
 
-/** Without this capability, Hive 3 throws for an insert-only transactional table, instead of describing it. */
+/**
+ * Without this capability, Hive 3 throws for an insert-only transactional table, instead of
+ * describing it.
+ */
 const INSERT_ONLY_TABLES = 2;
 const CAPABILITIES = struct({ 1: list(TYPE.i32, [i32(INSERT_ONLY_TABLES)]) });
-/** An `EnvironmentContext` that keeps the server from listing the files to gather new statistics. */
+/**
+ * An `EnvironmentContext` that keeps the server from listing the files to gather new statistics.
+ */
 const NO_STATISTICS = struct({ 1: textMap({ DO_NOT_UPDATE_STATS: 'true' }) });
 const DEFAULT_CATALOG = 'hive';
 const NO_LIMIT = i16(-1);
@@ -138,7 +144,10 @@ function encodeName({ database, table }: TableName): Fields {
   return { 1: text(database), 2: text(table) };
 }
 
-/** The first three fields of the newer requests. Hive 4 fails without the catalog, although it is optional. */
+/**
+ * The first three fields of the newer requests. Hive 4 fails without the catalog, although it is
+ * optional.
+ */
 function encodeFullName({ database, table }: TableName): Fields {
   return { 1: text(DEFAULT_CATALOG), 2: text(database), 3: text(table) };
 }

@@ -7,7 +7,9 @@ import { findSettings, type Environment } from './settings.ts';
 /** Short, because the doctor is run interactively. */
 const TIMEOUT_MS = 15_000;
 
-/** Logs in and makes one call. Describes the result, or returns null if no metastore is configured. */
+/**
+ * Logs in and makes one call. Describes the result, or returns null if no metastore is configured.
+ */
 export async function probeMetastore(environment: Environment): Promise<string | null> {
   const settings = findSettings(environment);
   if (settings === null) return null;

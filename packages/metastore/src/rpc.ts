@@ -1,5 +1,6 @@
-// Sends calls to the metastore, one at a time, and fails over between its servers. A call first uses the open
-// connection, and then a new one to each server in order. So it may run twice, and must be idempotent.
+// Sends calls to the metastore, one at a time, and fails over between its servers. A call first
+// uses the open connection, and then a new one to each server in order. So it may run twice, and
+// must be idempotent.
 import { LispingError } from '@lisping/core';
 import { Connection } from './connection.ts';
 import { explainFailures, type Failure } from './failures.ts';
@@ -22,9 +23,14 @@ export type Alternatives<T> = readonly Call<T>[];
 
 export const RESULT = 0;
 
-/** A firewall may drop an idle connection silently, and the next call would wait for its whole time limit. */
+/**
+ * A firewall may drop an idle connection silently, and the next call would wait for its whole time
+ * limit.
+ */
 const IDLE_MS = 60_000;
-/** The fields of Thrift's `TApplicationException`. Hive's own exceptions have the same `message`. */
+/**
+ * The fields of Thrift's `TApplicationException`. Hive's own exceptions have the same `message`.
+ */
 const EXCEPTION = { message: 1, type: 2 } as const;
 const UNKNOWN_METHOD = 1;
 
@@ -119,7 +125,8 @@ function readReply<T>({ type, fields }: Message, call: Call<T>): T {
 }
 
 function rejectedError(method: string, exception: Fields): LispingError {
-  const [reason] = readText(exception[EXCEPTION.message]).split(/\n\s+at /); // without Java's stack trace
+  // Without Java's stack trace.
+  const [reason] = readText(exception[EXCEPTION.message]).split(/\n\s+at /);
   return new LispingError(
     'LISPING_E_METASTORE',
     `The metastore rejected ${method}: ${reason || 'it gave no reason'}`,

@@ -8,7 +8,10 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 type Login =
   | { readonly kind: 'simple'; readonly user: string }
-  /** `principal` is the server's, such as `hive/_HOST@REALM`. `environment` locates the user's ticket. */
+  /**
+   * `principal` is the server's, such as `hive/_HOST@REALM`. `environment` locates the user's
+   * ticket.
+   */
   | { readonly kind: 'kerberos'; readonly principal: string; readonly environment: Environment };
 
 export interface MetastoreSettings {
@@ -25,7 +28,10 @@ export interface MetastoreSettings {
 
 interface HiveSite {
   readonly file: string;
-  /** Takes the name of a property without `hive.metastore.`, and the one without `metastore.` if Hive 3 changed it. */
+  /**
+   * Takes the name of a property without `hive.metastore.`, and the one without `metastore.` if
+   * Hive 3 changed it.
+   */
   get(name: string, newName?: string): string | undefined;
 }
 

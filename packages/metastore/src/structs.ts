@@ -1,5 +1,5 @@
-// Reads and changes the structs that describe tables and partitions. The numbers of their fields are those of
-// hive_metastore.thrift, which are the same in every version of Hive.
+// Reads and changes the structs that describe tables and partitions. The numbers of their fields
+// are those of hive_metastore.thrift, which are the same in every version of Hive.
 import type {
   LoadedPartition,
   MetastoreColumn,
@@ -50,7 +50,10 @@ export interface Fetched<T> {
   readonly value: T;
 }
 
-/** The properties that hold statistics. Without `COLUMN_STATS_ACCURATE`, Hive also distrusts those of the columns. */
+/**
+ * The properties that hold statistics. Without `COLUMN_STATS_ACCURATE`, Hive also distrusts those
+ * of the columns.
+ */
 const STATISTICS = [
   /^(numRows|numFiles|numFilesErasureCoded|rawDataSize|totalSize)$/,
   /^(COLUMN_STATS_ACCURATE|STATS_GENERATED|STATS_GENERATED_VIA_STATS_TASK)$/,
@@ -106,7 +109,10 @@ function readColumn(column: Value): MetastoreColumn {
   };
 }
 
-/** Builds a partition with the storage of `table`. It keeps what else the `old` partition has, except statistics. */
+/**
+ * Builds a partition with the storage of `table`. It keeps what else the `old` partition has,
+ * except statistics.
+ */
 export function buildPartition(table: Fields, loaded: LoadedPartition, old: Fields = {}): Fields {
   const storage = readStruct(table[TABLE.storage]);
   return {

@@ -1,4 +1,5 @@
-// The client against scripted servers, for the faults and versions that the real metastore does not show.
+// The client against scripted servers, for the faults and versions that the real metastore does not
+// show.
 import { LispingError } from '@lisping/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { explainFailures } from '../src/failures.ts';

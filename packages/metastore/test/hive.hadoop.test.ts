@@ -1,4 +1,5 @@
-// The client against Hive's real metastore. Kerberos starts a compiled module as a process, so run this with `--mode built`.
+// The client against Hive's real metastore. Kerberos starts a compiled module as a process, so run
+// this with `--mode built`.
 import { hadoopCluster, hiveMetastore } from '@lisping/test-support/hadoop';
 import { describe, expect, test } from 'vitest';
 import { probeMetastore } from '../src/index.ts';

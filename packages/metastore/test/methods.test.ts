@@ -1,5 +1,6 @@
-// What each call of the client sends, and how it reads the reply. The numbers of the fields are written out, as
-// hive_metastore.thrift has them, so that a wrong constant in the client fails a test.
+// What each call of the client sends, and how it reads the reply. The numbers of the fields are
+// written out, as hive_metastore.thrift has them, so that a wrong constant in the client fails a
+// test.
 import { describe, expect, test } from 'vitest';
 import {
   bool,
@@ -69,7 +70,9 @@ const returning = (table: Fields): Record<string, Handler> => ({
   get_table_req: () => ({ 0: struct({ 1: struct(table) }) }),
 });
 
-/** Connects to a server with these methods. `sent` returns the arguments of each call of a method. */
+/**
+ * Connects to a server with these methods. `sent` returns the arguments of each call of a method.
+ */
 async function connect(methods: Record<string, Handler>) {
   const { url, calls } = await serve(methods);
   const sent = (name: string): Fields[] =>

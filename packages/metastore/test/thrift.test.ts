@@ -1,4 +1,5 @@
-// Thrift's binary protocol, its frames, and its login by SASL. The bytes follow Thrift's specifications and RFC 4752.
+// Thrift's binary protocol, its frames, and its login by SASL. The bytes follow Thrift's
+// specifications and RFC 4752.
 import type { GssapiContext, GssapiRequest } from '@lisping/hdfs';
 import { describe, expect, test } from 'vitest';
 import { encodeMessage, readMessage } from '../src/thrift/binary.ts';
@@ -130,7 +131,10 @@ describe('a login with Kerberos', () => {
   type Result = Awaited<ReturnType<GssapiContext['request']>>;
   const ok = (content: string | Buffer): Result => ({ kind: 'ok', bytes: Buffer.from(content) });
 
-  /** Answers as GSSAPI would with a KDC that knows `names`. A mark before a message stands for its protection. */
+  /**
+   * Answers as GSSAPI would with a KDC that knows `names`. A mark before a message stands for its
+   * protection.
+   */
   function answer(request: GssapiRequest, names: readonly string[]): Result {
     if (request.kind === 'start') {
       const name = `${request.mechanism} ${request.server.type} ${request.server.text}`;
@@ -145,7 +149,8 @@ describe('a login with Kerberos', () => {
 
   function logIn(socket: Transport, names = ['kerberos principal hive/hms@REALM']) {
     const request = async (each: GssapiRequest) => answer(each, names);
-    const context = { url: new URL('thrift://hms:9083'), request } as GssapiContext; // the login uses no other member
+    // The login uses no other member.
+    const context = { url: new URL('thrift://hms:9083'), request } as GssapiContext;
     return logInWithKerberos(socket, context, 'hive/_HOST@REALM');
   }
 

@@ -29,7 +29,9 @@ export interface WaitReason {
 export interface ScoreboardEntry {
   readonly id: NodeId;
   readonly endpoint: Endpoint;
-  /** `newer-epoch`: the replica knew a later state of the primary than the one that was restored. */
+  /**
+   * `newer-epoch`: the replica knew a later state of the primary than the one that was restored.
+   */
   readonly state: (typeof REPLICA_STATES)[number];
   readonly slots: number;
   /** The number of live attempts on the replica. */

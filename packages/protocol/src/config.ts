@@ -1,6 +1,7 @@
 /**
  * The protocol's configuration: its timeouts and limits. A replica adopts the primary's values when
- * it registers. Durations are integer microseconds, measured on the local clock of the node that waits.
+ * it registers. Durations are integer microseconds, measured on the local clock of the node that
+ * waits.
  */
 import type { Microseconds } from './ids.ts';
 
@@ -28,7 +29,9 @@ export interface Timing {
   readonly failedSourcesPerReporter: number;
   /** The maximum number of concurrent fetch requests per reduce attempt. */
   readonly fetchesInFlight: number;
-  /** A job fails when the fetches of a reduce have failed for this long, and it has got no further. */
+  /**
+   * A job fails when the fetches of a reduce have failed for this long, and it has got no further.
+   */
   readonly shuffleTimeout: Microseconds;
   /** The delay before an unsuccessful store operation is retried. */
   readonly storeRetryDelay: Microseconds;

@@ -35,7 +35,9 @@ export function checksumsDigest(checksums: readonly ContentChecksum[]): number {
   return h;
 }
 
-/** Hashes the lengths and checksums of a job's parts, in order, for a reader to verify its output. */
+/**
+ * Hashes the lengths and checksums of a job's parts, in order, for a reader to verify its output.
+ */
 export function partsDigest(parts: readonly PartIdentity[]): number {
   return checksumsDigest(parts.flatMap(({ length, checksum }) => [length, checksum]));
 }

@@ -197,8 +197,8 @@ export interface JournalCreate {
  * Reads an epoch's file. A missing or empty file has no entries. A torn tail, which is an
  * incomplete or mismatching entry with no intact entry after it, is ignored.
  *
- * Result: `journal-read`; `journal-corrupt` if the file's first entry is not intact, or if an intact
- * entry follows one that is not; `journal-failed` for an I/O error.
+ * Result: `journal-read`; `journal-corrupt` if the file's first entry is not intact, or if an
+ * intact entry follows one that is not; `journal-failed` for an I/O error.
  */
 export interface JournalRead {
   readonly kind: 'journal-read';
@@ -206,8 +206,8 @@ export interface JournalRead {
   readonly epoch: Epoch;
 }
 /**
- * Atomically replaces the contents of an epoch's file: writes a temporary file, syncs it, renames it
- * over the epoch's file, and syncs the directory. Later appends go to the new file. This is the
+ * Atomically replaces the contents of an epoch's file: writes a temporary file, syncs it, renames
+ * it over the epoch's file, and syncs the directory. Later appends go to the new file. This is the
  * first write of every epoch, and the primary repeats it to compact the journal.
  *
  * Result: `journal-written`.

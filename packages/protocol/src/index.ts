@@ -20,8 +20,8 @@ export type { Membership, ReplicaOptions } from './replica/state.ts';
 export { createClient } from './client/client.ts';
 export type { Client, ClientOptions } from './client/client.ts';
 
-// The codec of control messages, and schemas for the values that hosts read from requests, files and
-// task processes.
+// The codec of control messages, and schemas for the values that hosts read from requests, files
+// and task processes.
 export {
   decodeMessage,
   encodedSize,

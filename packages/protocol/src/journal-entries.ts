@@ -98,8 +98,8 @@ export interface ProcessLost {
   readonly record: number;
 }
 /**
- * Decides how a job ends. The first outcome wins, except that `failing` replaces `succeeding` if the
- * output was deleted before `_SUCCESS` could be written.
+ * Decides how a job ends. The first outcome wins, except that `failing` replaces `succeeding` if
+ * the output was deleted before `_SUCCESS` could be written.
  */
 export interface JobOutcome {
   readonly kind: 'job-outcome';

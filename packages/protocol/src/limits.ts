@@ -8,8 +8,8 @@ import type { JobSpec, TaskCounters, TaskError } from './plan.ts';
 /** The most slots that a host may give a replica. A heartbeat lists the attempts in all of them. */
 export const MAX_SLOTS = 256;
 /**
- * The budget for a task's buffers. It is the same on every replica, because it determines the runs of
- * a map's output, and two attempts with different output count as a nondeterministic job.
+ * The budget for a task's buffers. It is the same on every replica, because it determines the runs
+ * of a map's output, and two attempts with different output count as a nondeterministic job.
  */
 export const TASK_MEMORY_BYTES: number = 256 * 2 ** 20;
 /** A map's report has a checksum and a length per reduce. */
@@ -57,7 +57,9 @@ export function counterLimitError(counters: TaskCounters): TaskError | null {
   };
 }
 
-/** Truncates an error's message to `maxLength`, and each of its other texts to a quarter of that. */
+/**
+ * Truncates an error's message to `maxLength`, and each of its other texts to a quarter of that.
+ */
 export function shortenError(
   error: TaskError,
   maxLength: number = MAX_ERROR_MESSAGE_LENGTH,

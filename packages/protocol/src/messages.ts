@@ -60,7 +60,9 @@ export interface GetClusterStatus extends Envelope {
 
 // ---------------------------------------------------------------- primary to client
 
-/** The response to every request about a job. The primary also sends it unprompted when a job ends. */
+/**
+ * The response to every request about a job. The primary also sends it unprompted when a job ends.
+ */
 export interface JobStatus extends Envelope {
   readonly kind: 'job-status';
   readonly job: JobId;

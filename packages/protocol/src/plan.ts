@@ -26,8 +26,8 @@ export interface JobSpec {
 }
 
 /**
- * The input of one map task: a byte range of the input file with the index `file`. If the task reads
- * further files, the host knows them, and `length` includes their bytes.
+ * The input of one map task: a byte range of the input file with the index `file`. If the task
+ * reads further files, the host knows them, and `length` includes their bytes.
  */
 export interface PlannedSplit {
   readonly file: number;
@@ -42,7 +42,9 @@ export interface JobPlan extends JobSpec {
   readonly splits: readonly PlannedSplit[];
 }
 
-/** What a replica needs to know to run one task. Its size does not depend on the number of tasks. */
+/**
+ * What a replica needs to know to run one task. Its size does not depend on the number of tasks.
+ */
 export interface TaskSpec extends JobSpec {
   /** The number of map tasks in the job. */
   readonly maps: number;
@@ -116,7 +118,9 @@ export type Outcome =
         | 'stale-input';
     };
 
-/** An entry of a job's location log, as read by one reducer: where to fetch its segment of a map. */
+/**
+ * An entry of a job's location log, as read by one reducer: where to fetch its segment of a map.
+ */
 export interface MapOutputLocation {
   readonly map: number;
   /** Increases only when the canonical checksums change. */

@@ -1,6 +1,7 @@
-// Asks the providers of Amazon's SDK for credentials: profiles, single sign-on, `credential_process`, assumed roles, web
-// identities, containers and EC2 instances. They read `process.env`. A task gets its keys from the client, so this
-// module is left out of the tasks' bundles.
+// Asks the providers of Amazon's SDK for credentials: profiles, single sign-on,
+// `credential_process`, assumed roles, web identities, containers and EC2 instances. They read
+// `process.env`. A task gets its keys from the client, so this module is left out of the tasks'
+// bundles.
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { LispingError, shellQuote } from '@lisping/core';
 import { getProfileName, parseKnownFiles } from '@smithy/core/config';
@@ -26,21 +27,24 @@ interface SdkRequest {
 }
 
 /**
- * Returns the members of an `Access`, with the profile's region and endpoint. The caller validates them.
+ * Returns the members of an `Access`, with the profile's region and endpoint. The caller validates
+ * them.
  *
  * @throws `LISPING_E_CONFIG`.
  */
 export async function askProviders(
   chooseRegion: (ofProfile: string | undefined) => string,
 ): Promise<Settings> {
-  // The SDK is pinned to a release that runs on Node 20, so its notice about later releases does not apply.
+  // The SDK is pinned to a release that runs on Node 20, so its notice about later releases does
+  // not apply.
   process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   const profiles = await parseKnownFiles(FILES);
   const name = getProfileName({});
   const region = chooseRegion(profiles[name]?.['region']);
   const services = profiles[`services.${profiles[name]?.['services']}`];
   const transport = new Transport(IDLE_TIMEOUT_MS, new Backoff());
-  // The metadata of an instance or a container does not go through this handler, and so never through a proxy.
+  // The metadata of an instance or a container does not go through this handler, and so never
+  // through a proxy.
   const requestHandler = { handle: (request: SdkRequest) => send(transport, request) };
   try {
     const keys = await defaultProvider({
@@ -71,7 +75,10 @@ async function send(transport: Transport, request: SdkRequest): Promise<{ respon
   return { response: { statusCode: body.statusCode, headers: body.headers, body } };
 }
 
-/** The SDK's message may quote a server's reply or a command line, so only the name of its error is shown. */
+/**
+ * The SDK's message may quote a server's reply or a command line, so only the name of its error is
+ * shown.
+ */
 function credentialsError(
   cause: unknown,
   name: string,

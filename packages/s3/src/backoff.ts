@@ -1,9 +1,9 @@
-// Decides how long to pause between the attempts of a request to S3 or to a REST catalog, and when to give up. Each
-// client decides which requests are safe to repeat.
+// Decides how long to pause between the attempts of a request to S3 or to a REST catalog, and when
+// to give up. Each client decides which requests are safe to repeat.
 //
-// The pauses are none, and then about 0.4, 0.8, 1.6, 3.2, 6.4 and 8 s each. A server that has been reached gets enough
-// attempts to outlast a minute's outage. An address that has never accepted a connection is more likely a mistake, and
-// fails within seconds.
+// The pauses are none, and then about 0.4, 0.8, 1.6, 3.2, 6.4 and 8 s each. A server that has been
+// reached gets enough attempts to outlast a minute's outage. An address that has never accepted a
+// connection is more likely a mistake, and fails within seconds.
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const FIRST_PAUSE_MS = 400;
@@ -31,7 +31,9 @@ interface FailedAttempt {
   readonly onPause?: (milliseconds: number) => void;
 }
 
-/** Pauses after a failed attempt of one request. Returns false if there is to be no other attempt. */
+/**
+ * Pauses after a failed attempt of one request. Returns false if there is to be no other attempt.
+ */
 export type Pause = (failed: FailedAttempt) => Promise<boolean>;
 
 /** The retries of all requests to one server. */
@@ -39,10 +41,16 @@ export class Backoff {
   readonly #clock: Clock;
   readonly #interrupt: AbortSignal | undefined;
   readonly #closing = new AbortController();
-  /** `down` follows a request that has given up. The clean-up after that must not wait a minute for each of its own. */
+  /**
+   * `down` follows a request that has given up. The clean-up after that must not wait a minute for
+   * each of its own.
+   */
   #server: keyof typeof RETRY_TIMEOUT_MS = 'untried';
 
-  /** Once `interrupt` has aborted, as at Ctrl-C, requests only get the few attempts that a clean-up needs. */
+  /**
+   * Once `interrupt` has aborted, as at Ctrl-C, requests only get the few attempts that a clean-up
+   * needs.
+   */
   constructor(clock: Clock = SYSTEM_CLOCK, interrupt?: AbortSignal) {
     this.#interrupt = interrupt;
     this.#clock = clock;

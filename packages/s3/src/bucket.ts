@@ -38,8 +38,8 @@ export interface PendingUpload extends UploadId {
   /** In bytes. */
   readonly size: number;
   /**
-   * A random id. It is also in the object's metadata, which shows whether a completion whose response was lost has
-   * taken effect.
+   * A random id. It is also in the object's metadata, which shows whether a completion whose
+   * response was lost has taken effect.
    */
   readonly token: string;
 }
@@ -167,8 +167,8 @@ export class Bucket {
           }
           if (at !== end) throw this.client.unexpected(request);
         } finally {
-          // Drain a response that has fully arrived, so that its connection can be reused even if the reader has
-          // stopped early.
+          // Drain a response that has fully arrived, so that its connection can be reused even if
+          // the reader has stopped early.
           if (response.complete) response.resume();
           else response.destroy();
         }
@@ -187,14 +187,18 @@ export class Bucket {
     await this.client.send({ method: 'DELETE', key, accept: [404], isAtMostOnce: true });
   }
 
-  /** Deletes `objects`, and then their directories below `prefix`, which some servers would still list. */
+  /**
+   * Deletes `objects`, and then their directories below `prefix`, which some servers would still
+   * list.
+   */
   async deleteAll(prefix: string, objects: readonly StoredObject[]): Promise<void> {
     const keys = objects.map(({ key }) => key);
     const directories = new Set<string>();
     for (const key of keys)
       for (let at = key.indexOf('/', prefix.length); at >= 0; at = key.indexOf('/', at + 1))
         directories.add(key.slice(0, at + 1));
-    // Refuse a key with a `.` or `..` segment. A URL would resolve the segment, and name another object.
+    // Refuse a key with a `.` or `..` segment. A URL would resolve the segment, and name another
+    // object.
     const odd = keys.find((key) => /\/\.\.?(\/|$)/.test(key));
     if (odd !== undefined) throw pathError(`Cannot delete ${this.client.locationOf(odd)}`);
     await inParallel(CONCURRENCY, keys, (key) => this.delete(key));
@@ -205,7 +209,10 @@ export class Bucket {
     }
   }
 
-  /** Creates or replaces an object. A small one takes one request, which cannot leave an upload behind. */
+  /**
+   * Creates or replaces an object. A small one takes one request, which cannot leave an upload
+   * behind.
+   */
   async create(key: string, content: Content): Promise<void> {
     const chunks: Uint8Array[] = [];
     let size = 0;
@@ -228,7 +235,10 @@ export class Bucket {
     return status !== 412;
   }
 
-  /** Tests whether the server refuses to replace an object under If-None-Match. `key` must be unused. */
+  /**
+   * Tests whether the server refuses to replace an object under If-None-Match. `key` must be
+   * unused.
+   */
   async obeysIfNoneMatch(key: string): Promise<boolean> {
     const request = { method: 'PUT', key, body: new Uint8Array(0) } as const;
     await this.client.send(request);

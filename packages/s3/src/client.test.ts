@@ -1,4 +1,5 @@
-// Retries and proxies, against servers on the loopback interface. The clock advances only in a pause.
+// Retries and proxies, against servers on the loopback interface. The clock advances only in a
+// pause.
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';

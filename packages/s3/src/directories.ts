@@ -1,5 +1,5 @@
-// Presents the keys of a bucket as directories. The keys `t/a` and `t/b/c` give the directory `t/` with the entries `a`
-// and `b`, and the directory `t/b/` with the entry `c`.
+// Presents the keys of a bucket as directories. The keys `t/a` and `t/b/c` give the directory `t/`
+// with the entries `a` and `b`, and the directory `t/b/` with the entry `c`.
 import type { DirectoryEntry, FileStatus } from '@lisping/io';
 import {
   CONCURRENCY,
@@ -22,8 +22,9 @@ export async function listDirectory(
 }
 
 /**
- * Implements `FileSystem.listSubdirectories` with one recursive listing. Its pages come one after the other, so it gives
- * up once they have covered fewer directories than concurrent requests would have in that time.
+ * Implements `FileSystem.listSubdirectories` with one recursive listing. Its pages come one after
+ * the other, so it gives up once they have covered fewer directories than concurrent requests would
+ * have in that time.
  */
 export async function listSubdirectories(
   bucket: Bucket,

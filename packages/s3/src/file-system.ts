@@ -1,4 +1,5 @@
-// S3 as a `FileSystem`. A directory is a common prefix of keys, and the version of a file is its ETag.
+// S3 as a `FileSystem`. A directory is a common prefix of keys, and the version of a file is its
+// ETag.
 import { randomUUID } from 'node:crypto';
 import { errorCode, LispingError, parseJson } from '@lisping/core';
 import { inParallel, splitOrigin, type Content, type FileSystem } from '@lisping/io';
@@ -10,7 +11,10 @@ import { DIRECTORY, listDirectory, listSubdirectories, statusOf } from './direct
 import { findPendingUploads, s3Staging, type S3Staging } from './staging.ts';
 
 export interface S3FileSystem extends FileSystem {
-  /** Uploads a file without making it visible, for the `addUpload` of a staging area on another machine. */
+  /**
+   * Uploads a file without making it visible, for the `addUpload` of a staging area on another
+   * machine.
+   */
   upload(location: string, content: Content): Promise<PendingUpload>;
   stage(location: string): Promise<S3Staging>;
 }
@@ -24,8 +28,8 @@ interface ConnectorOptions {
 }
 
 /**
- * Returns the function that connects one run to its buckets. Credentials are the user's own keys with
- * the region and the endpoint, and cannot be revoked.
+ * Returns the function that connects one run to its buckets. Credentials are the user's own keys
+ * with the region and the endpoint, and cannot be revoked.
  *
  * @example
  * const files = new FileSystems(s3Connector({ environment: process.env, onWait }));
@@ -70,8 +74,8 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
       try {
         object = key === '' ? null : await bucket.head(key);
       } catch (error) {
-        // A policy may deny this key, but allow those below it, so try a listing. If that is denied too, its error has
-        // a reason, which a response to HEAD lacks.
+        // A policy may deny this key, but allow those below it, so try a listing. If that is denied
+        // too, its error has a reason, which a response to HEAD lacks.
         if (errorCode(error) === 'LISPING_E_S3_DENIED' && (await hasChildren())) return DIRECTORY;
         throw error;
       }
@@ -117,8 +121,8 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
 }
 
 /**
- * Returns the key of a location: `a/b` for `s3://bucket/a/b`. It refuses the segments `.` and `..`, which the URL of a
- * request cannot express.
+ * Returns the key of a location: `a/b` for `s3://bucket/a/b`. It refuses the segments `.` and `..`,
+ * which the URL of a request cannot express.
  */
 function keyOf(location: string): string {
   const segments = splitOrigin(location)[1].split('/').filter(Boolean);

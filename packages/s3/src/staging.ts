@@ -59,8 +59,8 @@ export function s3Staging(bucket: Bucket, prefix: string): S3Staging {
 }
 
 /**
- * Lists the unfinished uploads of parts below `prefix`, for `lisping repair`. Those that a killed run leaves are
- * invisible, but they are billed.
+ * Lists the unfinished uploads of parts below `prefix`, for `lisping repair`. Those that a killed
+ * run leaves are invisible, but they are billed.
  */
 export async function findPendingUploads(
   bucket: Bucket,

@@ -1,5 +1,6 @@
-// Sends HTTP requests to S3 or to a REST catalog. It honors HTTPS_PROXY, HTTP_PROXY and NO_PROXY, as the AWS CLI does.
-// It uses node:http instead of fetch, which would decompress an object that is stored with a Content-Encoding.
+// Sends HTTP requests to S3 or to a REST catalog. It honors HTTPS_PROXY, HTTP_PROXY and NO_PROXY,
+// as the AWS CLI does. It uses node:http instead of fetch, which would decompress an object that is
+// stored with a Content-Encoding.
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import type { Socket } from 'node:net';
@@ -30,7 +31,9 @@ export class Transport {
     this.#idleTimeoutMs = idleTimeoutMs;
   }
 
-  /** Makes one attempt. It follows no redirect, which could send the credentials to another host. */
+  /**
+   * Makes one attempt. It follows no redirect, which could send the credentials to another host.
+   */
   async send(url: URL, { method, headers, body, signal }: Message): Promise<IncomingMessage> {
     const agent = this.#agentsByOrigin.get(url.origin) ?? (await this.#addAgent(url));
     const module = url.protocol === 'https:' ? https : http;
@@ -42,12 +45,14 @@ export class Transport {
         sent.destroy(error);
         reject(error);
       };
-      // The idle timeout does not cover the wait for a proxy's tunnel, and is too long for an address that may be wrong.
+      // The idle timeout does not cover the wait for a proxy's tunnel, and is too long for an
+      // address that may be wrong.
       const connectMs = this.#backoff.isUntried ? FIRST_CONNECT_TIMEOUT_MS : this.#idleTimeoutMs;
       const connectTimer = setTimeout(giveUp, connectMs).unref();
       const onConnected = (socket: Socket): void => {
         clearTimeout(connectTimer);
-        // A connection to a proxy says nothing about the server, unless it carries TLS through a tunnel.
+        // A connection to a proxy says nothing about the server, unless it carries TLS through a
+        // tunnel.
         const isTunnel = url.protocol === 'https:' && socket instanceof TLSSocket;
         if (isTunnel || !('proxy' in agent)) this.#backoff.recordConnection();
       };
@@ -81,7 +86,9 @@ export class Transport {
   }
 }
 
-/** With TLS, a connection counts only after the handshake, since waiting does not fix a certificate. */
+/**
+ * With TLS, a connection counts only after the handshake, since waiting does not fix a certificate.
+ */
 function whenConnected(socket: Socket, callback: () => void): void {
   if (socket instanceof TLSSocket && !socket.getPeerFinished())
     socket.once('secureConnect', callback);

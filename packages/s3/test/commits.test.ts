@@ -1,4 +1,5 @@
-// The file system and its committer, on a bucket in memory. file-system.long.test.ts checks them against a real server.
+// The file system and its committer, on a bucket in memory. file-system.long.test.ts checks them
+// against a real server.
 import { repairTable, toLocation } from '@lisping/io';
 import { beforeEach, describe, expect, test } from 'vitest';
 import {

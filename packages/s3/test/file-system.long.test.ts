@@ -200,7 +200,8 @@ describe('on SeaweedFS', { tags: ['needs-seaweedfs'] }, () => {
       });
       await (await stage('a', await connect(env))).commitJob();
       expect(await treeOf(files, root)).toEqual({ _SUCCESS: '', 'day=a/part-00000': 'a' });
-      // The client never learns the id of an upload whose first response is lost. That upload has no parts.
+      // The client never learns the id of an upload whose first response is lost. That upload has
+      // no parts.
       expect(await server.pending(key)).toHaveLength(how === 'lost' ? 1 : 0);
     },
   );

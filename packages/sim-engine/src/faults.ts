@@ -1,6 +1,7 @@
 // Selects the faults and knobs of each pass, from a request's options or from its replay record.
 //
-// Knobs are overrides of the simulated cluster's settings. A replay record is the decoded content of a replay id.
+// Knobs are overrides of the simulated cluster's settings. A replay record is the decoded content
+// of a replay id.
 import { BLOCK_BYTES_DEFAULT } from '@lisping/core';
 import { reducesOf } from '@lisping/driver';
 import {
@@ -25,8 +26,8 @@ interface ParsedList {
 }
 
 /**
- * Where the faults come from: the random generator (`swarm`), replica crashes at a rate, one fixed list, or the lists
- * that an earlier run has `drawn` for each pass.
+ * Where the faults come from: the random generator (`swarm`), replica crashes at a rate, one fixed
+ * list, or the lists that an earlier run has `drawn` for each pass.
  */
 export type SimFaults =
   | { readonly kind: 'swarm'; readonly seed: string }
@@ -37,7 +38,10 @@ export type SimFaults =
       readonly makespans: readonly number[];
       readonly knobs: Knobs;
     }
-  /** The same in every pass. With `mayBeFatal`, a failure of the job that they explain is no violation. */
+  /**
+   * The same in every pass. With `mayBeFatal`, a failure of the job that they explain is no
+   * violation.
+   */
   | ({ readonly kind: 'list'; readonly mayBeFatal: boolean } & ParsedList)
   | { readonly kind: 'drawn'; readonly passes: readonly ParsedList[] };
 
@@ -77,7 +81,9 @@ function recordedFaults(generator: ReplayRecord['generator'], replicas: number):
   }
 }
 
-/** Returns the job and task numbers that a faults file may name. It applies to every pass and job. */
+/**
+ * Returns the job and task numbers that a faults file may name. It applies to every pass and job.
+ */
 function numberedIn({
   compiled: {
     passes: [job, other],
@@ -114,7 +120,8 @@ export function faultOptions(
       return { failRate: rate, faults: null, knobs, ...(makespan !== undefined && { makespan }) };
     }
     case 'list': {
-      // The simulator excuses a job failure only if its faults came from a generator, so wrap the list in a function.
+      // The simulator excuses a job failure only if its faults came from a generator, so wrap the
+      // list in a function.
       const { faults, knobs, mayBeFatal } = source;
       return { failRate: 0, faults: mayBeFatal ? () => faults : faults, knobs };
     }

@@ -8,7 +8,10 @@ import { sideFileName } from './single-pass.ts';
 
 export class FileStore {
   readonly inputs: ResolvedInputs;
-  /** If one pass runs without the rest of its program: the side files that earlier passes would have written. */
+  /**
+   * If one pass runs without the rest of its program: the side files that earlier passes would have
+   * written.
+   */
   readonly earlierOutputs: Record<string, FileRef> = {};
   readonly #memory: FileSystems['memory'];
   readonly #contents = new Map<string, Pick<InputBytes, 'bytes' | 'compressedSize'>>();
@@ -50,7 +53,10 @@ export class FileStore {
       }));
   }
 
-  /** Stores a file, and returns its reference. That has the compressed size, by which the driver plans splits. */
+  /**
+   * Stores a file, and returns its reference. That has the compressed size, by which the driver
+   * plans splits.
+   */
   #add({ path, base, bytes, compressedSize }: InputBytes): FileRef {
     const file = this.#memory.add(path, bytes);
     this.#contents.set(file.location, {

@@ -1,4 +1,5 @@
-// Prepares the input and the side files of a simulation: of a whole program, a single pass or a replay.
+// Prepares the input and the side files of a simulation: of a whole program, a single pass or a
+// replay.
 import { type CompiledProgram, compressionOf, LispingError } from '@lisping/core';
 import {
   resolveInputs,
@@ -87,7 +88,10 @@ async function loadGivenInputs(
   return { resolved, inputs, share };
 }
 
-/** Loads the inputs of a pass that runs alone. Some of them hold the side files that earlier passes would write. */
+/**
+ * Loads the inputs of a pass that runs alone. Some of them hold the side files that earlier passes
+ * would write.
+ */
 async function loadSinglePassInputs(
   request: SimRequest,
   context: InputContext,
@@ -120,7 +124,9 @@ async function loadRecordedInputs(
   return { resolved, inputs, share: record.share ?? 1 };
 }
 
-/** Without input nothing would be tested, unless the program has none or has skipped its partitions. */
+/**
+ * Without input nothing would be tested, unless the program has none or has skipped its partitions.
+ */
 function assertNeedsNoFiles({ files, skipped, bound }: ResolvedInputs): void {
   if (files.size === 0 || skipped?.length) return;
   const paths = [...bound.values()].flat().filter((path) => typeof path === 'string');
@@ -161,7 +167,10 @@ function wholeInputOf(resolved: ResolvedInputs, fileSystems: FileSystems): Input
   });
 }
 
-/** A file in memory, such as the minimized input of a test, is not compressed, whatever its name says. */
+/**
+ * A file in memory, such as the minimized input of a test, is not compressed, whatever its name
+ * says.
+ */
 function asChecked(file: FileRef, { memory }: FileSystems): FileRef {
   const isMisnamed = memory.holds(file) && compressionOf(file.path) !== null;
   return isMisnamed ? { ...file, path: `${file.path} (decompressed)` } : file;

@@ -1,4 +1,5 @@
-// Says how much the faults have slowed a program. Its passes run one after the other, so their times add up.
+// Says how much the faults have slowed a program. Its passes run one after the other, so their
+// times add up.
 import { formatCount } from '@lisping/core';
 import type { SimulationResult } from '@lisping/sim';
 
@@ -32,8 +33,9 @@ export function sumJobTimes(results: readonly SimulationResult[]): JobTime | nul
 }
 
 /**
- * Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.59×)` and `27.0 s without faults`. If no fault was
- * injected, it leaves out the ratios, which would show only how the seeds differ.
+ * Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.59×)` and
+ * `27.0 s without faults`. If no fault was injected, it leaves out the ratios, which would show
+ * only how the seeds differ.
  */
 export function describeJobTime(
   time: JobTime,

@@ -28,7 +28,9 @@ export interface SimRequest {
   readonly subject: SimSubject;
   /** Paths, and files in memory. */
   readonly inputs: readonly InputArgument[];
-  /** The only pass of a pipeline to run, counted from 0. `inputs` are then the input of that pass. */
+  /**
+   * The only pass of a pipeline to run, counted from 0. `inputs` are then the input of that pass.
+   */
   readonly pass?: number | undefined;
   /** The caller sets the process's time zone to that of `env`. */
   readonly settings: RunSettings;
@@ -62,7 +64,10 @@ export interface SimRequest {
   readonly trace?: string | undefined;
   /** Whether the reply includes a `recording`. */
   readonly withRecording: boolean;
-  /** What the caller uses of the program's output: nothing, the reply's `output`, or also its `outputs`. With `none`, the reply has no `jobTime` either. */
+  /**
+   * What the caller uses of the program's output: nothing, the reply's `output`, or also its
+   * `outputs`. With `none`, the reply has no `jobTime` either.
+   */
   readonly reportedOutput: 'none' | 'summary' | 'parts';
 }
 
@@ -87,7 +92,10 @@ export type SimProgress =
   /** The progress of shrinking, from 0 to 1. */
   | { readonly kind: 'shrinking'; readonly share: number };
 
-/** All progress messages of the worker, including two that the main thread handles and does not pass on. */
+/**
+ * All progress messages of the worker, including two that the main thread handles and does not pass
+ * on.
+ */
 export type WorkerProgress =
   | SimProgress
   | { readonly kind: 'start-helper'; readonly helper: number }
@@ -111,14 +119,23 @@ export interface SimReply extends Omit<
   SimulationResult,
   'verdict' | 'output' | 'error' | 'resolved' | 'jobTimes'
 > {
-  /** `inconclusive`: the job failed with an error that may come from reading only a part of the input. */
+  /**
+   * `inconclusive`: the job failed with an error that may come from reading only a part of the
+   * input.
+   */
   readonly verdict: SimulationResult['verdict'] | 'inconclusive';
   readonly title: SimHeader;
-  /** How long the job has taken, with and without faults. Null if a schedule has failed, or none has produced output. */
+  /**
+   * How long the job has taken, with and without faults. Null if a schedule has failed, or none has
+   * produced output.
+   */
   readonly jobTime: JobTime | null;
   /** In the order in which they ran. A loop repeats its passes. */
   readonly passes: readonly (PassSummary & Readonly<Record<'maps' | 'reduces', number>>)[];
-  /** The rows into and out of each operator of a dataset, as in a run. Empty unless the schedules have passed. */
+  /**
+   * The rows into and out of each operator of a dataset, as in a run. Empty unless the schedules
+   * have passed.
+   */
   readonly operators: readonly OperatorSummary[];
   /** Wall-clock time of the simulation, excluding start-up, evaluation and bundling. */
   readonly simulationMilliseconds: number;
@@ -146,7 +163,9 @@ export interface SimReply extends Omit<
   readonly shrunk: ShrunkReply | null;
   /** A few lines that show where two executions of the schedule diverge. */
   readonly divergence?: readonly string[];
-  /** The place of the failed pass in the user's source, for an error that has no place of its own. */
+  /**
+   * The place of the failed pass in the user's source, for an error that has no place of its own.
+   */
   readonly failedPassAt?: SourceRef | undefined;
   /** The error's stack trace, shown with LISPING_DEBUG. */
   readonly stack: string;

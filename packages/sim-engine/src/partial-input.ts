@@ -17,14 +17,17 @@ import { readFileStart, type FileStart } from '@lisping/formats/file-start';
 import { runRangeReader, type FileRef, type FileSystems } from '@lisping/io';
 
 /**
- * The most input to simulate. The sequential reference run holds the records of a pass as objects, which take up to 50
- * times the memory of their text.
+ * The most input to simulate. The sequential reference run holds the records of a pass as objects,
+ * which take up to 50 times the memory of their text.
  */
 const INPUT_BYTES_MAX = 16 * 2 ** 20;
 
 /** What has been read of a file. */
 export interface ReadFile extends FileStart {
-  /** If only the start of the file was read: the limit for which `readStart` returns the same bytes again. */
+  /**
+   * If only the start of the file was read: the limit for which `readStart` returns the same bytes
+   * again.
+   */
   readonly limit?: number;
 }
 
@@ -67,7 +70,10 @@ export async function readStart(
   return start.storedBytes < file.size ? { ...start, limit } : start;
 }
 
-/** Returns the format of the first pass that reads an input. Those of the others differ only in their columns. */
+/**
+ * Returns the format of the first pass that reads an input. Those of the others differ only in
+ * their columns.
+ */
 export function formatOfInput(compiled: CompiledProgram, name: string): InputFormat<unknown> {
   for (const job of compiled.passes) {
     const at = job.links.origins.findIndex((origin) => origin.input === name);
@@ -79,9 +85,10 @@ export function formatOfInput(compiled: CompiledProgram, name: string): InputFor
 }
 
 /**
- * Whether an error would also occur on the whole input. That holds for an error that is not a failure of the job (exit
- * code 1). It also holds for a failure at a row of one of the program's input files, unless the pass reads a side file
- * from an earlier pass, such as a broadcast table, which may lack rows.
+ * Whether an error would also occur on the whole input. That holds for an error that is not a
+ * failure of the job (exit code 1). It also holds for a failure at a row of one of the program's
+ * input files, unless the pass reads a side file from an earlier pass, such as a broadcast table,
+ * which may lack rows.
  */
 export function isCertain({ code, record }: ErrorReport, plan: PassPlan, job: AnyJob): boolean {
   if (ERRORS[code].exit !== 1) return true;

@@ -20,8 +20,8 @@ export function progressReporters(progress: (progress: SimProgress) => void): Re
   let scheduleBegan = performance.now();
   const send = (what: SimProgress): void => {
     const now = performance.now();
-    // The first message of a phase is never dropped: testing the job's properties may take long, and a long schedule ends
-    // right after its last task count.
+    // The first message of a phase is never dropped: testing the job's properties may take long,
+    // and a long schedule ends right after its last task count.
     const isStart = what.kind !== 'tasks' && lastKind !== what.kind;
     if (now - lastSent < PROGRESS_INTERVAL_MS && !isStart) return;
     lastSent = now;
@@ -37,7 +37,8 @@ export function progressReporters(progress: (progress: SimProgress) => void): Re
     onProperties: () => send({ kind: 'properties' }),
     onTasks: (tasks) => {
       if (performance.now() - scheduleBegan < LONG_SCHEDULE_MS) return;
-      // The fault-free run has no schedule number. When it ends, the sequential reference run (the oracle) starts.
+      // The fault-free run has no schedule number. When it ends, the sequential reference run (the
+      // oracle) starts.
       if (tasks.schedule === null && tasks.done === tasks.total) progress({ kind: 'oracle' });
       else send({ kind: 'tasks', ...tasks });
     },

@@ -13,7 +13,10 @@ export interface SimInput extends InputBytes {
   /** It is in no file: the caller or a replay id has supplied its content. */
   readonly isEmbedded: boolean;
   readonly blockSize?: number | undefined;
-  /** If only the start of the file was read: the limit in bytes, with which a replay reads the same start. */
+  /**
+   * If only the start of the file was read: the limit in bytes, with which a replay reads the same
+   * start.
+   */
   readonly limit?: number | undefined;
 }
 

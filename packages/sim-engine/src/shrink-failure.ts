@@ -52,7 +52,9 @@ export function shrinkFailure(
   return found === null ? null : { shrunk: found, reply: replyOf(found, request) };
 }
 
-/** The task timeout while shrinking an infinite loop. The full timeout would make every run slow. */
+/**
+ * The task timeout while shrinking an infinite loop. The full timeout would make every run slow.
+ */
 const SHRINK_TIMEOUT_MS = 500;
 
 /** Reruns with the full timeout. Returns `null` if the task was only slow, not stuck. */
@@ -108,20 +110,25 @@ function replyOf(shrunk: ShrinkResult, { run, record }: ShrinkRun): ShrunkReply 
   };
 }
 
-/** Builds the replay record of a shrunk schedule. It embeds any input that exists in no file, or is small. */
+/**
+ * Builds the replay record of a shrunk schedule. It embeds any input that exists in no file, or is
+ * small.
+ */
 function recordOf(
   shrunk: ShrinkResult,
   record: ReplayRecord,
   { plan, options }: PassesResult['last'],
 ): ReplayRecord {
-  // If a pass's output is independent of its splits, the driver chooses them, and its choice may differ from the
-  // shrinker's. So the record names such a pass, which makes the replay run it alone with the recorded split size.
+  // If a pass's output is independent of its splits, the driver chooses them, and its choice may
+  // differ from the shrinker's. So the record names such a pass, which makes the replay run it
+  // alone with the recorded split size.
   const pass = record.pass ?? plan.index;
   const readsOwnInput = pass === 0 && !plan.independentOfSplits;
   const isWholeProgram = readsOwnInput && plan.pass === undefined && plan.inputs.length === 1;
   return {
     ...record,
-    // The shrunk input is all that the failure needs, so it no longer counts as a part of a larger input.
+    // The shrunk input is all that the failure needs, so it no longer counts as a part of a larger
+    // input.
     share: undefined,
     inputs:
       readsOwnInput && !shrunk.inputReduced

@@ -1,5 +1,5 @@
-// Simulates an evaluated job, writes the requested files, and builds the replay id. It runs in a worker
-// for a job file, and on the calling thread for a job object.
+// Simulates an evaluated job, writes the requested files, and builds the replay id. It runs in a
+// worker for a job file, and on the calling thread for a job object.
 import { withJobDirectory } from '@lisping/bundle/evaluate';
 import type { MessagePort } from 'node:worker_threads';
 import { errorCode, isLispingError, rejectWarnings, type LispingError } from '@lisping/core';
@@ -56,13 +56,15 @@ export async function simulateEvaluated(
   try {
     return await run(request).catch(async (error: unknown) => {
       if (errorCode(error) !== 'LISPING_E_NONDETERMINISTIC') throw error;
-      // A helper thread got another result. One schedule, which needs no helper, looks for the cause.
+      // A helper thread got another result. One schedule, which needs no helper, looks for the
+      // cause.
       const reply = await run({ ...request, schedules: 1, reportedOutput: 'none', shrink: false });
       if (reply.error?.code !== 'LISPING_E_NONDETERMINISTIC') throw error;
       return reply;
     });
   } catch (error) {
-    // If only a part of the input was read, a loop may have failed to converge for lack of the other rows.
+    // If only a part of the input was read, a loop may have failed to converge for lack of the
+    // other rows.
     if (prepared.share < 1 && isLispingError(error) && error.code === 'LISPING_E_ITERATIONS')
       throw inconclusiveError(located(error, prepared).toJSON());
     return rethrow(error);
@@ -164,8 +166,9 @@ async function runSimulation(
 }
 
 /**
- * Replaces the output by that of one more schedule, which has the tasks of a real run and no faults. More tasks write the
- * same rows in other parts, but the reported output must have the same bytes as on every other engine.
+ * Replaces the output by that of one more schedule, which has the tasks of a real run and no
+ * faults. More tasks write the same rows in other parts, but the reported output must have the same
+ * bytes as on every other engine.
  */
 async function withUndividedOutput(
   reply: SimReply,

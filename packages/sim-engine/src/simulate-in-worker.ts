@@ -13,8 +13,8 @@ import { notMinimized } from './not-minimized.ts';
 import { programOf } from './subject.ts';
 
 /**
- * Simulates a job file in worker threads, so that the caller can stop even a job that loops forever.
- * After an error or `stop()`, the caller must discard the partial trace.
+ * Simulates a job file in worker threads, so that the caller can stop even a job that loops
+ * forever. After an error or `stop()`, the caller must discard the partial trace.
  */
 export function simulateInWorker(
   request: SimRequest,
@@ -73,8 +73,8 @@ export function simulateInWorker(
     try {
       return await worker.result;
     } catch (error) {
-      // The worker sends its verdict before it minimizes a failure. The job may then exit or run out of memory on a
-      // smaller input, which must not lose that verdict.
+      // The worker sends its verdict before it minimizes a failure. The job may then exit or run
+      // out of memory on a smaller input, which must not lose that verdict.
       if (verdict === undefined) throw error;
       return notMinimized(verdict, error);
     } finally {

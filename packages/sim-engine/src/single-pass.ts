@@ -16,9 +16,9 @@ import type { SimulationOptions } from '@lisping/sim';
 import type { SimInput } from './read-input.ts';
 
 /**
- * Returns a program of just this pass, with which a minimized failure is replayed. The files that the pass would get
- * from earlier passes become inputs of the program: `0`, `1` and so on, or `''` if there is only one, and `file:NAME`
- * for a side file.
+ * Returns a program of just this pass, with which a minimized failure is replayed. The files that
+ * the pass would get from earlier passes become inputs of the program: `0`, `1` and so on, or `''`
+ * if there is only one, and `file:NAME` for a side file.
  */
 export function alone(pass: CompiledPass): ProgramOutline {
   const outline = outlinePass(pass);
@@ -42,7 +42,10 @@ export function alone(pass: CompiledPass): ProgramOutline {
   return { kind: 'job', passes: [unlinked], facts: factsOfJobs([pass]) };
 }
 
-/** Whether a run reads an input only with some strategy of a join. Even a `source` then needs an empty file. */
+/**
+ * Whether a run reads an input only with some strategy of a join. Even a `source` then needs an
+ * empty file.
+ */
 function isOptional(alternative: InputAlternative | undefined): boolean {
   return alternative !== undefined && alternative.choices.length > 0;
 }

@@ -1,15 +1,23 @@
-// Divides a few rows in memory among several tasks (ADR 73). A real run gives them one map and one reduce, so a test of
-// that run would never merge the results of two tasks.
+// Divides a few rows in memory among several tasks (ADR 73). A real run gives them one map and one
+// reduce, so a test of that run would never merge the results of two tasks.
 import type { InputBytes } from '@lisping/core';
 import type { PreparedSimulation } from './prepare.ts';
 
 const LINE_FEED = 0x0a;
-/** An input gets one task for each this many bytes, but at least two, and at most one for each slot. */
+/**
+ * An input gets one task for each this many bytes, but at least two, and at most one for each slot.
+ */
 const TASK_BYTES = 512;
-/** The splits that are allowed even with fewer slots. A short first line needs a small split size, and so many splits. */
+/**
+ * The splits that are allowed even with fewer slots. A short first line needs a small split size,
+ * and so many splits.
+ */
 const SPLITS_ALLOWED = 16;
 
-/** Returns true if an input in memory has two or more lines, and the user has left the splits to the simulator. */
+/**
+ * Returns true if an input in memory has two or more lines, and the user has left the splits to the
+ * simulator.
+ */
 export function dividesSmallInput({ inputs, settings, isAlone }: PreparedSimulation): boolean {
   if (isAlone || settings.splitBytes !== null) return false;
   return inputs.some(({ isEmbedded, bytes }) => isEmbedded && lineEndsIn(bytes).length > 0);
@@ -21,9 +29,9 @@ export function chooseReduces(inputs: readonly InputBytes[], slots: number): num
 }
 
 /**
- * Returns a split size that divides each of the files, or null if none has two lines. The first split ends at the latest
- * with the first half of a file's lines. Half of the bytes would not do: a line belongs to the split in which it starts,
- * so a short line and a long one would stay together.
+ * Returns a split size that divides each of the files, or null if none has two lines. The first
+ * split ends at the latest with the first half of a file's lines. Half of the bytes would not do: a
+ * line belongs to the split in which it starts, so a short line and a long one would stay together.
  */
 export function chooseSplitBytes(
   files: readonly Pick<InputBytes, 'bytes'>[],

@@ -32,7 +32,9 @@ export function replayOf(subject: SimSubject): Replay | undefined {
   return subject.kind === 'replay' ? subject : undefined;
 }
 
-/** Whether the subject is a replay whose id contains its input, as that of a shrunk failure does. */
+/**
+ * Whether the subject is a replay whose id contains its input, as that of a shrunk failure does.
+ */
 export function embedsInput(subject: SimSubject): boolean {
   return replayOf(subject)?.record.inputs.some(({ content }) => content !== undefined) ?? false;
 }

@@ -36,8 +36,8 @@ export function combineHashes(hashes: readonly string[]): string {
 }
 
 /**
- * Lists the checks of several passes. Those of a pipeline name their job. A dataset has many passes,
- * so each check is listed once, with its worst result.
+ * Lists the checks of several passes. Those of a pipeline name their job. A dataset has many
+ * passes, so each check is listed once, with its worst result.
  */
 export function combineChecks(passes: readonly (readonly [AnyJob, readonly Check[]])[]): Check[] {
   if (!passes.some(([job]) => job.kind === 'dataset')) {

@@ -1,7 +1,8 @@
 /**
  * Fault lists as fast-check arbitraries. They shrink toward fewer, earlier, shorter and simpler
- * faults. This is a separate entry point, `@lisping/sim/arbitraries`, so that a simulation need not load
- * fast-check. That is a peer dependency, so the type `Arbitrary` comes from the user's own version.
+ * faults. This is a separate entry point, `@lisping/sim/arbitraries`, so that a simulation need not
+ * load fast-check. That is a peer dependency, so the type `Arbitrary` comes from the user's own
+ * version.
  */
 import * as fc from 'fast-check';
 import { FAULT_KINDS, type Fault, type FaultKind } from './cluster/faults/fault.ts';
@@ -11,15 +12,19 @@ import { sortByTime } from './faults/fault.ts';
 /** The maximum duration of a fault, in microseconds. */
 const MAX_DURATION = 15_000_000;
 
-/** The kinds that usually end the job without output. They must be rare, or few lists would compare any output. */
+/**
+ * The kinds that usually end the job without output. They must be rare, or few lists would compare
+ * any output.
+ */
 const ENDING_KINDS: readonly FaultKind[] = ['cancel', 'output-deleted'];
 const USUAL_WEIGHT = 30;
 
 /**
  * Generates lists of up to 20 faults of any kind, sorted by time.
  *
- * At least 9 in 10 lists let the job succeed. The others cancel it, or fail a task on every replica, for example. Set
- * `allowFatalFaults`, as below, so that a job failure caused by such a list still passes.
+ * At least 9 in 10 lists let the job succeed. The others cancel it, or fail a task on every
+ * replica, for example. Set `allowFatalFaults`, as below, so that a job failure caused by such a
+ * list still passes.
  *
  * @example
  * await fc.assert(fc.asyncProperty(faultsArbitrary({ replicas: 3, makespan: 20_000_000 }), (faults) =>

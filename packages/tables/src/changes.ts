@@ -4,7 +4,9 @@ import type { DataFile, LakeTable } from './lake-table.ts';
 
 type ChangeCounts = Omit<TableCommit, 'version' | 'isDuplicate'>;
 
-/** Counts the files, and their rows, that `after` has gained and lost in comparison with `before`. */
+/**
+ * Counts the files, and their rows, that `after` has gained and lost in comparison with `before`.
+ */
 export async function countChangesBetween(
   before: LakeTable,
   after: LakeTable,
@@ -24,7 +26,10 @@ function filesOnlyIn(table: LakeTable, other: LakeTable): DataFile[] {
   return table.files.filter(({ identity }) => !identities.has(identity));
 }
 
-/** Counts the rows of `files` that are not deleted. Returns null if the metadata lacks the count of any file. */
+/**
+ * Counts the rows of `files` that are not deleted. Returns null if the metadata lacks the count of
+ * any file.
+ */
 export async function countRows(files: readonly DataFile[]): Promise<number | null> {
   return sumIfKnown(await requestAll(files, (file) => file.countRows()));
 }

@@ -1,7 +1,10 @@
 // The errors about the metadata of a table.
 import { LispingError } from '@lisping/core';
 
-/** The error for a feature of a table that Lisping lacks. `feature` is a noun phrase, such as "equality deletes". */
+/**
+ * The error for a feature of a table that Lisping lacks. `feature` is a noun phrase, such as
+ * "equality deletes".
+ */
 export function unsupportedError(
   table: string,
   access: 'read' | 'write',
@@ -33,7 +36,10 @@ export function missingFileError(file: string, state: 'missing' | 'empty'): Lisp
   });
 }
 
-/** The error for `TABLE@VERSION` with an unknown version. `choices` tells the user what may follow the `@`. */
+/**
+ * The error for `TABLE@VERSION` with an unknown version. `choices` tells the user what may follow
+ * the `@`.
+ */
 export function missingVersionError(table: string, version: string, choices: string): LispingError {
   return new LispingError(
     'LISPING_E_INPUT_MISSING',
@@ -45,8 +51,9 @@ export function missingVersionError(table: string, version: string, choices: str
 }
 
 /**
- * The error for an input `TABLE@A..B`, which asks for the rows appended between two versions, if appends alone do not
- * lead from A to B. `problem` gives the reason, such as "version 7 removes or changes rows".
+ * The error for an input `TABLE@A..B`, which asks for the rows appended between two versions, if
+ * appends alone do not lead from A to B. `problem` gives the reason, such as "version 7 removes or
+ * changes rows".
  */
 export function notAppendedError(table: string, since: string, problem: string): LispingError {
   const message = `Cannot read the rows that were appended to ${table} since version ${since}: ${problem}`;

@@ -1,5 +1,5 @@
-// Reads and writes tables: those of Delta Lake, Iceberg and Hive. Import this package dynamically, so that a run without
-// a table does not spend time on importing it.
+// Reads and writes tables: those of Delta Lake, Iceberg and Hive. Import this package dynamically,
+// so that a run without a table does not spend time on importing it.
 export { catalogFileSystem } from './catalog/file-system.ts';
 export type { TableCommitter } from './write/committer.ts';
 export { TableOutput, type TablePlan, type TableOutputOptions } from './write/output.ts';

@@ -1,4 +1,5 @@
-// The directory within a table that holds the files of one run. Its name is unique, so runs never share a file.
+// The directory within a table that holds the files of one run. Its name is unique, so runs never
+// share a file.
 
 export function runDirectoryName(runId: string): string {
   return `lisping-${runId}`;

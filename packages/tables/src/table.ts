@@ -1,4 +1,5 @@
-// What a run needs to know about any table that it reads: a lake table (lake-table.ts) or a Hive table (hive/table.ts).
+// What a run needs to know about any table that it reads: a lake table (lake-table.ts) or a Hive
+// table (hive/table.ts).
 import type { ColumnTexts, InputDirectory, TableColumn, Warning } from '@lisping/core';
 import { splitOrigin, type FileRef } from '@lisping/io';
 
@@ -8,7 +9,10 @@ export interface Table {
   readonly kind: TableKind;
   /** The location of the table's directory, without a final `/`. */
   readonly root: string;
-  /** Delta Lake's version or Iceberg's snapshot id. Null if nothing has been committed, and for a Hive table. */
+  /**
+   * Delta Lake's version or Iceberg's snapshot id. Null if nothing has been committed, and for a
+   * Hive table.
+   */
   readonly version: string | null;
   /** Present if the rows are only those that were appended after this earlier version. */
   readonly since?: string;
@@ -18,9 +22,15 @@ export interface Table {
 
 /** A program's filters on one input. */
 export interface FileFilter {
-  /** The columns that the filters compare, whose minimum and maximum in a file may therefore rule the file out. */
+  /**
+   * The columns that the filters compare, whose minimum and maximum in a file may therefore rule
+   * the file out.
+   */
   readonly comparedColumns: readonly string[];
-  /** Returns for each item, which describes a partition or a file, whether the filters drop all its rows. */
+  /**
+   * Returns for each item, which describes a partition or a file, whether the filters drop all its
+   * rows.
+   */
   rejects(items: readonly InputDirectory[]): Promise<readonly boolean[]>;
 }
 
@@ -30,12 +40,20 @@ export interface TableFiles {
   readonly files: readonly FileRef[];
   /** The number of files that a lake table lists, and that the filters reject. */
   readonly skippedFiles: number;
-  /** True if a lake table has partitions, and the filters reject each of them by its partition columns. */
+  /**
+   * True if a lake table has partitions, and the filters reject each of them by its partition
+   * columns.
+   */
   readonly skipsAllPartitions?: boolean;
-  /** For a Hive table with partitions. The files of a skipped partition are never listed, and so not counted. */
+  /**
+   * For a Hive table with partitions. The files of a skipped partition are never listed, and so not
+   * counted.
+   */
   readonly partitions?: {
     readonly read: number;
-    /** The usual directory of each skipped partition. The metastore is not asked for the true one. */
+    /**
+     * The usual directory of each skipped partition. The metastore is not asked for the true one.
+     */
     readonly skipped: readonly string[];
   };
   readonly warnings: readonly Warning[];

@@ -1,5 +1,5 @@
-// One commit to a lake table, with a fault or another writer's commit at each of its steps, and what the commit stores.
-// commits.test.ts combines faults at random, in racing writers.
+// One commit to a lake table, with a fault or another writer's commit at each of its steps, and
+// what the commit stores. commits.test.ts combines faults at random, in racing writers.
 import { errorCode, LispingError } from '@lisping/core';
 import { contentOf, type FileSystem, type WriteMode } from '@lisping/io';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
@@ -91,7 +91,10 @@ class Run {
     return this.#committer ?? expect.unreachable();
   }
 
-  /** Returns `committed`, `duplicate` or an error code. `fault` performs the steps for which `isFaulty` is true. */
+  /**
+   * Returns `committed`, `duplicate` or an error code. `fault` performs the steps for which
+   * `isFaulty` is true.
+   */
   async commit(
     isFaulty: (at: number, step: Step) => boolean = () => false,
     fault: <T>(effect: () => Promise<T>) => Promise<T> = () => Promise.reject(networkError()),
@@ -322,7 +325,8 @@ describe.each(FORMATS)('the upkeep of %s', (format) => {
       const lake = await original.copy();
       steps = 0;
       const table = connect(lake, 'vacuum', async ({ label }, effect) => {
-        // What matters is the order of the load, the listing of the table, and the requests for its metadata.
+        // What matters is the order of the load, the listing of the table, and the requests for its
+        // metadata.
         if (/^(load|commit|list .*(rows|_delta_log))$/.test(label) && steps++ === at)
           await write(lake, tuesday(4));
         return await effect();

@@ -1,5 +1,6 @@
-// Runs the real commit of each format with three concurrent writers, whose requests fast-check interleaves. Writers
-// crash and lose responses. The versions of the table must be those of a serial history of the same writers.
+// Runs the real commit of each format with three concurrent writers, whose requests fast-check
+// interleaves. Writers crash and lose responses. The versions of the table must be those of a
+// serial history of the same writers.
 import { errorCode } from '@lisping/core';
 import { directoryStaging, type FileSystem, type WriteMode, type TableCommit } from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
@@ -15,9 +16,9 @@ import { compactRows, readRows, stageRows, type Row } from './support/rows.ts';
 const DOOMED: Row = { day: 'mon', id: -1 };
 
 /**
- * Most writers write one row with their own id. `merge` also reads its day, and writes those rows back. `update` reads the
- * table, deletes the rows of its day, and keeps the other files. `compact` and `delete` write no new row, and the
- * latter hides `DOOMED` within its file.
+ * Most writers write one row with their own id. `merge` also reads its day, and writes those rows
+ * back. `update` reads the table, deletes the rows of its day, and keeps the other files. `compact`
+ * and `delete` write no new row, and the latter hides `DOOMED` within its file.
  */
 interface Writer {
   readonly kind: 'append' | 'written' | 'named' | 'all' | 'merge' | 'update' | 'compact' | 'delete';
@@ -25,7 +26,9 @@ interface Writer {
   readonly appendName: string;
   /** The number of the request before which the writer dies, if it gets that far. */
   readonly crashesAt: number | null;
-  /** What happens to the writer's first commit request. A `late` one takes effect after its error. */
+  /**
+   * What happens to the writer's first commit request. A `late` one takes effect after its error.
+   */
   readonly fault: 'none' | 'lost-request' | 'lost-response' | 'repeated' | 'late';
 }
 

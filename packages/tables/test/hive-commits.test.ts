@@ -1,4 +1,5 @@
-// The two steps of a load into a Hive table, with faults: the commit of its files, and their registration.
+// The two steps of a load into a Hive table, with faults: the commit of its files, and their
+// registration.
 import { errorCode, LispingError } from '@lisping/core';
 import { contentOf, MemoryFileSystem, type OutputLayout, type WriteMode } from '@lisping/io';
 import { describe, expect, test, vi } from 'vitest';
@@ -32,7 +33,10 @@ const UPDATE: Load = { mode: { kind: 'update' }, readsTable: true, days: ['b', '
 class Warehouse {
   readonly store = new MemoryFileSystem();
   readonly metastore: MemoryMetastore;
-  /** The number of changes to the files or the metastore after which every request of the client fails. */
+  /**
+   * The number of changes to the files or the metastore after which every request of the client
+   * fails.
+   */
   changesLeft = Infinity;
   #runs = 0;
 

@@ -1,4 +1,5 @@
-// Which delete files apply to a data file of Iceberg, including the cases that Spark's SQL does not write.
+// Which delete files apply to a data file of Iceberg, including the cases that Spark's SQL does not
+// write.
 import { encodeDeletedRows } from '@lisping/formats/tables';
 import { contentOf, MemoryFileSystem } from '@lisping/io';
 import { expect, test } from 'vitest';
@@ -31,7 +32,10 @@ const METADATA = parseMetadata(
   '/t',
 );
 
-/** What distinguishes a file from position deletes with the partition and the sequence number of the data file. */
+/**
+ * What distinguishes a file from position deletes with the partition and the sequence number of the
+ * data file.
+ */
 type Traits = Partial<ContentFile> & { readonly sequence?: bigint; readonly spec?: number };
 
 function createManifest({ sequence = 5n, spec = 0, ...traits }: Traits): Manifest {
@@ -103,7 +107,10 @@ test("a file's identity changes with its deletes, so that a concurrent delete is
   expect(new Set(variants.map((deletes) => openDataFile(deletes).identity)).size).toBe(4);
 });
 
-/** Gives the data file one delete file for each list. They all also delete the row 0 of another file. */
+/**
+ * Gives the data file one delete file for each list. They all also delete the row 0 of another
+ * file.
+ */
 async function deletePositions(...lists: number[][]): Promise<DataFile> {
   const files = new MemoryFileSystem();
   for (const [at, positions] of lists.entries()) {

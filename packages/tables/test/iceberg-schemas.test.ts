@@ -1,4 +1,5 @@
-// The columns of an Iceberg table as it has evolved: defaults, and name mappings that no longer fit the statistics.
+// The columns of an Iceberg table as it has evolved: defaults, and name mappings that no longer fit
+// the statistics.
 import { contentOf, MemoryFileSystem } from '@lisping/io';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,7 +11,10 @@ import { parseMetadata } from '../src/iceberg/metadata.ts';
 import { SnapshotReader } from '../src/iceberg/table.ts';
 import { previewTable } from '../src/read/preview.ts';
 
-/** Opens a table with one file, which has the rows of `query` and no field ids. `mapping` names its columns. */
+/**
+ * Opens a table with one file, which has the rows of `query` and no field ids. `mapping` names its
+ * columns.
+ */
 async function tableOf(query: string, fields: object[], mapping: object[], statistics = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-iceberg-'));
   await duckdb(`COPY (${query}) TO '${directory}/a.parquet'`);

@@ -1,4 +1,5 @@
-// The three ways to authorize a request to a REST catalog. None of them lets a secret into an error.
+// The three ways to authorize a request to a REST catalog. None of them lets a secret into an
+// error.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

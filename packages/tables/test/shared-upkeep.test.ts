@@ -1,4 +1,5 @@
-// Vacuums and restores of tables that other tools also own, move or change, and their races with loads.
+// Vacuums and restores of tables that other tools also own, move or change, and their races with
+// loads.
 import { randomUUID } from 'node:crypto';
 import {
   appendFileSync,
@@ -269,7 +270,10 @@ describe('the log of Delta Lake', () => {
 });
 
 describe('the metadata of Iceberg', () => {
-  /** Returns the members of a metadata file that follows the file `vPARENT`. The file `vN` has the time N. */
+  /**
+   * Returns the members of a metadata file that follows the file `vPARENT`. The file `vN` has the
+   * time N.
+   */
   const following = (parent: number, time: number) => ({
     'last-updated-ms': time,
     'metadata-log': [

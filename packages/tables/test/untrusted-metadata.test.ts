@@ -1,4 +1,5 @@
-// A table that is corrupt, or that has an unknown feature, gives an error that names the file or the feature.
+// A table that is corrupt, or that has an unknown feature, gives an error that names the file or
+// the feature.
 import { jsonLines } from '@lisping/formats';
 import { DeletedRowsEncoder } from '@lisping/formats/tables';
 import { contentOf, locateTable, MemoryFileSystem, type Metastore } from '@lisping/io';
@@ -38,7 +39,9 @@ const inline = (text: string) => ({
   deletionVector: { storageType: 'i', pathOrInlineDv: text, sizeInBytes: 4, cardinality: 1 },
 });
 
-/** Each item of `commits` has the actions of one version, or its text. A hole is a missing commit. */
+/**
+ * Each item of `commits` has the actions of one version, or its text. A hole is a missing commit.
+ */
 async function createDelta(
   commits: readonly (readonly object[] | string | undefined)[],
 ): Promise<MemoryFileSystem> {

@@ -1,5 +1,6 @@
-// Runs random histories of loads, deletes, compactions, restores and vacuums on each format, with crashes and a moving
-// clock. After each step, every version that no vacuum was allowed to expire must still have its rows.
+// Runs random histories of loads, deletes, compactions, restores and vacuums on each format, with
+// crashes and a moving clock. After each step, every version that no vacuum was allowed to expire
+// must still have its rows.
 import { directoryStaging, MemoryFileSystem, type FileSystem } from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
@@ -243,7 +244,8 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
         );
         const current = (await lake.store.load())?.locations ?? [];
         const isParquet = (location: string): boolean => location.endsWith('.parquet');
-        // After a death, Iceberg may have an orphan of the other tool that deletes rows. A vacuum leaves that.
+        // After a death, Iceberg may have an orphan of the other tool that deletes rows. A vacuum
+        // leaves that.
         const mayLeaveOthers =
           format === 'Iceberg' && steps.some((each) => each.changesLeft < Infinity);
         const mustBeListed = (location: string): boolean =>

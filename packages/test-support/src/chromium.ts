@@ -4,7 +4,10 @@ import type { Browser, Page } from 'playwright-core';
 import { expect, onTestFinished } from 'vitest';
 import { findChromium } from './find-chromium.ts';
 
-/** Starts the Chromium of {@link findChromium}. Playwright loads slowly, so only a test that runs loads it. */
+/**
+ * Starts the Chromium of {@link findChromium}. Playwright loads slowly, so only a test that runs
+ * loads it.
+ */
 export async function launchChromium(): Promise<Browser> {
   const { chromium } = await import('playwright-core');
   return await chromium.launch({ executablePath: findChromium() ?? '' });

@@ -81,7 +81,9 @@ export const CLUSTERS: readonly ClusterFixture[] = [
   { name: 'no input', ...common, inputs: [], reduces: 0 },
 ];
 
-/** Options that simulate one fault-free schedule on the cluster. Callers override what they need. */
+/**
+ * Options that simulate one fault-free schedule on the cluster. Callers override what they need.
+ */
 export function optionsFor({ name, ...cluster }: ClusterFixture): SimulationOptions {
   return {
     ...cluster,

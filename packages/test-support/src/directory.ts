@@ -5,7 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
 
-/** Returns the path of a directory that exists only while the tests of the current file or suite run. */
+/**
+ * Returns the path of a directory that exists only while the tests of the current file or suite
+ * run.
+ */
 export function useDirectory(): string {
   const path = join(tmpdir(), `lisping-${randomUUID()}`);
   beforeAll(() => mkdirSync(path));

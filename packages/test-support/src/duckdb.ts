@@ -1,7 +1,10 @@
 // DuckDB, with which tests write files for Lisping to read, and read what Lisping has written.
 import { DuckDBInstance } from '@duckdb/node-api';
 
-/** The instance that all queries share, since creating one is slow. It caches no files, since tests replace them. */
+/**
+ * The instance that all queries share, since creating one is slow. It caches no files, since tests
+ * replace them.
+ */
 const instance = DuckDBInstance.create(':memory:', {
   threads: '1',
   enable_external_file_cache: 'false',

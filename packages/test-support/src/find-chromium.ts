@@ -1,4 +1,5 @@
-// Finds the system's Chromium. This module does not import vitest, so that vitest's configuration can use it.
+// Finds the system's Chromium. This module does not import vitest, so that vitest's configuration
+// can use it.
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 

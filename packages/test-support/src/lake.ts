@@ -1,5 +1,6 @@
-// Starts the peers, the independent implementations against which lake tables are tested: the Python packages deltalake
-// and PyIceberg, with a REST catalog. See lake/server.py. A test that uses them has the tag `needs-lake-peers`.
+// Starts the peers, the independent implementations against which lake tables are tested: the
+// Python packages deltalake and PyIceberg, with a REST catalog. See lake/server.py. A test that
+// uses them has the tag `needs-lake-peers`.
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -11,7 +12,10 @@ const PYTHON = process.env['LISPING_LAKE_PYTHON'] ?? 'python3';
 export interface LakePeers {
   /** The variables that lead to the catalog, whose only namespace is `shop`. */
   readonly env: { readonly LISPING_CATALOG: string; readonly LISPING_CATALOG_TOKEN: string };
-  /** Executes Python with the names `catalog`, `deltalake`, `pa` and `transforms`, and returns its variable `result`. */
+  /**
+   * Executes Python with the names `catalog`, `deltalake`, `pa` and `transforms`, and returns its
+   * variable `result`.
+   */
   run(code: string): Promise<unknown>;
   stop(): Promise<void>;
 }

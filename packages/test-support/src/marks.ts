@@ -175,8 +175,9 @@ export class Marks implements Observer {
   }
 
   /**
-   * Records the later attempt of each task whose running attempt the response leaves alive. An assignment does not
-   * say whether it is speculative, but the primary revokes an attempt before it retries the task.
+   * Records the later attempt of each task whose running attempt the response leaves alive. An
+   * assignment does not say whether it is speculative, but the primary revokes an attempt before it
+   * retries the task.
    */
   #findSpeculativeAttempts(running: readonly AttemptId[], response: HeartbeatResponse): void {
     const mayOmitKills = response.attemptsToKill.length === this.#world?.timing.pageSize;
@@ -204,8 +205,9 @@ export class Marks implements Observer {
   }
 
   /**
-   * Counts a report as late if it is rejected after its task has committed or its attempt was revoked. Retransmissions
-   * do not count, and neither do reports that arrive after the job's outcome is decided.
+   * Counts a report as late if it is rejected after its task has committed or its attempt was
+   * revoked. Retransmissions do not count, and neither do reports that arrive after the job's
+   * outcome is decided.
    */
   #onFirstReport({ attempt, outcome }: TaskReport, effects: readonly Effect[]): void {
     const { won, revoked, reported, succeeded } = this.#task(attempt);
@@ -246,7 +248,8 @@ export class Marks implements Observer {
         }
       });
     }
-    // After each append, the primary lists the journal to rule out a successor. Only then does it act on the entries.
+    // After each append, the primary lists the journal to rule out a successor. Only then does it
+    // act on the entries.
     if (request.kind === 'journal-list') this.#unanswered[node] = 0;
     for (const effect of effects) {
       if (effect.kind === 'journal-write') this.#issued[node] = effect.entries.length;

@@ -1,5 +1,5 @@
-// Starts a real S3 server on the loopback interface, and proxies that inject faults in front of it. A test
-// that uses the server has the tag `needs-seaweedfs`.
+// Starts a real S3 server on the loopback interface, and proxies that inject faults in front of it.
+// A test that uses the server has the tag `needs-seaweedfs`.
 import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -81,7 +81,10 @@ export async function startSeaweedFs(): Promise<S3Server> {
   return server;
 }
 
-/** `forward` sends the request to the server, and returns its response, which the handler may change. */
+/**
+ * `forward` sends the request to the server, and returns its response, which the handler may
+ * change.
+ */
 export type Intercept = (
   exchange: { readonly line: string; readonly response: ServerResponse },
   forward: () => Promise<IncomingMessage>,

@@ -13,7 +13,10 @@ const SHOPS = 'north,Oslo\nsouth,Oslo\nwest,Bergen\n';
 
 export type Shop = Readonly<Record<'sales' | 'shops' | 'totals', TestTable>>;
 
-/** Returns the variables with which a command reaches the cluster and the metastore as the cluster's user. */
+/**
+ * Returns the variables with which a command reaches the cluster and the metastore as the cluster's
+ * user.
+ */
 export function clientVariables(
   { env, user, conf }: HadoopCluster,
   metastore: HiveMetastore,

@@ -1,5 +1,5 @@
-// The tiers of the tests. A file's name gives its tier: `output.long.test.ts` is in `long`, and `output.test.ts` in
-// `quick`. docs/internals/testing.md says what belongs in each.
+// The tiers of the tests. A file's name gives its tier: `output.long.test.ts` is in `long`, and
+// `output.test.ts` in `quick`. docs/internals/testing.md says what belongs in each.
 export const TIERS = ['quick', 'long', 'hadoop', 'full'] as const;
 
 export type Tier = (typeof TIERS)[number];

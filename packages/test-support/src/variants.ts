@@ -3,10 +3,11 @@
  * two maps and one reduce, and the other variants differ from it in a few features.
  *
  * Latencies and task durations have no jitter, so events that would be close together coincide and
- * the search can try both orders. Tasks are short relative to leases, which keeps runs to few events.
+ * the search can try both orders. Tasks are short relative to leases, which keeps runs to few
+ * events.
  *
- * The exhaustive search (tools/exhaustive) injects single faults and pairs of faults at every moment of a run at which
- * they could matter. Those moments are its injection points.
+ * The exhaustive search (tools/exhaustive) injects single faults and pairs of faults at every
+ * moment of a run at which they could matter. Those moments are its injection points.
  */
 import { job, sum, type AnyJob, type InputBytes } from '@lisping/core';
 import { DEFAULT_TIMING, type Microseconds, type Timing } from '@lisping/protocol';
@@ -61,8 +62,8 @@ export const BASELINE_CLUSTER: ClusterConfig = {
 };
 
 /**
- * Fault durations, chosen to fall on either side of the protocol's timeouts in the baseline. In other
- * variants, some of them end closer to a timeout.
+ * Fault durations, chosen to fall on either side of the protocol's timeouts in the baseline. In
+ * other variants, some of them end closer to a timeout.
  */
 export const DURATIONS: Readonly<
   Record<
@@ -82,7 +83,9 @@ export const DURATIONS: Readonly<
   restart: 150_000,
   /** Longer than the fetch and store timeouts, shorter than the heartbeat interval. */
   short: 700_000,
-  /** Longer than the heartbeat and client poll intervals, so that a newer response arrives first. */
+  /**
+   * Longer than the heartbeat and client poll intervals, so that a newer response arrives first.
+   */
   superseded: 1_600_000,
   /** Longer than a fault-free job. */
   wholeJob: 2_000_000,

@@ -68,7 +68,10 @@ interface Definition {
   readonly format: keyof typeof FORMATS;
   /** Hive's type of each column. */
   readonly columns: Strings;
-  /** A URL. By default, the metastore chooses the usual directory. It creates the directory in either case. */
+  /**
+   * A URL. By default, the metastore chooses the usual directory. It creates the directory in
+   * either case.
+   */
   readonly location?: string;
   readonly serdeProperties?: Strings;
   readonly properties?: Strings;
@@ -101,7 +104,10 @@ interface RegisteredPartition {
   readonly properties: Strings;
 }
 
-/** `variables` name the metastore and the user, as for `lisping`. `location` is a URL, by default in the warehouse. */
+/**
+ * `variables` name the metastore and the user, as for `lisping`. `location` is a URL, by default in
+ * the warehouse.
+ */
 export async function createDatabase(
   variables: Strings,
   database: string,

@@ -5,7 +5,9 @@ import DefaultTheme from 'vitepress/theme';
 import { h, onMounted, ref, useId, watch } from 'vue';
 import './style.css';
 
-/** Loads Mermaid's own bundle on demand. Bundling its modules would take most of the build's time. */
+/**
+ * Loads Mermaid's own bundle on demand. Bundling its modules would take most of the build's time.
+ */
 const loadMermaid = () =>
   new Promise((resolve, reject) => {
     const script = document.createElement('script');

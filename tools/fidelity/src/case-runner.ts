@@ -85,7 +85,10 @@ interface ReadyJob {
 }
 
 const JOBS = fileURLToPath(new URL('../jobs/', import.meta.url));
-/** The entry points as separate modules. This file imports `@lisping/*`, of which the bundle would be a second copy. */
+/**
+ * The entry points as separate modules. This file imports `@lisping/*`, of which the bundle would
+ * be a second copy.
+ */
 const RUNNING = {
   lisping: unbundled('index'),
   'lisping/job': unbundled('job'),
@@ -181,7 +184,10 @@ export class CaseRunner {
 /** The size of each file of a manifest. Hadoop keeps the order of splits that have one size. */
 const MANIFEST_BYTES = 4096;
 
-/** Returns the files that Hadoop reads, in order: a local directory has none, while HDFS sorts by name. */
+/**
+ * Returns the files that Hadoop reads, in order: a local directory has none, while HDFS sorts by
+ * name.
+ */
 function hadoopInput(
   outline: PassOutline,
   input: string,
@@ -302,7 +308,8 @@ function unbundled(module: string): string {
 
 /** Reads and hashes the files of an output directory. */
 export function partsIn(output: string): Pick<Outcome, 'files' | 'parts'> {
-  const names = readdirSync(output).filter((name) => !name.startsWith('.')); // skips Hadoop's .crc files
+  // Skips Hadoop's .crc files.
+  const names = readdirSync(output).filter((name) => !name.startsWith('.'));
   const parts = Object.fromEntries(
     names.sort(byCode).map((name) => [name, readFileSync(join(output, name))]),
   );

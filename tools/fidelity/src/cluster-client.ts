@@ -1,4 +1,5 @@
-// Runs the `lisping` command against a test cluster, in a scratch directory that is removed at exit.
+// Runs the `lisping` command against a test cluster, in a scratch directory that is removed at
+// exit.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
-// A dataset with what clusters differ in: a shuffle join, Parquet, and text that is not ASCII in each place that a user can name.
+// A dataset with what clusters differ in: a shuffle join, Parquet, and text that is not ASCII in
+// each place that a user can name.
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +12,9 @@ export default read('ids', lines())
   .map((id) => ({ shop: id % 40, note: 'order ' + id }))
   .write(parquet({ schema: { shop: 'int', note: 'string' } }));
 `;
-/** Each of the 40 partitions gets a row group that is large enough for the WebAssembly compressor. */
+/**
+ * Each of the 40 partitions gets a row group that is large enough for the WebAssembly compressor.
+ */
 const JOIN = `import { jsonLines, parquet, read, sideFile } from 'lisping';
 const shops = read('shops', jsonLines({ schema: { shop: 'int', city: 'string' } }));
 const unit = sideFile('unit', (bytes) => new TextDecoder().decode(bytes));
@@ -24,7 +27,10 @@ export default read('orders', parquet({ schema: { shop: 'int', note: 'string' } 
   .write(parquet({ schema: { city: 'string', note: 'string' } }), { partitionBy: ['city'] });
 `;
 
-/** Throws unless the dataset has the parts and counters of a local run. `name` is unique in this process. */
+/**
+ * Throws unless the dataset has the parts and counters of a local run. `name` is unique in this
+ * process.
+ */
 export async function joinLikeLocalRun(name: string, cluster: HadoopCluster): Promise<void> {
   const succeed = async (...args: string[]) => {
     const { error, parts, counters, warnings } = await lisping(cluster, ...args);

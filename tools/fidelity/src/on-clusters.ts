@@ -1,9 +1,10 @@
 // `npm run soak -- clusters [--secure] [NAME...]` repeats the runs of "What was tested" in
-// docs/deploy/hadoop.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run starts a cluster of its
-// own, and compares the bytes and counters of a word count with those of `lisping run`.
-// A version and `default-memory` also run the dataset of join-case.ts. Versions before 3.4 need a JDK 8 in JAVA8_HOME.
-// The NAME `three-workers` loads and updates a table instead: see on-three-workers.ts.
-// The NAME `warehouse` loads a table of Hive by name: see on-warehouse.ts.
+// docs/deploy/hadoop.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run starts a
+// cluster of its own, and compares the bytes and counters of a word count with those of
+// `lisping run`. A version and `default-memory` also run the dataset of join-case.ts. Versions
+// before 3.4 need a JDK 8 in JAVA8_HOME. The NAME `three-workers` loads and updates a table
+// instead: see on-three-workers.ts. The NAME `warehouse` loads a table of Hive by name: see
+// on-warehouse.ts.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -48,7 +49,8 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'dead-node': {
     cluster: { nodes: 2 },
     maps: 6,
-    properties: ['mapreduce.map.memory.mb=1024'], // one fits beside the master, two on the other node
+    // One fits beside the master, two on the other node.
+    properties: ['mapreduce.map.memory.mb=1024'],
     fault: (cluster, { amHostHttpAddress }) =>
       killNodeManager(
         cluster,
@@ -168,7 +170,10 @@ async function failureIsExplained(cluster: HadoopCluster): Promise<void> {
   );
 }
 
-/** Runs on-three-workers.ts as a process of its own, because it must be inside the cluster's private network. */
+/**
+ * Runs on-three-workers.ts as a process of its own, because it must be inside the cluster's private
+ * network.
+ */
 async function runOnThreeWorkers(): Promise<void> {
   assert.ok(!secure, 'This case has no setup for Kerberos. Omit --secure');
   assert.ok(process.getuid?.() === 0, 'This case creates namespaces. Run it as root');

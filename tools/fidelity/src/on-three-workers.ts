@@ -1,9 +1,10 @@
-// The case `three-workers` of on-clusters.ts, which starts this program on the master of a private network.
+// The case `three-workers` of on-clusters.ts, which starts this program on the master of a private
+// network.
 //
-// Three hosts without Node each run a DataNode and a NodeManager. JSON events are loaded into a Delta Lake
-// table in HDFS, and then corrected with `--update`. One worker loses power while it runs a task of the pass
-// that writes the update's files. Each step also runs locally, on a copy of the table as it was before the
-// step, and both runs must add and remove the same data files.
+// Three hosts without Node each run a DataNode and a NodeManager. JSON events are loaded into a
+// Delta Lake table in HDFS, and then corrected with `--update`. One worker loses power while it
+// runs a task of the pass that writes the update's files. Each step also runs locally, on a copy of
+// the table as it was before the step, and both runs must add and remove the same data files.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -85,7 +86,10 @@ function readCommit(table: string, version: number): Commit {
   return { added, removed: actions.flatMap(({ remove }) => remove?.path ?? []) };
 }
 
-/** Downloads the table to `fetched-VERSION`, and compares that version's commit with the local table's. */
+/**
+ * Downloads the table to `fetched-VERSION`, and compares that version's commit with the local
+ * table's.
+ */
 async function compareCommits(version: number): Promise<Commit> {
   await succeed('hdfs', 'get', 'table', `fetched-${version}`);
   const commit = readCommit(`fetched-${version}`, version);
@@ -105,8 +109,8 @@ interface RunningAttempt {
 }
 
 /**
- * Finds the running attempts among the workers' processes, which the master can see. Hadoop's own reports
- * would not do: they call an attempt running long before its Node has started.
+ * Finds the running attempts among the workers' processes, which the master can see. Hadoop's own
+ * reports would not do: they call an attempt running long before its Node has started.
  */
 function findRunningAttempts(): RunningAttempt[] {
   return readdirSync('/proc').flatMap((pid) => {
@@ -144,8 +148,9 @@ async function listApplications(): Promise<Application[]> {
 }
 
 /**
- * Waits for a reduce attempt of the cluster's `jobNumber`th job, kills its worker, and returns the attempt.
- * The host of the application master is spared, so that the job's history records what became of the attempt.
+ * Waits for a reduce attempt of the cluster's `jobNumber`th job, kills its worker, and returns the
+ * attempt. The host of the application master is spared, so that the job's history records what
+ * became of the attempt.
  */
 async function killBusyWorker(
   jobNumber: number,
@@ -176,7 +181,8 @@ async function assertRepeatedElsewhere({ job, task, host }: RunningAttempt): Pro
     `${cluster.historyServer}/ws/v1/history/mapreduce/jobs/${job}/tasks/${task}/attempts`,
   );
   const { taskAttempts } = JSON.parse(text) as {
-    taskAttempts: { taskAttempt: { state: string; nodeHttpAddress: string }[] }; // the history server's API
+    // The history server's API.
+    taskAttempts: { taskAttempt: { state: string; nodeHttpAddress: string }[] };
   };
   const isRepeated = taskAttempts.taskAttempt.some(
     ({ state, nodeHttpAddress }) =>

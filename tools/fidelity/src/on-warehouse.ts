@@ -1,6 +1,7 @@
-// The case `warehouse` of `npm run soak -- clusters`. On YARN, `submit` joins an ORC table with a text table, both by
-// name, and loads one day into a third. The client is killed between its commit and the partition's registration.
-// The same command must then complete the load, with the parts of a local run.
+// The case `warehouse` of `npm run soak -- clusters`. On YARN, `submit` joins an ORC table with a
+// text table, both by name, and loads one day into a third. The client is killed between its commit
+// and the partition's registration. The same command must then complete the load, with the parts of
+// a local run.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -75,7 +76,10 @@ export async function loadWarehouse(secure: boolean): Promise<void> {
   assert.deepEqual(registered, [{ values: [DAY], location: partition }]);
 }
 
-/** Submits through a proxy of the metastore, which kills the client instead of forwarding its call to add partitions. */
+/**
+ * Submits through a proxy of the metastore, which kills the client instead of forwarding its call
+ * to add partitions.
+ */
 async function submitUntilRegistration(cluster: HadoopCluster, metastore: URL): Promise<void> {
   const kill = new AbortController();
   const proxy = createServer((client) => {

@@ -85,7 +85,8 @@ async function submitted(
     ],
     { env: { ...process.env, HADOOP_USER_NAME: cluster.user }, maxBuffer: PRINTED_MAX },
   );
-  const result = JSON.parse(stdout) as Parameters<typeof withWarnings>[0]; // the documented --json output
+  // The documented --json output.
+  const result = JSON.parse(stdout) as Parameters<typeof withWarnings>[0];
   return { ...partsIn(fetched), counters: withWarnings(result) };
 }
 

@@ -1,4 +1,5 @@
-// What `lisping run` needs from the operating system: pipes, temporary files, the time zone and the locale.
+// What `lisping run` needs from the operating system: pipes, temporary files, the time zone and the
+// locale.
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { listHidden, readText, write } from '../files.mjs';

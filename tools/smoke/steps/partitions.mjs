@@ -7,7 +7,9 @@ import { run } from 'lisping';
 import { listFiles, write } from '../files.mjs';
 import { assertRows, eraseFirst, load, ORDERS, toCsv, UPDATED, withoutCity } from '../fixtures.mjs';
 
-/** The start of a Parquet file's SHA-256 on Linux. Update it after an intended change to the writer. */
+/**
+ * The start of a Parquet file's SHA-256 on Linux. Update it after an intended change to the writer.
+ */
 const OSLO_HASH = 'a515b9924b0a';
 
 /** Returns whether the disk ignores case, as those of Windows and macOS do by default. */

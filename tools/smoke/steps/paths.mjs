@@ -1,4 +1,5 @@
-// The ways to spell an input or an output. On Windows, `join` and `resolve` give backslashes and drive letters.
+// The ways to spell an input or an output. On Windows, `join` and `resolve` give backslashes and
+// drive letters.
 import assert from 'node:assert/strict';
 import { join, resolve, sep } from 'node:path';
 import { Readable } from 'node:stream';

@@ -1,4 +1,5 @@
-// TPC-H 13: an outer join and two aggregates, for the number of customers by their number of orders.
+// TPC-H 13: an outer join and two aggregates, for the number of customers by their number of
+// orders.
 import { desc, type JobContext } from 'lisping/job';
 import { asText } from '../as-text.ts';
 import { tables } from './tables.ts';

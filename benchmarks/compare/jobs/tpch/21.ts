@@ -1,4 +1,5 @@
-// TPC-H 21: an aggregate with one group per order, to find the suppliers that alone delayed a shared order.
+// TPC-H 21: an aggregate with one group per order, to find the suppliers that alone delayed a
+// shared order.
 import { desc, type JobContext } from 'lisping/job';
 import { asText } from '../as-text.ts';
 import { tables } from './tables.ts';

@@ -1,4 +1,5 @@
-// TPC-H 5: five joins, for the revenue of sales in which buyer and supplier are of one Asian nation.
+// TPC-H 5: five joins, for the revenue of sales in which buyer and supplier are of one Asian
+// nation.
 import { desc, type JobContext } from 'lisping/job';
 import { asText } from '../as-text.ts';
 import { discountedPrice, isIn1994, tables } from './tables.ts';

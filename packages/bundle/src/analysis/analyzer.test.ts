@@ -1,4 +1,5 @@
-// Tests the analyzer's answers for each kind of syntax, and how it follows calls into the scripts of a process.
+// Tests the analyzer's answers for each kind of syntax, and how it follows calls into the scripts
+// of a process.
 import { Session } from 'node:inspector';
 import { runInThisContext } from 'node:vm';
 import { NOTHING, projectionOnto, unionOf, WHOLE, type Projection } from '@lisping/core';

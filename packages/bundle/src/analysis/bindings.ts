@@ -1,20 +1,28 @@
-// Decides what the source of a script guarantees about its variables. The analysis of a user's function follows
-// variables by name, which is valid only if no code can read or change them in another way.
+// Decides what the source of a script guarantees about its variables. The analysis of a user's
+// function follows variables by name, which is valid only if no code can read or change them in
+// another way.
 //
-// For example, after `let net = (row) => row.price`, a call of `net` certainly reaches that function, unless the
-// variable's scope contains another assignment to `net`, an `eval` or a `with`.
+// For example, after `let net = (row) => row.price`, a call of `net` certainly reaches that
+// function, unless the variable's scope contains another assignment to `net`, an `eval` or a
+// `with`.
 import type { Scope, Variable } from 'eslint-scope';
 import type { Function as FunctionNode, Node } from 'estree';
 import { isFunction, someScope, type Script, type SourceFunction } from './script.ts';
 import { nameOf } from './syntax.ts';
 
-/** Returns true if a function may reach its parameters without naming them, through `arguments`, `eval` or `with`. */
+/**
+ * Returns true if a function may reach its parameters without naming them, through `arguments`,
+ * `eval` or `with`.
+ */
 export function isOpaque({ node, script }: SourceFunction): boolean {
   const scope = script.scopes.acquire(node);
   return scope === null || someScope(scope, (each) => isDynamic(each) || uses(each, 'arguments'));
 }
 
-/** Returns true if `variable` is a parameter or local variable of `node`, or of a function inside it. */
+/**
+ * Returns true if `variable` is a parameter or local variable of `node`, or of a function inside
+ * it.
+ */
 export function isDeclaredIn(variable: Variable, node: FunctionNode): boolean {
   for (let scope: Scope | null = variable.scope; scope !== null; scope = scope.upper) {
     if (scope.block === node) return true;
@@ -23,8 +31,9 @@ export function isDeclaredIn(variable: Variable, node: FunctionNode): boolean {
 }
 
 /**
- * Returns the function that a variable is declared with, if nothing can assign another one. A computed value, as in
- * `const f = choose()`, does not count, because a task on another machine may compute another function.
+ * Returns the function that a variable is declared with, if nothing can assign another one. A
+ * computed value, as in `const f = choose()`, does not count, because a task on another machine may
+ * compute another function.
  */
 export function fixedFunctionOf(variable: Variable, script: Script): FunctionNode | undefined {
   const value = fixedValueOf(variable);
@@ -32,7 +41,10 @@ export function fixedFunctionOf(variable: Variable, script: Script): FunctionNod
   return node && isFunction(node) ? node : undefined;
 }
 
-/** Returns the `f` in `__name(f, "k")` or `({ k: f }).k`, with which a bundle names a function, and otherwise `node`. */
+/**
+ * Returns the `f` in `__name(f, "k")` or `({ k: f }).k`, with which a bundle names a function, and
+ * otherwise `node`.
+ */
 function unwrapNaming(node: Node, script: Script): Node | undefined {
   if (node.type === 'CallExpression' && isNameHelper(node.callee, script)) {
     const [target] = node.arguments;
@@ -46,12 +58,14 @@ function unwrapNaming(node: Node, script: Script): Node | undefined {
 }
 
 /**
- * Returns true for the helper in `__name(function f2() {}, "f")`, with which esbuild restores a function's name. The
- * helper returns its first argument. It is recognized by its definition, since any function could have that name.
+ * Returns true for the helper in `__name(function f2() {}, "f")`, with which esbuild restores a
+ * function's name. The helper returns its first argument. It is recognized by its definition, since
+ * any function could have that name.
  */
 function isNameHelper(callee: Node, script: Script): boolean {
   const { variables } = script;
-  // The definition is `(target, value) => __defProp(target, "name", …)`, after `__defProp = Object.defineProperty`.
+  // The definition is `(target, value) => __defProp(target, "name", …)`, after
+  // `__defProp = Object.defineProperty`.
   const helperVariable = variables.get(callee);
   const helper = helperVariable && fixedFunctionOf(helperVariable, script);
   if (helper?.type !== 'ArrowFunctionExpression' || helper.async === true) return false;
@@ -70,7 +84,10 @@ function isIdentifier(node: Node | undefined, name: string): boolean {
   return node?.type === 'Identifier' && node.name === name;
 }
 
-/** Returns the function or the expression that a variable is declared with, if nothing can assign another value. */
+/**
+ * Returns the function or the expression that a variable is declared with, if nothing can assign
+ * another value.
+ */
 export function fixedValueOf(variable: Variable): Node | undefined {
   const node = declaredValueOf(variable);
   if (node === undefined) return undefined;
@@ -79,7 +96,10 @@ export function fixedValueOf(variable: Variable): Node | undefined {
   return isAssigned || someScope(variable.scope, mayBeReplaced) ? undefined : node;
 }
 
-/** Returns the value of a variable whose only declaration has the form `function f() {}` or `const x = …`. */
+/**
+ * Returns the value of a variable whose only declaration has the form `function f() {}` or
+ * `const x = …`.
+ */
 function declaredValueOf({ defs: [definition, ...others] }: Variable): Node | undefined {
   if (others.length > 0) return undefined;
   if (definition?.type === 'FunctionName') return definition.node;
@@ -89,15 +109,19 @@ function declaredValueOf({ defs: [definition, ...others] }: Variable): Node | un
 }
 
 /**
- * Returns true if `scope` is a block outside strict mode that declares a function called `name`. JavaScript then also
- * assigns that function to the variable of the same name outside the block, although the source shows no assignment.
+ * Returns true if `scope` is a block outside strict mode that declares a function called `name`.
+ * JavaScript then also assigns that function to the variable of the same name outside the block,
+ * although the source shows no assignment.
  */
 function hoists(scope: Scope, name: string): boolean {
   if (scope.isStrict || scope.variableScope === scope) return false;
   return scope.set.get(name)?.defs.some(({ node }) => node.type === 'FunctionDeclaration') ?? false;
 }
 
-/** Returns true if a scope uses `with` or `eval`, so that its source does not show which variables it accesses. */
+/**
+ * Returns true if a scope uses `with` or `eval`, so that its source does not show which variables
+ * it accesses.
+ */
 function isDynamic(scope: Scope): boolean {
   return scope.type === 'with' || uses(scope, 'eval');
 }

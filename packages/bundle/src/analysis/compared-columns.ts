@@ -1,8 +1,10 @@
-// Finds the columns for which a filter may be given a stand-in: an object that stands for many values (ADR 102).
+// Finds the columns for which a filter may be given a stand-in: an object that stands for many
+// values (ADR 102).
 //
-// An object notices `>=`, which converts it to a primitive, and the reading of a property. It does not notice
-// `=== 'a'`, but behaves there like every value except 'a', so the filter is also tried with that constant. For
-// `(row) => row.day >= from && row.shop === 'a' && isLate(row.at)`, the result has `day`, and `shop` with 'a'.
+// An object notices `>=`, which converts it to a primitive, and the reading of a property. It does
+// not notice `=== 'a'`, but behaves there like every value except 'a', so the filter is also tried
+// with that constant. For `(row) => row.day >= from && row.shop === 'a' && isLate(row.at)`, the
+// result has `day`, and `shop` with 'a'.
 import { hashWords, toConstant, type ComparedColumn, type Constant } from '@lisping/core';
 import type { BinaryExpression, MemberExpression, Node } from 'estree';
 import { isOpaque } from './bindings.ts';
@@ -19,9 +21,9 @@ const STAND_IN_METHODS = ['slice', 'startsWith'];
 const FALSY = [null, false, 0, 0n, Number.NaN, ''].flatMap((value) => toConstant(value) ?? []);
 
 /**
- * What a filter does with a value. A `comparison` is any use that a stand-in and the `constants` cover together.
- * An `outer variable` is tested with `===`, and declared outside the parsed text. The whole script may show that it is
- * a `captured constant`.
+ * What a filter does with a value. A `comparison` is any use that a stand-in and the `constants`
+ * cover together. An `outer variable` is tested with `===`, and declared outside the parsed text.
+ * The whole script may show that it is a `captured constant`.
  */
 type Effect =
   | { readonly kind: 'comparison'; readonly constants: readonly Constant[] }
@@ -64,7 +66,10 @@ export function comparedColumnsOf(f: object, locator: Locator): ComparedColumn[]
     }));
 }
 
-/** Returns what a filter does with each column. The result is empty if it may use its row in any other way. */
+/**
+ * Returns what a filter does with each column. The result is empty if it may use its row in any
+ * other way.
+ */
 function findEffects(parsed: SourceFunction): Map<string, Effect[]> {
   const effects = new Map<string, Effect[]>();
   const [row] = parsed.node.params;
@@ -88,7 +93,8 @@ function findEffects(parsed: SourceFunction): Map<string, Effect[]> {
 /** Returns all uses of the parameter `row`, or null if one of them does not name a column. */
 function findUses(row: Node, script: Script, parents: ReadonlyMap<Node, Node>): Use[] | null {
   const referencesTo = (name: Node): Node[] =>
-    (script.variables.get(name)?.references ?? []).map(({ identifier }) => identifier as Node); // JSX is never parsed
+    // JSX is never parsed.
+    (script.variables.get(name)?.references ?? []).map(({ identifier }) => identifier as Node);
   const uses: Use[] = [];
   if (row.type === 'Identifier') {
     for (const reference of referencesTo(row)) {
@@ -117,7 +123,10 @@ function classifyUse(value: Node, filter: Filter): Effect {
   return isCondition(value, filter) ? { kind: 'comparison', constants: FALSY } : { kind: 'other' };
 }
 
-/** A stand-in aborts the filter at any property but its own methods. Those are right only if they are called on it. */
+/**
+ * A stand-in aborts the filter at any property but its own methods. Those are right only if they
+ * are called on it.
+ */
 function classifyMember(member: MemberExpression, { parents }: Filter): Effect {
   const name = nameOf(member);
   const parent = parents.get(member);

@@ -1,16 +1,20 @@
-// Finds the parts of an argument that a function can observe, so that the optimizer can drop the other columns. The
-// method follows Hueske et al., "Opening the Black Boxes in Data Flow Optimization" (VLDB 2012).
+// Finds the parts of an argument that a function can observe, so that the optimizer can drop the
+// other columns. The method follows Hueske et al., "Opening the Black Boxes in Data Flow
+// Optimization" (VLDB 2012).
 //
-// The demand on a value is the set of its parts that later code can observe. Demands flow backward, from the result of
-// a function to its parameters. Suppose that the caller of this function reads only `city`:
+// The demand on a value is the set of its parts that later code can observe. Demands flow backward,
+// from the result of a function to its parameters. Suppose that the caller of this function reads
+// only `city`:
 //
 //   (row) => { const to = row.address; return { city: to.city, id: row.id }; }
 //
-// The demand on `to` is then `city`, and the demand on `row` is `address.city`. The column `id` is not needed.
+// The demand on `to` is then `city`, and the demand on `row` is `address.city`. The column `id` is
+// not needed.
 //
-// The analysis ignores the order of statements: a variable's demand is the union over all of its reads, and applies to
-// every value that is assigned to it. A value that is stored anywhere else, such as in a property or an outer variable,
-// is needed whole. So mutation and aliases cannot hide a read.
+// The analysis ignores the order of statements: a variable's demand is the union over all of its
+// reads, and applies to every value that is assigned to it. A value that is stored anywhere else,
+// such as in a property or an outer variable, is needed whole. So mutation and aliases cannot hide
+// a read.
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Function as FunctionNode, Identifier } from 'estree';
 import { isOpaque } from './bindings.ts';
@@ -21,11 +25,15 @@ import { visitFunction, type Demands, type Subject } from './visitor.ts';
 /** Returns the function that a call by this name always reaches, if it is known. */
 export type CalleeResolver = (name: Identifier, script: Script) => SourceFunction | undefined;
 
-/** The most syntax nodes and properties to visit, over all rounds. Beyond that, the whole argument counts as needed. */
+/**
+ * The most syntax nodes and properties to visit, over all rounds. Beyond that, the whole argument
+ * counts as needed.
+ */
 const STEPS_MAX = 50_000;
 
 /**
- * Returns what `f` can observe of its first argument, if the caller observes the parts `result` of what `f` returns.
+ * Returns what `f` can observe of its first argument, if the caller observes the parts `result` of
+ * what `f` returns.
  */
 export function projectionOfArgument(
   f: SourceFunction,
@@ -38,8 +46,8 @@ export function projectionOfArgument(
 }
 
 /**
- * Visits a function and its callees in rounds, until no demand grows. A function that is called in several places has
- * one set of demands, which is the union over those calls.
+ * Visits a function and its callees in rounds, until no demand grows. A function that is called in
+ * several places has one set of demands, which is the union over those calls.
  */
 class Solver implements Demands {
   readonly resolveCallee: CalleeResolver;

@@ -1,8 +1,9 @@
-// Finds a function in the script that declares it, so that the analysis can follow its calls to other functions.
+// Finds a function in the script that declares it, so that the analysis can follow its calls to
+// other functions.
 //
-// For example, the text of `(item) => netPrice(item)` does not show which columns `netPrice` reads. The locator asks V8
-// for the script and the position of the arrow function, parses that script, and finds the declaration of `netPrice`
-// there, or in the module from which the script imports it.
+// For example, the text of `(item) => netPrice(item)` does not show which columns `netPrice` reads.
+// The locator asks V8 for the script and the position of the arrow function, parses that script,
+// and finds the declaration of `netPrice` there, or in the module from which the script imports it.
 import {
   inspectFunction,
   inspectScript,
@@ -14,29 +15,43 @@ import type { ImportDeclaration } from 'estree';
 import { fixedFunctionOf } from './bindings.ts';
 import { functionAt, parseScript, textOf, type Script, type SourceFunction } from './script.ts';
 
-/** The length of the longest script to parse, in characters. Parsing that many takes about a second. */
+/**
+ * The length of the longest script to parse, in characters. Parsing that many takes about a second.
+ */
 const SCRIPT_LENGTH_MAX = 4_000_000;
 
 /** The most scripts that stay parsed between runs. */
 const PARSED_SCRIPTS_MAX = 16;
 
-/** A whole script that V8 has evaluated, as opposed to the text of one function that was parsed alone. */
+/**
+ * A whole script that V8 has evaluated, as opposed to the text of one function that was parsed
+ * alone.
+ */
 interface ParsedScript extends Script {
   readonly inspected: InspectedScript;
 }
 
 /** A whole script, with its state at the time of the analysis. */
 interface LoadedScript extends ParsedScript {
-  /** The values of the top-level variables that functions capture. Empty if the top-level variables are global. */
+  /**
+   * The values of the top-level variables that functions capture. Empty if the top-level variables
+   * are global.
+   */
   readonly topLevel: ReadonlyMap<string, unknown>;
 }
 
-/** Finds functions and their callees, and parses each script only once. A method returns undefined if it is unsure. */
+/**
+ * Finds functions and their callees, and parses each script only once. A method returns undefined
+ * if it is unsure.
+ */
 export class Locator {
   readonly #scriptsById = new Map<string, LoadedScript | undefined>();
   readonly #callees = new WeakMap<Variable, SourceFunction | undefined>();
 
-  /** Returns the syntax node of `f` within its whole script, where the outer variables of `f` can be resolved. */
+  /**
+   * Returns the syntax node of `f` within its whole script, where the outer variables of `f` can be
+   * resolved.
+   */
   locate(f: object): SourceFunction | undefined {
     const inspected = inspectFunction(f);
     const script = inspected && this.#scriptOf(inspected);
@@ -63,7 +78,10 @@ export class Locator {
     return node && { node, script };
   }
 
-  /** Returns the function behind `import { name }`, if the imported module declares it and never reassigns it. */
+  /**
+   * Returns the function behind `import { name }`, if the imported module declares it and never
+   * reassigns it.
+   */
   #imported({ name, defs: [binding] }: Variable, from: LoadedScript): SourceFunction | undefined {
     const value = from.topLevel.get(name);
     if (binding?.type !== 'ImportBinding' || typeof value !== 'function') return undefined;
@@ -104,8 +122,8 @@ function loadScript({ location, scopes }: InspectedFunction): LoadedScript | und
 }
 
 /**
- * The scripts of the latest runs, by V8's id. The source of a script never changes, and asking the debugger for it
- * takes time in proportion to all the code of the process.
+ * The scripts of the latest runs, by V8's id. The source of a script never changes, and asking the
+ * debugger for it takes time in proportion to all the code of the process.
  */
 const parsedScripts = new Map<string, ParsedScript | undefined>();
 
@@ -134,8 +152,8 @@ function offsetOf({ location }: InspectedFunction, script: InspectedScript): num
 }
 
 /**
- * Returns true if the import names `module` itself. We do not follow re-exports, which could supply another function.
- * Extensions are ignored, since a loader may map `.ts` to `.js`.
+ * Returns true if the import names `module` itself. We do not follow re-exports, which could supply
+ * another function. Extensions are ignored, since a loader may map `.ts` to `.js`.
  */
 function importsDirectly(
   { source }: ImportDeclaration,

@@ -1,5 +1,5 @@
-// Runs hostile functions on whole and projected rows, and compares their results, side effects and errors.
-// FC_RUNS sets the number of functions.
+// Runs hostile functions on whole and projected rows, and compares their results, side effects and
+// errors. FC_RUNS sets the number of functions.
 import { NOTHING, projectionAt, WHOLE, type Projection } from '@lisping/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -12,7 +12,8 @@ const RUNS = caseCount(400, { quick: 100 });
 const BATCH = 100;
 const NAMES = ['a', 'b', 'c', '0', '1'];
 
-// In a template, E is an expression, S a statement, P a pattern, V a variable, N a name and H a callee.
+// In a template, E is an expression, S a statement, P a pattern, V a variable, N a name and H a
+// callee.
 const PATHS = ['V', 'V?.N', 'r.N', 'r.N', 'r.N?.N', 'r?.[0]', 'r.N?.["N"]'];
 const COMMON = [
   'E?.N',
@@ -112,7 +113,9 @@ const FUNCTIONS = [
   'async (r, x, y) => { S return E; }',
 ];
 
-/** Outer variables, and callees of which some differ between the analyzed instance and the others. */
+/**
+ * Outer variables, and callees of which some differ between the analyzed instance and the others.
+ */
 const PROGRAM = `(log, isAnalyzed) => {
   let x, y, outer, fuel = 20, key = 'b';
   const hasFuel = () => fuel-- > 0;

@@ -1,7 +1,9 @@
-// Finds the parts of its row that a user's function reads, so that Lisping can warn of a column that the row lacks.
+// Finds the parts of its row that a user's function reads, so that Lisping can warn of a column
+// that the row lacks.
 //
-// For example, `([sale, shop]) => isOpen(shop) && sale.price > 0` reads ['0', 'price']. The part ['1'] is uncertain,
-// because `isOpen` may add a column to the shop, or test whether the shop has one.
+// For example, `([sale, shop]) => isOpen(shop) && sale.price > 0` reads ['0', 'price']. The part
+// ['1'] is uncertain, because `isOpen` may add a column to the shop, or test whether the shop has
+// one.
 import type { RowReads } from '@lisping/core';
 import type { Node } from 'estree';
 import { isOpaque } from './bindings.ts';
@@ -11,7 +13,10 @@ import { childrenOf, parseFunction, type Script, type SourceFunction } from './s
 /** The answer for a function that may do anything with its row. */
 export const UNKNOWN_READS: RowReads = { paths: [], uncertain: [[]] };
 
-/** The answers for each function, by the index of the row. A property test compiles a program hundreds of times. */
+/**
+ * The answers for each function, by the index of the row. A property test compiles a program
+ * hundreds of times.
+ */
 const answers = new WeakMap<SourceFunction, RowReads[]>();
 
 /** Implements `SourceAnalyzer.readsIn`. */
@@ -51,16 +56,23 @@ function findReads({ node: { params, body }, script }: SourceFunction, at: numbe
   return { paths, uncertain: [...uncertain, ...parts.untracked] };
 }
 
-/** Returns whether the value of `child` goes where the search cannot follow, or undefined if it goes where `node` does. */
+/**
+ * Returns whether the value of `child` goes where the search cannot follow, or undefined if it goes
+ * where `node` does.
+ */
 function handsOn(node: Node, child: Node): boolean | undefined {
   if (node.type === 'BinaryExpression') return node.operator === 'in';
   if (node.type === 'MemberExpression' || ('test' in node && node.test === child)) return false;
-  // The nodes with these properties are calls, assignments, defaults, loops over a value, and tagged templates.
+  // The nodes with these properties are calls, assignments, defaults, loops over a value, and
+  // tagged templates.
   const isReceiver = 'callee' in node || 'right' in node || 'tag' in node;
   return isReceiver && node.type !== 'LogicalExpression' ? true : undefined;
 }
 
-/** Returns the operands that a node assigns, deletes, calls as a method, or tests for being undefined. */
+/**
+ * Returns the operands that a node assigns, deletes, calls as a method, or tests for being
+ * undefined.
+ */
 function changedOrProbedBy(node: Node): Node[] {
   if (node.type === 'CallExpression') return [node.callee];
   if (node.type === 'UpdateExpression' || node.type === 'RestElement') return [node.argument];
@@ -79,7 +91,10 @@ function isUndefined(node: Node): boolean {
   return node.type === 'Identifier' && node.name === 'undefined';
 }
 
-/** Returns true for a branch such as `hasTax ? row.tax : 0`. The same outer variable may have chosen the schema. */
+/**
+ * Returns true for a branch such as `hasTax ? row.tax : 0`. The same outer variable may have chosen
+ * the schema.
+ */
 function branchesOnSetting(node: Node, script: Script): boolean {
   const isOuter = (each: Node): boolean =>
     !script.variables.has(each) && childrenOf(each).every(isOuter);

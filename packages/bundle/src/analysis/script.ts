@@ -19,9 +19,9 @@ export interface SourceFunction {
 export function parseScript(source: string, isModule: boolean): Script | undefined {
   const program = parseProgram(source, isModule);
   if (program === undefined) return undefined;
-  // By default, eslint-scope does not resolve identifiers in a scope with `eval` or at the top of a classic script,
-  // since other code may change those variables. These options make it resolve them anyway. In return, `bindings.ts`
-  // checks for `eval`, and `locator.ts` for global variables.
+  // By default, eslint-scope does not resolve identifiers in a scope with `eval` or at the top of a
+  // classic script, since other code may change those variables. These options make it resolve them
+  // anyway. In return, `bindings.ts` checks for `eval`, and `locator.ts` for global variables.
   const scopes = analyze(program, {
     ecmaVersion: 2026,
     sourceType: isModule ? 'module' : 'commonjs',
@@ -40,8 +40,9 @@ export function parseScript(source: string, isModule: boolean): Script | undefin
 
 function parseProgram(source: string, isModule: boolean): Program | undefined {
   try {
-    // The source may be one function without its module or class, so the options allow `import.meta`, `super` and
-    // private fields anywhere. The cast is safe, since acorn's types and ESTree's describe the same tree.
+    // The source may be one function without its module or class, so the options allow
+    // `import.meta`, `super` and private fields anywhere. The cast is safe, since acorn's types and
+    // ESTree's describe the same tree.
     return parse(source, {
       ecmaVersion: 'latest',
       sourceType: isModule ? 'module' : 'commonjs',
@@ -61,7 +62,8 @@ export function textOf(f: object): string {
 }
 
 /**
- * Parses a function without its surroundings. Returns undefined for a class, a proxy, or a native or bound function.
+ * Parses a function without its surroundings. Returns undefined for a class, a proxy, or a native
+ * or bound function.
  */
 export function parseFunction(f: object): SourceFunction | undefined {
   const text = textOf(f);
@@ -72,7 +74,10 @@ export function parseFunction(f: object): SourceFunction | undefined {
   return parsedFunctions.get(text);
 }
 
-/** The latest functions, by their text. Each task of `sim` and `check` compiles the program, and asks about them again. */
+/**
+ * The latest functions, by their text. Each task of `sim` and `check` compiles the program, and
+ * asks about them again.
+ */
 const parsedFunctions = new Map<string, SourceFunction | undefined>();
 const PARSED_FUNCTIONS_MAX = 1000;
 
@@ -81,13 +86,14 @@ function parseFunctionText(text: string): SourceFunction | undefined {
     const script = parseScript(before + text + after, false);
     return script && functionAt(script, before.length, before.length + text.length);
   };
-  // The text of a method, such as `map(row) {}`, is not an expression, so it is parsed inside an object literal.
+  // The text of a method, such as `map(row) {}`, is not an expression, so it is parsed inside an
+  // object literal.
   return parseBetween('(', ')') ?? parseBetween('({', '})');
 }
 
 /**
- * Returns the function whose text spans `start` to `end`. Only the end must match exactly, because the text of a method
- * includes its name, while its syntax node starts after the name.
+ * Returns the function whose text spans `start` to `end`. Only the end must match exactly, because
+ * the text of a method includes its name, while its syntax node starts after the name.
  */
 export function functionAt(script: Script, start: number, end: number): SourceFunction | undefined {
   const node = script.scopes.scopes

@@ -1,7 +1,9 @@
 // Recognizes the forms of syntax that the data flow analysis can follow.
 import type { MemberExpression, Node, Property } from 'estree';
 
-/** Returns the name of a property, unless it is computed at run time, private, or sets a prototype. */
+/**
+ * Returns the name of a property, unless it is computed at run time, private, or sets a prototype.
+ */
 export function nameOf(node: MemberExpression | Property): string | undefined {
   const key = node.type === 'Property' ? node.key : node.property;
   const name = key.type === 'Identifier' && !node.computed ? key.name : constantOf(key);
@@ -15,8 +17,9 @@ function constantOf(node: Node): string | undefined {
 }
 
 /**
- * Returns true if a property of an object literal is a plain value with a known name. A getter or setter is not, since
- * it can read any other property through `this`. Nor is `__proto__`, from which the object could inherit a getter.
+ * Returns true if a property of an object literal is a plain value with a known name. A getter or
+ * setter is not, since it can read any other property through `this`. Nor is `__proto__`, from
+ * which the object could inherit a getter.
  */
 export function isDataProperty(node: Property): boolean {
   return node.kind === 'init' && nameOf(node) !== undefined;

@@ -1,9 +1,11 @@
-// The rules of the data flow analysis, one for each kind of syntax. The demand on a value is the set of its parts that
-// later code can observe. A rule derives the demands on the operands of an expression from the demand on its result.
+// The rules of the data flow analysis, one for each kind of syntax. The demand on a value is the
+// set of its parts that later code can observe. A rule derives the demands on the operands of an
+// expression from the demand on its result.
 //
-// For example, if only `city` is demanded of `a ? b : c.home`, then `b` must keep `city`, `c` must keep `home.city`,
-// and `a`, which is only tested, needs none of its properties (`NOTHING`). Syntax without a rule demands its operands
-// `WHOLE`, which is always safe. `data-flow.ts` repeats the visit until no demand grows.
+// For example, if only `city` is demanded of `a ? b : c.home`, then `b` must keep `city`, `c` must
+// keep `home.city`, and `a`, which is only tested, needs none of its properties (`NOTHING`). Syntax
+// without a rule demands its operands `WHOLE`, which is always safe. `data-flow.ts` repeats the
+// visit until no demand grows.
 import {
   NOTHING,
   projectionAt,
@@ -20,7 +22,8 @@ import { childrenOf, type Script, type SourceFunction } from './script.ts';
 import { isDataProperty, isIndex, nameOf, receiverOf } from './syntax.ts';
 
 /**
- * What a demand is recorded for: a variable, the pattern of a parameter, or a function, which stands for its result.
+ * What a demand is recorded for: a variable, the pattern of a parameter, or a function, which
+ * stands for its result.
  */
 export type Subject = Variable | ES.Pattern | ES.Function;
 
@@ -55,8 +58,8 @@ class Visitor {
 
   visitFunction(node: ES.Function, result: Demand): void {
     const outer = this.#returned;
-    // The caller of an async function or a generator gets a promise or an iterator. `result` describes that wrapper,
-    // and says nothing about the returned value.
+    // The caller of an async function or a generator gets a promise or an iterator. `result`
+    // describes that wrapper, and says nothing about the returned value.
     this.#returned = node.async === true || node.generator === true ? WHOLE : result;
     this.#visit(node.body, this.#returned);
     for (const parameter of node.params) this.#demands.add(parameter, this.#bind(parameter));
@@ -135,22 +138,26 @@ class Visitor {
   }
 
   /**
-   * Demands every child of a node whole. Demands flow from later statements to earlier ones, so visiting the last child
-   * first takes fewer rounds.
+   * Demands every child of a node whole. Demands flow from later statements to earlier ones, so
+   * visiting the last child first takes fewer rounds.
    */
   #visitOperands(node: ES.Node): void {
     for (const child of childrenOf(node).reverse()) this.#visit(child, WHOLE);
   }
 
-  /** Passes the demand on each property of an object literal to the expressions that may supply that property. */
+  /**
+   * Passes the demand on each property of an object literal to the expressions that may supply that
+   * property.
+   */
   #visitObject(node: ES.ObjectExpression, demand: Demand): void {
     const isPlain = node.properties.every((each) =>
-      // A demand for an index may come from an array pattern, as in `const [a] = { ...b }`. That calls an iterator
-      // which was copied from `b`, and which can read any property.
+      // A demand for an index may come from an array pattern, as in `const [a] = { ...b }`. That
+      // calls an iterator which was copied from `b`, and which can read any property.
       each.type === 'Property' ? isDataProperty(each) : !namesIndex(demand),
     );
     if (demand === WHOLE || !isPlain) return this.#visitOperands(node);
-    // In `{ ...row, id: 1 }`, the later `id` replaces `row.id`. So go backward, and drop each name once it is supplied.
+    // In `{ ...row, id: 1 }`, the later `id` replaces `row.id`. So go backward, and drop each name
+    // once it is supplied.
     const remaining = new Map(demand);
     for (const each of node.properties.toReversed()) {
       if (each.type === 'SpreadElement') {
@@ -171,7 +178,10 @@ class Visitor {
     }
   }
 
-  /** Demands of each argument what the callee observes. An unknown callee may observe all arguments, and `this`. */
+  /**
+   * Demands of each argument what the callee observes. An unknown callee may observe all arguments,
+   * and `this`.
+   */
   #visitCall(node: ES.SimpleCallExpression, demand: Demand): void {
     const hasSpread = node.arguments.some(({ type }) => type === 'SpreadElement');
     const callee =
@@ -187,7 +197,10 @@ class Visitor {
     }
   }
 
-  /** Visits the expressions in a pattern, and returns the demand on the value that is assigned to it. */
+  /**
+   * Visits the expressions in a pattern, and returns the demand on the value that is assigned to
+   * it.
+   */
   #bind(pattern: ES.Pattern): Demand {
     this.steps++;
     switch (pattern.type) {
@@ -207,8 +220,8 @@ class Visitor {
         const demand = pattern.elements
           .map((each, index) => this.#bindElement(each, index))
           .reduce(unionOf, NOTHING);
-        // An array pattern runs the value's iterator even if no element is used. `#visitObject` recognizes iteration by
-        // a demand for an index, so always name one.
+        // An array pattern runs the value's iterator even if no element is used. `#visitObject`
+        // recognizes iteration by a demand for an index, so always name one.
         return demand === NOTHING ? projectionOnto(0, NOTHING) : demand;
       }
       case 'MemberExpression':

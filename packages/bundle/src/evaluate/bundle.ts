@@ -1,5 +1,5 @@
-// Bundles a job file for this machine. Imports of `lisping` stay external and resolve to the running
-// installation, so the job shares it with the engine wherever the job file is.
+// Bundles a job file for this machine. Imports of `lisping` stay external and resolve to the
+// running installation, so the job shares it with the engine wherever the job file is.
 import { readFileSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -25,7 +25,10 @@ export interface Bundle {
   readonly code: string;
   /** The source map as JSON. Its `sources` are relative to the job file's directory. */
   readonly sourceMap: string;
-  /** A SHA-256 of the contents and compiler options of all bundled source files, independent of their paths. */
+  /**
+   * A SHA-256 of the contents and compiler options of all bundled source files, independent of
+   * their paths.
+   */
   readonly hash: string;
   /** Problems with the source files. */
   readonly warnings: readonly Warning[];
@@ -64,7 +67,8 @@ async function build(file: string, running: RunningCopy, entry: Entry): Promise<
         outfile: `${file}.bundle.mjs`,
         // The inline map is for debuggers, and the separate one is for error locations.
         sourcemap: 'both',
-        // The bundle is written to a temporary directory, where a debugger would look for the sources.
+        // The bundle is written to a temporary directory, where a debugger would look for the
+        // sources.
         sourceRoot: new URL('.', pathToFileURL(file)).href,
       },
     });
@@ -73,7 +77,9 @@ async function build(file: string, running: RunningCopy, entry: Entry): Promise<
   }
 }
 
-/** Re-exports the job file from a stub, because esbuild treats a `*` in an entry point as a glob. */
+/**
+ * Re-exports the job file from a stub, because esbuild treats a `*` in an entry point as a glob.
+ */
 function entryOf(
   file: string,
   entry: Entry,
@@ -93,7 +99,10 @@ function withDisplayPath({ code, message, hint, where }: LispingError, file: str
   });
 }
 
-/** Hashes only contents and compiler options, in sorted order, so that moving a job does not change its hash. */
+/**
+ * Hashes only contents and compiler options, in sorted order, so that moving a job does not change
+ * its hash.
+ */
 function hashOfSources(result: BuiltModule): string {
   const cache = new Map<string, string>();
   const hashes = sourcesOf(result).map((path) => {

@@ -1,4 +1,5 @@
-// Finds the program that `lisping head` shows: an export of the job file, or a member of its `outputs()`.
+// Finds the program that `lisping head` shows: an export of the job file, or a member of its
+// `outputs()`.
 import {
   isInOutput,
   isLispingError,
@@ -33,8 +34,8 @@ export async function compileNamedExport(
     ) ?? [];
   if (main !== null && members.some((directory) => isInOutput(directory, name))) return main;
 
-  // An exported function is tried last. It may be a helper such as `totals(rows)`, whose result is a member that is
-  // also called `totals`.
+  // An exported function is tried last. It may be a helper such as `totals(rows)`, whose result is
+  // a member that is also called `totals`.
   const path = displayPath(file);
   if (typeof exported === 'function') {
     const call = (context: unknown): unknown => Reflect.apply(exported, undefined, [context]);
@@ -58,8 +59,8 @@ export async function compileNamedExport(
 }
 
 /**
- * Compiles an exported function by calling it with the job's context. A helper that expects a dataset (a "step") then
- * throws or returns no dataset, and gets a hint.
+ * Compiles an exported function by calling it with the job's context. A helper that expects a
+ * dataset (a "step") then throws or returns no dataset, and gets a hint.
  */
 async function compileFunction(
   call: (context: unknown) => unknown,

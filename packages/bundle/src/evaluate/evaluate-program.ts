@@ -1,6 +1,7 @@
-// Evaluates a compiled job file (ADR 59). It prepares the host, which is the thread or process that runs the job's
-// code, and returns a factory of instances. Each instance runs the file's top level again, so that a `let count = 0`
-// there starts at 0 in every task. This module ships with the job, so it must not import esbuild.
+// Evaluates a compiled job file (ADR 59). It prepares the host, which is the thread or process that
+// runs the job's code, and returns a factory of instances. Each instance runs the file's top level
+// again, so that a `let count = 0` there starts at 0 in every task. This module ships with the job,
+// so it must not import esbuild.
 import { errorAt, type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
 import {
   findPortableSourceLocation,
@@ -36,15 +37,15 @@ export interface PortableModule {
 export interface EvaluationOptions {
   readonly parameters: JobParameters;
   /**
-   * How to patch this thread for the job. Null leaves the calling thread as it is, for a tool that evaluates several
-   * jobs of its own.
+   * How to patch this thread for the job. Null leaves the calling thread as it is, for a tool that
+   * evaluates several jobs of its own.
    */
   readonly host: HostOptions | null;
   /** The result of `prepareHost`, from a caller that prepares its thread once for several runs. */
   readonly watchers?: Watchers;
   /**
-   * Returns the analyzer of the user's functions, given the job file's default export. Present only where a run is
-   * planned.
+   * Returns the analyzer of the user's functions, given the job file's default export. Present only
+   * where a run is planned.
    */
   readonly loadAnalyzer?: (exported: unknown) => Promise<SourceAnalyzer | undefined>;
   /** As in `ProgramHost`. */
@@ -54,8 +55,9 @@ export interface EvaluationOptions {
 /** Creates instances of a program, and explains their errors. */
 export interface JobFactory {
   /**
-   * Returns the program. For a job file, its module state is fresh. All instances of a dataset program
-   * share one analysis: that of the first instance, unless a task gives the one of its plan.
+   * Returns the program. For a job file, its module state is fresh. All instances of a dataset
+   * program share one analysis: that of the first instance, unless a task gives the one of its
+   * plan.
    *
    * @throws `LISPING_E_JOB_COMPILE`, `LISPING_E_JOB_LOAD`, `LISPING_E_JOB_SHAPE`, or an error from
    * `job()`, with the source location if it is known.
@@ -68,7 +70,10 @@ export interface JobFactory {
 /** Returns the default export of a new instance of the job file. */
 type Evaluate = () => Promise<unknown>;
 
-/** Makes this thread or process the host of a compiled job file. Call it once, unless you pass `watchers`. */
+/**
+ * Makes this thread or process the host of a compiled job file. Call it once, unless you pass
+ * `watchers`.
+ */
 export function evaluateProgram(
   module: JobModule | PortableModule,
   { parameters, host, loadAnalyzer, optimize, watchers: prepared }: EvaluationOptions,
@@ -135,7 +140,10 @@ async function evaluateUnder(evaluation: Evaluation, evaluate: Evaluate): Promis
   }
 }
 
-/** Records in the program's facts whether it has read the clock or drawn a random number while it was evaluated. */
+/**
+ * Records in the program's facts whether it has read the clock or drawn a random number while it
+ * was evaluated.
+ */
 export function withFactsOfEvaluation(
   program: CompiledProgram,
   { uses }: Evaluation,
@@ -151,7 +159,8 @@ export function withFactsOfEvaluation(
 
 function portableEvaluator({ url, api }: PortableModule): Evaluate {
   return async () => {
-    const evaluate = (await importDefault(url)) as (api: object) => Promise<unknown>; // written by `toAsyncFactory`
+    // Written by `toAsyncFactory`.
+    const evaluate = (await importDefault(url)) as (api: object) => Promise<unknown>;
     return await evaluate(api);
   };
 }
@@ -160,8 +169,9 @@ async function importEvaluator(module: JobModule, options: ImportOptions): Promi
   try {
     return (await importDefault(module.url)) as Evaluate; // written by `compileJobModule`
   } catch (error) {
-    // The import may have failed because one of the job's own imports is invalid. `module.url` has those moved to its
-    // end, where the source map does not apply. So import the unchanged bundle, for an error with the right position.
+    // The import may have failed because one of the job's own imports is invalid. `module.url` has
+    // those moved to its end, where the source map does not apply. So import the unchanged bundle,
+    // for an error with the right position.
     const locator = createSourceLocator(module, module.bundleUrl);
     await evaluateJobFile(() => importDefault(module.bundleUrl), { ...options, locator });
     throw error;

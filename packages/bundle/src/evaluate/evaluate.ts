@@ -39,7 +39,8 @@ export async function evaluateJobFile(
   const stop = watchCallbacks('The job file', false);
   try {
     const exported = unwrapTranspiled(await evaluate());
-    // Work that no code in the bundle has started belongs to the host. A library's work counts, since it may load data.
+    // Work that no code in the bundle has started belongs to the host. A library's work counts,
+    // since it may load data.
     const pending = stop().find((error) => options.locator.find(error) !== undefined);
     if (pending !== undefined) throw pending;
     return exported;
@@ -49,7 +50,10 @@ export async function evaluateJobFile(
   }
 }
 
-/** V8's error for a missing method does not say whether the receiver is a dataset, so this hint must fit any receiver. */
+/**
+ * V8's error for a missing method does not say whether the receiver is a dataset, so this hint must
+ * fit any receiver.
+ */
 const METHODS_HINT =
   'Check the name of the method. A dataset has aggregate, antiJoin, cache, crossJoin, deleteMatching, deleteWhere, distinct, drop, dropNulls, expect, expectCount, expectUnique, filter, flatMap, fullJoin, groupBy, iterate, join, leftJoin, limit, lookup, map, merge, sample, select, semiJoin, sortBy, tryMap, union, updateWhere and write. Its groups have aggregate, flatMapGroups, sortBy, and then limit and window. groupBy() without a key makes one group of all rows.';
 

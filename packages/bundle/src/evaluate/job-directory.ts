@@ -24,7 +24,9 @@ export function makeJobDirectory(): string {
   return realpathSync(makeTemporaryDirectory(tmpdir(), prefixOf(threadId)));
 }
 
-/** Calls `use` with a function that returns a temporary directory. It is created on the first call. */
+/**
+ * Calls `use` with a function that returns a temporary directory. It is created on the first call.
+ */
 export async function withJobDirectory<T>(
   use: (directory: () => string) => Promise<T>,
 ): Promise<T> {

@@ -1,8 +1,8 @@
-// Turns a bundled job file into a module that can be evaluated once per task. Importing the bundle again would leak,
-// since Node never unloads a module. So the bundle's body becomes a function.
+// Turns a bundled job file into a module that can be evaluated once per task. Importing the bundle
+// again would leak, since Node never unloads a module. So the bundle's body becomes a function.
 //
-// In outline, `import x from 'x'; var job = f(x); export { job as default }` becomes `export default async () => { var
-// job = f(x); return job; }; import x from 'x';`.
+// In outline, `import x from 'x'; var job = f(x); export { job as default }` becomes `export
+// default async () => { var job = f(x); return job; }; import x from 'x';`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -20,11 +20,14 @@ export interface JobModule extends Omit<Bundle, 'code'> {
   readonly bundleUrl: string;
   readonly running: RunningCopy;
   /**
-   * A SHA-256 of all code that the job can run. It is null if the job may load modules that are not in its bundle. Node
-   * keeps those, with their state, for the life of a thread.
+   * A SHA-256 of all code that the job can run. It is null if the job may load modules that are not
+   * in its bundle. Node keeps those, with their state, for the life of a thread.
    */
   readonly codeHash: string | null;
-  /** The export, or the member of `outputs()`, to evaluate. If it is set, the module gives all exports. */
+  /**
+   * The export, or the member of `outputs()`, to evaluate. If it is set, the module gives all
+   * exports.
+   */
   readonly exportName?: string | undefined;
 }
 
@@ -58,8 +61,8 @@ export async function compileJobModule(
 }
 
 /**
- * Writes a module like `module.url`, but with a synchronous function, and returns its URL. Top-level
- * `await` makes it invalid.
+ * Writes a module like `module.url`, but with a synchronous function, and returns its URL.
+ * Top-level `await` makes it invalid.
  */
 export async function writeSynchronousModule(module: JobModule): Promise<string> {
   const code = readFileSync(new URL(module.bundleUrl), 'utf8');
@@ -68,8 +71,8 @@ export async function writeSynchronousModule(module: JobModule): Promise<string>
 }
 
 /**
- * Writes a module to a file, and returns its URL. A data: URL would need no file, but would put the whole bundle in
- * every stack trace.
+ * Writes a module to a file, and returns its URL. A data: URL would need no file, but would put the
+ * whole bundle in every stack trace.
  */
 function writeModule(directory: string, name: string, code: string): string {
   withWriteErrors(directory, () => writeFileSync(join(directory, name), code));

@@ -26,12 +26,15 @@ export function createSourceLocator(
   return { find: (error) => findSourceLocation(error, mapped) };
 }
 
-/** Matches `at f (FILE:1:2)` and `at FILE:1:2`. An `async` frame only awaits the run, so it is not the error's origin. */
+/**
+ * Matches `at f (FILE:1:2)` and `at FILE:1:2`. An `async` frame only awaits the run, so it is not
+ * the error's origin.
+ */
 const STACK_FRAME = /^ +at (?!async )(?:.*? \((.+):(\d+):(\d+)\)|(.+):(\d+):(\d+))$/gm;
 
 /**
- * Locates the errors of a program that the caller has imported, at the first frame outside Lisping and other packages.
- * A test runner or loader has already applied its source maps to the stack.
+ * Locates the errors of a program that the caller has imported, at the first frame outside Lisping
+ * and other packages. A test runner or loader has already applied its source maps to the stack.
  */
 export const CALLER_LOCATOR: SourceLocator = {
   find(error) {
@@ -49,7 +52,8 @@ export const CALLER_LOCATOR: SourceLocator = {
 };
 
 function isUserFile(path: string): boolean {
-  // A linked checkout of Lisping is not in `node_modules`. Its code is in `src` or `dist` of each package.
+  // A linked checkout of Lisping is not in `node_modules`. Its code is in `src` or `dist` of each
+  // package.
   const packages = resolve(fileURLToPath(import.meta.url), '../../../..');
   const isOwn = /^[\w-]+[\\/](src|dist)[\\/]/.test(relative(packages, path));
   return isAbsolute(path) && !isOwn && !/[\\/]node_modules[\\/]/.test(path);

@@ -1,13 +1,17 @@
 // Lets the tests of a suite share one debugger session.
 //
-// The analyzer enables the debugger for each script that it reads, and V8 then reports every script of the process. That
-// takes up to half a second in a worker that has run many test files. Here V8 reports them once for the whole suite.
+// The analyzer enables the debugger for each script that it reads, and V8 then reports every script
+// of the process. That takes up to half a second in a worker that has run many test files. Here V8
+// reports them once for the whole suite.
 import { Session, type Debugger, type InspectorNotification } from 'node:inspector';
 import { afterAll, beforeAll, beforeEach, vi } from 'vitest';
 
 type Post = (this: Session, method: string, ...rest: unknown[]) => void;
 
-/** Answers the debugger's requests of every session from a shared one. The caller restores the mocks after each test. */
+/**
+ * Answers the debugger's requests of every session from a shared one. The caller restores the mocks
+ * after each test.
+ */
 export function useSharedDebugger(): void {
   const shared = new Session();
   const post = Reflect.get(Session.prototype, 'post') as Post;

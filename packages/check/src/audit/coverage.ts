@@ -1,5 +1,6 @@
-// Reports how much `lisping check` has tested, since it skips rows to stay within its time limit: the fraction of the
-// input that it has read, and the rows that have reached each pass and each of the user's functions.
+// Reports how much `lisping check` has tested, since it skips rows to stay within its time limit:
+// the fraction of the input that it has read, and the rows that have reached each pass and each of
+// the user's functions.
 import {
   compareStrings,
   doesMainWork,
@@ -18,7 +19,9 @@ import type { Coverage } from './tasks.ts';
 
 const SOURCE_LENGTH_MAX = 60;
 
-/** Returns how much of the input the audit has read. `read` has the coverage of each input, by name. */
+/**
+ * Returns how much of the input the audit has read. `read` has the coverage of each input, by name.
+ */
 export function shareOfInput(
   { request: { inputs } }: Check,
   read: ReadonlyMap<string, Coverage>,
@@ -42,7 +45,10 @@ export function shareOfInput(
   };
 }
 
-/** The number of rows that have reached a function, and their estimated share of the rows that a full run gives it. */
+/**
+ * The number of rows that have reached a function, and their estimated share of the rows that a
+ * full run gives it.
+ */
 export type Reach = Pick<CheckedFunction, 'rows' | 'share'>;
 
 const UNREACHED: Reach = { rows: 0, share: 1 };
@@ -60,8 +66,8 @@ export class RowCounts {
   }
 
   /**
-   * Records the rows that a function got while a broadcast table was built. Every task builds its table from the same
-   * rows, so the count is the maximum, and not the sum.
+   * Records the rows that a function got while a broadcast table was built. Every task builds its
+   * table from the same rows, so the count is the maximum, and not the sum.
    */
   addRepeated(id: number, reach: Reach): void {
     const counts = this.#countsOf(BROADCASTS);
@@ -69,8 +75,9 @@ export class RowCounts {
   }
 
   /**
-   * Returns the count of a function. It is the maximum over the passes, since several passes may run a function on the
-   * same rows. For example, one pass may measure a side of a join, and the join may then read that side again.
+   * Returns the count of a function. It is the maximum over the passes, since several passes may
+   * run a function on the same rows. For example, one pass may measure a side of a join, and the
+   * join may then read that side again.
    */
   of(id: number): Reach {
     const counts = Array.from(this.#counts.values(), (ofPass) => ofPass[id] ?? UNREACHED);
@@ -108,8 +115,9 @@ export function checkedFunctions(
 }
 
 /**
- * Lists each main pass once, without the auxiliary passes that the driver adds, such as the sample for a sort.
- * `cutShort` has the indexes of the passes that have skipped rows or keys to stay within the budget.
+ * Lists each main pass once, without the auxiliary passes that the driver adds, such as the sample
+ * for a sort. `cutShort` has the indexes of the passes that have skipped rows or keys to stay
+ * within the budget.
  */
 export function checkedPasses(
   { compiled, program, locate }: Check,

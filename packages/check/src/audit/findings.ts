@@ -1,5 +1,6 @@
-// Collects the results of `lisping check` for a dataset program. A property is a claim under test, such as `purity`,
-// and a finding is the outcome of one test of it. Each property is reported once, however often it was tested.
+// Collects the results of `lisping check` for a dataset program. A property is a claim under test,
+// such as `purity`, and a finding is the outcome of one test of it. Each property is reported once,
+// however often it was tested.
 import { type LispingError, type PassRef } from '@lisping/core';
 import { withPlace } from '../error-origin.ts';
 import { passed, skipped, type Finding } from '../properties/invariance.ts';
@@ -24,8 +25,9 @@ const SEVERITY: readonly Finding['status'][] = ['skipped', 'passed', 'warning', 
 
 export class Findings {
   /**
-   * The pending finding for an `a.fold()` that collects rows in a list, such as `[a, b]` or `[b, a]` depending on which
-   * row came first. A later step may sort the list, so this is a failure only if reversing the rows changes an output.
+   * The pending finding for an `a.fold()` that collects rows in a list, such as `[a, b]` or
+   * `[b, a]` depending on which row came first. A later step may sort the list, so this is a
+   * failure only if reversing the rows changes an output.
    */
   unorderedFold: Finding | undefined;
   readonly #check: Check;
@@ -41,14 +43,17 @@ export class Findings {
     return this.#hasFailed;
   }
 
-  /** The error of the first failure, or else the inconclusive error of a task that may have failed on partial input. */
+  /**
+   * The error of the first failure, or else the inconclusive error of a task that may have failed
+   * on partial input.
+   */
   get error(): LispingError | undefined {
     return this.#error;
   }
 
   /**
-   * Records a finding. For each property, the most severe finding is kept. Among equally severe findings the first is
-   * kept, except that a later `passed` replaces an earlier one.
+   * Records a finding. For each property, the most severe finding is kept. Among equally severe
+   * findings the first is kept, except that a later `passed` replaces an earlier one.
    */
   add(name: PropertyName, finding: Finding, pass?: PassRef): void {
     const known = this.#results.get(name);
@@ -58,8 +63,9 @@ export class Findings {
     this.#results.set(name, result);
     if (this.#hasFailed) return;
     this.#hasFailed = finding.status === 'failed';
-    // The property `runs` claims that no task throws, and gets a finding only if one did. If that finding is merely a
-    // warning, the error may come from reading only a part of the input, which makes the check inconclusive.
+    // The property `runs` claims that no task throws, and gets a finding only if one did. If that
+    // finding is merely a warning, the error may come from reading only a part of the input, which
+    // makes the check inconclusive.
     if (this.#hasFailed) this.#error = propertyError(result).with({ pass });
     else if (name === 'runs') this.#error = inconclusiveError(result).with({ pass });
   }
@@ -77,8 +83,8 @@ export class Findings {
   }
 
   /**
-   * Returns only the warnings and failures, in the order in which they were reported. Use it after a run that has ended
-   * early, which cannot show that any property holds.
+   * Returns only the warnings and failures, in the order in which they were reported. Use it after
+   * a run that has ended early, which cannot show that any property holds.
    */
   problems(): PropertyResult[] {
     return [...this.#results.values()].filter(

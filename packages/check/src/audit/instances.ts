@@ -1,6 +1,7 @@
-// Supplies fresh instances of a program. An instance is one evaluation of the job file, with its own module-level
-// variables, as each task of a real run has. A task needs its instance synchronously, but a job file with top-level
-// `await` cannot be evaluated synchronously. For such a file, spare instances are evaluated between tasks.
+// Supplies fresh instances of a program. An instance is one evaluation of the job file, with its
+// own module-level variables, as each task of a real run has. A task needs its instance
+// synchronously, but a job file with top-level `await` cannot be evaluated synchronously. For such
+// a file, spare instances are evaluated between tasks.
 import {
   assert,
   type AuditedProgram,
@@ -11,15 +12,18 @@ import type { Check } from '../request.ts';
 import type { Change, Monitor } from './monitor.ts';
 
 /**
- * The spare instances that a task may need: one for each of its two attempts, one to count its rows between them, and
- * one for `ShadowInstances`.
+ * The spare instances that a task may need: one for each of its two attempts, one to count its rows
+ * between them, and one for `ShadowInstances`.
  */
 const SPARES_PER_TASK = 4;
 
 export class Instances {
   readonly #check: Check;
   readonly #monitor: Monitor;
-  /** The instances that were evaluated ahead of time and are still unused, by the JSON of their `Change`. */
+  /**
+   * The instances that were evaluated ahead of time and are still unused, by the JSON of their
+   * `Change`.
+   */
   readonly #spares = new Map<string, CompiledProgram[]>();
   #monitored: AuditedProgram | undefined;
 
@@ -40,8 +44,8 @@ export class Instances {
   }
 
   /**
-   * Evaluates the job file under `change`, such as a later clock, until `count` spare instances exist. Does nothing if
-   * the file can be evaluated synchronously.
+   * Evaluates the job file under `change`, such as a later clock, until `count` spare instances
+   * exist. Does nothing if the file can be evaluated synchronously.
    *
    * @throws The errors of evaluating the job file.
    */
@@ -54,9 +58,10 @@ export class Instances {
   }
 
   /**
-   * Returns an instance, compiled with `options`. The caller must have applied `change`. The instance is the first that
-   * is available of: a new evaluation, a spare that was evaluated under `change`, an unchanged spare, and the original
-   * program. A program that was passed as an object has only the last.
+   * Returns an instance, compiled with `options`. The caller must have applied `change`. The
+   * instance is the first that is available of: a new evaluation, a spare that was evaluated under
+   * `change`, an unchanged spare, and the original program. A program that was passed as an object
+   * has only the last.
    */
   take(options: RecompileOptions, change: Change = {}): AuditedProgram {
     const { compiled } = this.#check;

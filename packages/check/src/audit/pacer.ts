@@ -1,17 +1,19 @@
-// Decides which rows a task of `lisping check` processes, so that the task ends within its budget. The first attempt
-// takes every row. If the user's functions turn out to be slow, that attempt stops, the task's rows are counted, and a
-// second attempt takes an evenly spaced sample of the remaining rows. For a reduce task, each key counts as a row.
+// Decides which rows a task of `lisping check` processes, so that the task ends within its budget.
+// The first attempt takes every row. If the user's functions turn out to be slow, that attempt
+// stops, the task's rows are counted, and a second attempt takes an evenly spaced sample of the
+// remaining rows. For a reduce task, each key counts as a row.
 //
-// For example, a task has 4 seconds for 10,000 rows of 1 ms each. The first attempt stops after 1 second and 1,000
-// rows. The remaining 3 seconds cover a third of the other 9,000 rows, so the second attempt takes every third row.
+// For example, a task has 4 seconds for 10,000 rows of 1 ms each. The first attempt stops after 1
+// second and 1,000 rows. The remaining 3 seconds cover a third of the other 9,000 rows, so the
+// second attempt takes every third row.
 import type { RecordRef } from '@lisping/core';
 import type { Budget } from '../budget.ts';
 
 /** A task takes every row until it has spent this share of its budget. */
 const UNPACED_SHARE = 1 / 4;
 /**
- * A row is slow if it takes longer than this. Sampling saves time only for slow rows, since skipped rows must still be
- * read. If the meter counts rows instead of milliseconds, every row is slow.
+ * A row is slow if it takes longer than this. Sampling saves time only for slow rows, since skipped
+ * rows must still be read. If the meter counts rows instead of milliseconds, every row is slow.
  */
 const SLOW_ROW_MS = 0.02;
 
@@ -24,8 +26,8 @@ export type Pace =
   | { readonly kind: 'piece'; readonly start: number; readonly end: number };
 
 /**
- * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`, or a `piece` has
- * taken `enough` rows.
+ * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`,
+ * or a `piece` has taken `enough` rows.
  */
 type Stop = 'slow' | 'spent' | 'enough';
 
@@ -44,9 +46,15 @@ export class Pacer {
   /** The number of the first row that this attempt may take. */
   readonly #start: number;
   #seen = 0;
-  /** The sum of the sampling rates of the rows so far, minus the rows taken. A row is taken when this reaches 1. */
+  /**
+   * The sum of the sampling rates of the rows so far, minus the rows taken. A row is taken when
+   * this reaches 1.
+   */
   #credit = 0;
-  /** The budget that the task had spent before this attempt's first row, for example on building broadcast tables. */
+  /**
+   * The budget that the task had spent before this attempt's first row, for example on building
+   * broadcast tables.
+   */
   #spentOnStart = 0;
   #spentOnRows = 0;
 
@@ -64,7 +72,10 @@ export class Pacer {
     return (this.#first?.taken ?? 0) + this.taken;
   }
 
-  /** Returns whether to process the next row. Throws an error that `isOutOfBudget` after the meter's deadline. */
+  /**
+   * Returns whether to process the next row. Throws an error that `isOutOfBudget` after the meter's
+   * deadline.
+   */
   takesNext(): boolean {
     const isDue = this.stop === null && this.#seen >= this.#start;
     const decision = isDue ? this.#decide() : null;
@@ -76,7 +87,10 @@ export class Pacer {
     return decision === 'take';
   }
 
-  /** Stops taking rows, and lifts the meter's deadline so that the task can write the output that it has so far. */
+  /**
+   * Stops taking rows, and lifts the meter's deadline so that the task can write the output that it
+   * has so far.
+   */
   end(stop: Stop): void {
     this.stop = stop;
     this.stoppedAt = this.#where();
@@ -105,7 +119,10 @@ export class Pacer {
     return 'take';
   }
 
-  /** Returns true if the rows are slow enough to sample, and enough budget is left to start the task again. */
+  /**
+   * Returns true if the rows are slow enough to sample, and enough budget is left to start the task
+   * again.
+   */
   #needsSecondAttempt(): boolean {
     const { spent, left } = this.#budget;
     if (spent <= UNPACED_SHARE * (spent + left)) return false;

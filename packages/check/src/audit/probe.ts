@@ -1,5 +1,6 @@
-// Probes a user's function: makes an extra call whose result the run does not use, and hashes that result.
-// `lisping check` compares two probes of the same row to detect a function that is not deterministic.
+// Probes a user's function: makes an extra call whose result the run does not use, and hashes that
+// result. `lisping check` compares two probes of the same row to detect a function that is not
+// deterministic.
 import {
   errorMessage,
   estimateBytes,
@@ -13,7 +14,10 @@ import { createRowCodec } from '@lisping/formats';
 import { hashText, mixKey } from '@lisping/host/instruments';
 import { isOutOfBudget } from '../budget.ts';
 
-/** The result of a probe. `hash` covers all rows that the function has yielded, and `lines` shows the first few. */
+/**
+ * The result of a probe. `hash` covers all rows that the function has yielded, and `lines` shows
+ * the first few.
+ */
 export interface ProbeResult {
   readonly hash: number;
   readonly lines: readonly string[];
@@ -28,8 +32,9 @@ const CLIPPED_LENGTH = 10_000;
 const FINGERPRINTS = createRowCodec();
 
 /**
- * Probes a function. An exception in the function becomes part of the result. `onResult` is called for each result, and
- * may throw an error that `isOutOfBudget`, which ends the probe and is rethrown.
+ * Probes a function. An exception in the function becomes part of the result. `onResult` is called
+ * for each result, and may throw an error that `isOutOfBudget`, which ends the probe and is
+ * rethrown.
  */
 export function runProbe(
   { probe }: UserFunction,
@@ -56,8 +61,8 @@ export function differ(a: ProbeResult, b: ProbeResult): boolean {
 }
 
 /**
- * Returns text by which to compare values. It also accepts values that are not valid rows, as a key or the result of a
- * filter may be.
+ * Returns text by which to compare values. It also accepts values that are not valid rows, as a key
+ * or the result of a filter may be.
  */
 export function fingerprintOf(value: unknown): string {
   const bounded = withoutBulk(value);
@@ -69,8 +74,8 @@ export function fingerprintOf(value: unknown): string {
 }
 
 /**
- * Replaces each long string in a huge value by its prefix and its length, so that a probe does not cost far more than
- * the real call. Other values are returned unchanged.
+ * Replaces each long string in a huge value by its prefix and its length, so that a probe does not
+ * cost far more than the real call. Other values are returned unchanged.
  */
 function withoutBulk(value: unknown): unknown {
   if (estimateBytes(value) <= VALUE_BYTES_MAX) return value;
@@ -93,7 +98,10 @@ export function show(value: unknown): string {
   );
 }
 
-/** Formats a change as "BEFORE to AFTER". It omits a long common prefix, which would hide the difference. */
+/**
+ * Formats a change as "BEFORE to AFTER". It omits a long common prefix, which would hide the
+ * difference.
+ */
 export function showChange(before: string, after: string): string {
   let same = 0;
   while (same < before.length && before[same] === after[same]) same++;
@@ -104,8 +112,8 @@ export function showChange(before: string, after: string): string {
 }
 
 /**
- * Returns the arguments of a real call, including its whole group, for an immediate probe. `context.counter()` is
- * disabled, so that the extra call is not counted.
+ * Returns the arguments of a real call, including its whole group, for an immediate probe.
+ * `context.counter()` is disabled, so that the extra call is not counted.
  */
 export function silence(invocation: Invocation): Invocation {
   const whole = { ...invocation, group: invocation.wholeGroup ?? invocation.group };
@@ -113,8 +121,9 @@ export function silence(invocation: Invocation): Invocation {
 }
 
 /**
- * Returns the arguments of a real call for a probe that may run later, when the task has moved to another file or
- * group. `context.input` keeps its current value, a large group has only its first rows, and counters are disabled.
+ * Returns the arguments of a real call for a probe that may run later, when the task has moved to
+ * another file or group. `context.input` keeps its current value, a large group has only its first
+ * rows, and counters are disabled.
  */
 export function detach(invocation: Invocation): Invocation {
   return withContext(invocation, (context) => ({ counter: SILENT, input: inputOf(context) }));
@@ -131,7 +140,10 @@ function withContext(
   return { row, context: Object.create(context, overrides(context)) as object, group };
 }
 
-/** Captures `context.input`. Reading it throws for a row that has no file, and must then throw in the probe too. */
+/**
+ * Captures `context.input`. Reading it throws for a row that has no file, and must then throw in
+ * the probe too.
+ */
 function inputOf(context: object): PropertyDescriptor {
   const input = (): unknown => Reflect.get(context, 'input');
   try {

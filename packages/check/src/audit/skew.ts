@@ -1,6 +1,7 @@
-// Measures skew for `lisping check`. All rows of a key go to one reduce task, so a very frequent key makes that task
-// slow. This file counts the rows of each key as the reduce tasks of a pass receive them, and reports the heaviest keys
-// and how evenly the rows would spread over a typical number of reduce tasks.
+// Measures skew for `lisping check`. All rows of a key go to one reduce task, so a very frequent
+// key makes that task slow. This file counts the rows of each key as the reduce tasks of a pass
+// receive them, and reports the heaviest keys and how evenly the rows would spread over a typical
+// number of reduce tasks.
 import type { AnyJob } from '@lisping/core';
 import { withValueSteps } from '@lisping/host/instruments';
 import type { Meter } from '../budget.ts';
@@ -14,8 +15,9 @@ export class SkewCounter {
   readonly #partitions = Array.from({ length: TYPICAL_REDUCES }, () => 0);
 
   /**
-   * Returns a job whose reduce tasks count the rows of each key. A job that does not sort its values is returned
-   * unchanged: its shuffle either combines the values or has whole rows as keys, so a hot key does no harm.
+   * Returns a job whose reduce tasks count the rows of each key. A job that does not sort its
+   * values is returned unchanged: its shuffle either combines the values or has whole rows as keys,
+   * so a hot key does no harm.
    */
   observe(job: AnyJob, meter: Meter): AnyJob {
     const { reduce } = job;

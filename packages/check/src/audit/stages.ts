@@ -1,8 +1,9 @@
-// Divides the work of a pass into stages, and the budget among them. A stage is the map tasks of one input, or the
-// reduce tasks. Each gets only a part of the budget, so that a large input does not keep later passes from being tested.
+// Divides the work of a pass into stages, and the budget among them. A stage is the map tasks of
+// one input, or the reduce tasks. Each gets only a part of the budget, so that a large input does
+// not keep later passes from being tested.
 //
-// For example, with 10 seconds left, the map phase of a join gets 6. Its smaller input may take 3 of those, and the
-// larger input gets what remains of the 6.
+// For example, with 10 seconds left, the map phase of a join gets 6. Its smaller input may take 3
+// of those, and the larger input gets what remains of the 6.
 import { isDefaultInput, slicesOf, type PassOutline, type TaskSlices } from '@lisping/core';
 import type { PassPlan } from '@lisping/driver';
 import type { FileRef } from '@lisping/io';
@@ -11,21 +12,27 @@ import { headTasks, type Head } from './head.ts';
 import { mapTask, type Task } from './tasks.ts';
 
 /**
- * The fraction of the remaining budget that the map or the reduce phase of a pass may spend, since the cost of later
- * phases is unknown.
+ * The fraction of the remaining budget that the map or the reduce phase of a pass may spend, since
+ * the cost of later phases is unknown.
  */
 const PHASE_FRACTION = 0.6;
 /**
- * Replaces `PHASE_FRACTION` if little work follows: the phase is the last one, or it is a map phase with a combiner, and
- * no later pass reads an input of the program.
+ * Replaces `PHASE_FRACTION` if little work follows: the phase is the last one, or it is a map phase
+ * with a combiner, and no later pass reads an input of the program.
  */
 const FINAL_PHASE_FRACTION = 0.85;
-/** The smallest fraction of the remaining budget that a task gets. With less, startup would use most of it. */
+/**
+ * The smallest fraction of the remaining budget that a task gets. With less, startup would use most
+ * of it.
+ */
 const TASK_FRACTION_MIN = 1 / 16;
 
 export interface Stage {
   readonly tasks: readonly Task[];
-  /** True if the tasks read the output of no earlier task, and so get the rows of a real run whatever was skipped. */
+  /**
+   * True if the tasks read the output of no earlier task, and so get the rows of a real run
+   * whatever was skipped.
+   */
   readonly readsOnlyInput: boolean;
 }
 
@@ -55,7 +62,10 @@ export function planMapStages(plan: PassPlan, check: Check, head: Head | undefin
   });
 }
 
-/** Returns the fraction of the run's remaining budget that all map stages of a pass, or its reduce stage, may spend. */
+/**
+ * Returns the fraction of the run's remaining budget that all map stages of a pass, or its reduce
+ * stage, may spend.
+ */
 export function phaseFraction(plan: PassPlan, phase: Task['kind'], { program }: Check): number {
   const later = program.passes.slice(plan.mainIndex + 1);
   const isLast =
@@ -69,8 +79,9 @@ export function phaseFraction(plan: PassPlan, phase: Task['kind'], { program }: 
 }
 
 /**
- * Returns the fraction of its stage's remaining budget that a task may spend. `bytesLeft` includes the task's own bytes.
- * The fraction is up to twice the proportional one, so that a task that is slower than the others can still finish.
+ * Returns the fraction of its stage's remaining budget that a task may spend. `bytesLeft` includes
+ * the task's own bytes. The fraction is up to twice the proportional one, so that a task that is
+ * slower than the others can still finish.
  */
 export function taskFraction({ bytes }: Task, bytesLeft: number): number {
   return bytesLeft === 0 ? 1 : Math.max((2 * bytes) / (bytesLeft + bytes), TASK_FRACTION_MIN);
@@ -88,8 +99,9 @@ export function bytesOf(tasks: readonly Task[]): number {
 }
 
 /**
- * Reorders items so that every prefix is spread evenly over the original list (the van der Corput sequence). Eight
- * items get the order 0, 4, 2, 6, 1, 5, 3, 7, so a run that stops halfway has still sampled the whole input.
+ * Reorders items so that every prefix is spread evenly over the original list (the van der Corput
+ * sequence). Eight items get the order 0, 4, 2, 6, 1, 5, 3, 7, so a run that stops halfway has
+ * still sampled the whole input.
  */
 export function inSpreadOrder<T>(items: readonly T[]): T[] {
   const rankOf = (index: number): number => {

@@ -1,9 +1,10 @@
-// Runs the tasks of one pass for `lisping check`, on this thread, each within a budget of time or rows. As in
-// `lisping run`, the tasks stream their input, and keep their output in temporary files.
+// Runs the tasks of one pass for `lisping check`, on this thread, each within a budget of time or
+// rows. As in `lisping run`, the tasks stream their input, and keep their output in temporary
+// files.
 //
-// A `Pacer` decides which rows an attempt processes. For example, if a task turns out to be too slow after 1,000 rows,
-// that attempt stops, the task's rows are counted, and a second attempt processes a sample of the rest. Unlike after a
-// retry, the output of both attempts is kept.
+// A `Pacer` decides which rows an attempt processes. For example, if a task turns out to be too
+// slow after 1,000 rows, that attempt stops, the task's rows are counted, and a second attempt
+// processes a sample of the rest. Unlike after a retry, the output of both attempts is kept.
 import { join } from 'node:path';
 import {
   counterOf,
@@ -53,7 +54,9 @@ export function mapTask(slices: TaskSlices<FileRef>, cuts: readonly number[] = [
 /** How much of its input a task has processed. */
 export interface Coverage {
   readonly rows: number;
-  /** The processed fraction of the input, from 0 to 1. It is an estimate unless `isWhole` is true. */
+  /**
+   * The processed fraction of the input, from 0 to 1. It is an estimate unless `isWhole` is true.
+   */
   readonly share: number;
   readonly isWhole: boolean;
 }
@@ -61,14 +64,20 @@ export interface Coverage {
 export interface TaskOptions extends Pick<Check, 'fileSystems' | 'onLate'> {
   readonly monitor: Monitor;
   readonly change: Change;
-  /** Returns the job for one attempt. It is called while the monitor observes the clock and the other globals. */
+  /**
+   * Returns the job for one attempt. It is called while the monitor observes the clock and the
+   * other globals.
+   */
   readonly createJob: () => AnyJob;
   readonly settings: Omit<TaskSettings, 'maps'>;
   /** If false, parts are encoded and then discarded. */
   readonly keepsParts: boolean;
 }
 
-/** How long a task may work on its current row after its budget ends, as a fraction of the whole check's limit. */
+/**
+ * How long a task may work on its current row after its budget ends, as a fraction of the whole
+ * check's limit.
+ */
 const GRACE_SHARE = 0.05;
 /** The fraction of a task's remaining budget for counting its rows before a second attempt. */
 const COUNTING_SHARE = 1 / 4;
@@ -81,7 +90,10 @@ export class TaskRunner {
   readonly #options: TaskOptions;
   readonly #counters: Counters[] = [];
   readonly #parts = new Map<Task, FileRef[]>();
-  /** The number of attempts that have stored map output. It is also the task number of the next map attempt. */
+  /**
+   * The number of attempts that have stored map output. It is also the task number of the next map
+   * attempt.
+   */
   #maps = 0;
   /** The number of attempts so far, which makes the name of each part file unique. */
   #files = 0;
@@ -98,7 +110,9 @@ export class TaskRunner {
     return sumCounters(this.#counters);
   }
 
-  /** Returns the parts in the order of these tasks. There is at least one, as the driver expects. */
+  /**
+   * Returns the parts in the order of these tasks. There is at least one, as the driver expects.
+   */
   partsOf(tasks: readonly Task[]): FileRef[] {
     const parts = tasks.flatMap((task) => this.#parts.get(task) ?? []);
     if (parts.length > 0) return parts;
@@ -108,8 +122,9 @@ export class TaskRunner {
   }
 
   /**
-   * Divides a map task at its `cuts`, and runs each piece as a task of its own, without sampling. For example, the cuts
-   * `[3, 21]` give one task for the first 3 rows, and one for the next 18. `prepare` is called between two pieces.
+   * Divides a map task at its `cuts`, and runs each piece as a task of its own, without sampling.
+   * For example, the cuts `[3, 21]` give one task for the first 3 rows, and one for the next 18.
+   * `prepare` is called between two pieces.
    */
   async runInPieces(task: Task, budget: Budget, prepare: () => Promise<void>): Promise<Coverage> {
     let rows = 0;
@@ -132,7 +147,10 @@ export class TaskRunner {
     return this.#coverageOf(task, second, total);
   }
 
-  /** Returns how much of a task was processed: by rows if their `total` is known, and otherwise by bytes. */
+  /**
+   * Returns how much of a task was processed: by rows if their `total` is known, and otherwise by
+   * bytes.
+   */
   #coverageOf(task: Task, last: Pacer, total: number | null): Coverage {
     const rows = last.takenInAll;
     if (last.stop !== 'spent' && last.skipped === 0) return { rows, share: 1, isWhole: true };
@@ -143,7 +161,10 @@ export class TaskRunner {
     return { rows, share: Math.min(1, share), isWhole: false };
   }
 
-  /** Runs one attempt and keeps its output. Returns its pacer, which knows the rows taken and why it has stopped. */
+  /**
+   * Runs one attempt and keeps its output. Returns its pacer, which knows the rows taken and why it
+   * has stopped.
+   */
   #attempt(task: Task, budget: Budget, pace: Pace): Pacer {
     const { monitor, change, createJob, keepsParts, settings } = this.#options;
     const { meter } = budget;
@@ -242,13 +263,17 @@ export class TaskRunner {
   }
 }
 
-/** Returns the bytes of a map task's input that precede a record. The reader may have read much further ahead. */
+/**
+ * Returns the bytes of a map task's input that precede a record. The reader may have read much
+ * further ahead.
+ */
 function bytesBefore(task: Task, record: RecordRef | undefined): number {
   if (task.kind === 'reduce' || record === undefined) return 0;
   let bytes = 0;
   for (const { file, range } of task.slices) {
     const end = range.start + range.length;
-    // In a compressed file, offsets count decompressed bytes, and so may lie beyond the end of the last range.
+    // In a compressed file, offsets count decompressed bytes, and so may lie beyond the end of the
+    // last range.
     const isInRange = record.offset >= range.start && (record.offset < end || end >= file.size);
     if (file.path === record.input && isInRange) return bytes + record.offset - range.start;
     bytes += range.length;
@@ -258,15 +283,17 @@ function bytesBefore(task: Task, record: RecordRef | undefined): number {
 
 const WITHOUT_HOOKS = { mapSetup: null, mapCleanup: null, reduceSetup: null, reduceCleanup: null };
 
-/** Creates a writer that never syncs its file to disk, since a temporary part need not be durable. */
+/**
+ * Creates a writer that never syncs its file to disk, since a temporary part need not be durable.
+ */
 function createTemporaryFile(path: string): FileWriter {
   const writer = createFileWriter(path, path);
   return { ...writer, finish: () => writer.finish() };
 }
 
 /**
- * Returns a job that processes only the rows and keys that the pacer selects. A call of `map` or `reduce` that exceeds
- * the budget is interrupted, and stops the pacer.
+ * Returns a job that processes only the rows and keys that the pacer selects. A call of `map` or
+ * `reduce` that exceeds the budget is interrupted, and stops the pacer.
  */
 function paced(job: AnyJob, pacer: Pacer, { meter }: Budget): AnyJob {
   const { map, reduce } = job;
@@ -287,7 +314,8 @@ function paced(job: AnyJob, pacer: Pacer, { meter }: Budget): AnyJob {
     reduce:
       reduce &&
       ((key, values, emit, context) => {
-        // Check the budget on each emitted row, since one key of a join can produce any number of rows.
+        // Check the budget on each emitted row, since one key of a join can produce any number of
+        // rows.
         const metered: typeof emit = (row, value) => {
           meter.tick();
           emit(row, value);

@@ -1,4 +1,5 @@
-// Controls what a task can observe besides its input: random numbers, the clock, timers, the locale and the host.
+// Controls what a task can observe besides its input: random numbers, the clock, timers, the locale
+// and the host.
 import crypto from 'node:crypto';
 import {
   hasOwnRandom,
@@ -17,13 +18,19 @@ export interface Conditions {
   /** The first reading of the clock. Each reading advances it by 1 ms. */
   readonly now: number;
   readonly locale: string;
-  /** The extra time that passes before each reading of the clock or a timer, as on a machine that stalls. */
+  /**
+   * The extra time that passes before each reading of the clock or a timer, as on a machine that
+   * stalls.
+   */
   readonly stallMs: number;
   /** Null for the real host. */
   readonly host: Host | null;
 }
 
-/** A `timer` is `performance.now()` or the like. The results of `crypto` are observed, but not controlled. */
+/**
+ * A `timer` is `performance.now()` or the like. The results of `crypto` are observed, but not
+ * controlled.
+ */
 export type Source = 'random' | 'now' | 'locale' | 'crypto' | 'timer' | 'host';
 
 const CRYPTO_FUNCTIONS = [
@@ -65,19 +72,23 @@ class Readings {
 }
 
 /**
- * Replaces the built-in sources with functions that follow the current `Conditions`. They are installed once and then
- * switched with `apply`, since a job may keep a reference such as `const { now } = Date`.
+ * Replaces the built-in sources with functions that follow the current `Conditions`. They are
+ * installed once and then switched with `apply`, since a job may keep a reference such as
+ * `const { now } = Date`.
  */
 export class ConditionControl {
   readonly #onUse: (source: Source) => void;
   readonly #isJobRunning: () => boolean;
   #readings = new Readings(usualConditions());
-  /** The sum of all stalls. It outlives `#readings`, so that a deadline from the top level of a job file passes in a later call. */
+  /**
+   * The sum of all stalls. It outlives `#readings`, so that a deadline from the top level of a job
+   * file passes in a later call.
+   */
   #stalledMs = 0;
 
   /**
-   * While `isJobRunning` returns false, the host is the real one. Lisping names its temporary files by its process id, and
-   * other runs remove the files of a process that does not exist.
+   * While `isJobRunning` returns false, the host is the real one. Lisping names its temporary files
+   * by its process id, and other runs remove the files of a process that does not exist.
    */
   constructor(onUse: (source: Source) => void, isJobRunning: () => boolean = () => true) {
     this.#onUse = onUse;
@@ -85,9 +96,9 @@ export class ConditionControl {
   }
 
   /**
-   * Replaces the built-in functions, and returns a function that restores them. A named import of `pid` is a plain value:
-   * it follows only the conditions that apply at this call, and its reads are not observed. `onDateAccess` is as for
-   * `replaceClock`.
+   * Replaces the built-in functions, and returns a function that restores them. A named import of
+   * `pid` is a plain value: it follows only the conditions that apply at this call, and its reads
+   * are not observed. `onDateAccess` is as for `replaceClock`.
    */
   install(onDateAccess?: () => void): Restore {
     const use = this.#onUse;
@@ -110,7 +121,9 @@ export class ConditionControl {
     };
   }
 
-  /** Applies conditions until the returned function is called. It is cheap enough for a single row. */
+  /**
+   * Applies conditions until the returned function is called. It is cheap enough for a single row.
+   */
   apply(conditions: Conditions): Restore {
     const outer = this.#readings;
     this.#readings = new Readings(conditions);

@@ -12,7 +12,10 @@ export interface Host {
   readonly pid: number;
 }
 
-/** No Linux or macOS process has a higher id, so a job that signals a simulated id reaches no process. */
+/**
+ * No Linux or macOS process has a higher id, so a job that signals a simulated id reaches no
+ * process.
+ */
 const PID_MAX = 2 ** 22;
 
 // The two hosts lie on either side of common tests, such as `cores > 4`, `uid === 0` and `pid % 2`.
@@ -31,7 +34,10 @@ export const SMALL_HOST: Host = {
   pid: PID_MAX + process.pid + 2,
 };
 
-/** Answers each read of the host from `currentHost`, which returns null for the real one. Returns a function that undoes this. */
+/**
+ * Answers each read of the host from `currentHost`, which returns null for the real one. Returns a
+ * function that undoes this.
+ */
 export function replaceHost(currentHost: () => Host | null): () => void {
   const { cpus, userInfo } = os;
   const replaceFunction = (owner: object, name: string, simulate: (host: Host) => unknown) =>
@@ -62,7 +68,10 @@ export function replaceHost(currentHost: () => Host | null): () => void {
   return () => undo.forEach((restore) => restore());
 }
 
-/** Makes `owner[name]` give the result of `simulate`, unless that is undefined. Returns a function that undoes this. */
+/**
+ * Makes `owner[name]` give the result of `simulate`, unless that is undefined. Returns a function
+ * that undoes this.
+ */
 function replaceValue(owner: object, name: string, simulate: () => unknown): () => void {
   const original = Object.getOwnPropertyDescriptor(owner, name);
   const real: unknown = Reflect.get(owner, name);

@@ -8,7 +8,10 @@ const realNanoseconds = process.hrtime.bigint.bind(process.hrtime);
 const NS_PER_MS = 1_000_000n;
 const NS_PER_SECOND = 1_000_000_000n;
 
-/** Adds `aheadMs()`, an integer, to each reading of a timer. Returns a function that restores the timers. */
+/**
+ * Adds `aheadMs()`, an integer, to each reading of a timer. Returns a function that restores the
+ * timers.
+ */
 export function advanceTimers(aheadMs: () => number): () => void {
   const nanoseconds = (): bigint => realNanoseconds() + BigInt(aheadMs()) * NS_PER_MS;
   const undo = [
@@ -23,7 +26,9 @@ export function advanceTimers(aheadMs: () => number): () => void {
   return () => undo.forEach((restore) => restore());
 }
 
-/** Converts the optional argument of `process.hrtime`, which is an earlier `[seconds, nanoseconds]`. */
+/**
+ * Converts the optional argument of `process.hrtime`, which is an earlier `[seconds, nanoseconds]`.
+ */
 function nanosecondsOf(time: unknown): bigint {
   if (!Array.isArray(time)) return 0n;
   return BigInt(Number(time[0])) * NS_PER_SECOND + BigInt(Number(time[1]));

@@ -1,7 +1,8 @@
 // Derives unusual records from a parsed record. A variant keeps the record's shape and changes its
 // text, so that the job's input format could have produced it.
 //
-// For example, the variants of `{ city: 'Oslo' }` have the city `''`, `'Os'`, `'OSLO'`, `'Éslo'` and so on.
+// For example, the variants of `{ city: 'Oslo' }` have the city `''`, `'Os'`, `'OSLO'`, `'Éslo'`
+// and so on.
 
 /** A changed copy of a value. */
 export interface RecordVariant<T = unknown> {
@@ -13,7 +14,8 @@ export interface RecordVariant<T = unknown> {
 const MAX_FIELDS = 16;
 const MAX_WORDS = 12;
 /**
- * The length of a long word. A regular expression that backtracks exponentially hangs on it, but a polynomial one ends.
+ * The length of a long word. A regular expression that backtracks exponentially hangs on it, but a
+ * polynomial one ends.
  */
 const LONG_WORD = 64;
 const LONG_TEXT = 2_000;

@@ -1,8 +1,9 @@
 // Finds the records at which a split boundary is likely to matter. A bug may show at only one of
 // thousands of boundaries, and evaluating the job file anew for each of them would be too slow.
 //
-// For example, a `map` that skips a line equal to the previous one goes wrong only if a split separates two equal
-// lines. Mapping the input in reverse finds those lines, since the other one of the two is then skipped.
+// For example, a `map` that skips a line equal to the previous one goes wrong only if a split
+// separates two equal lines. Mapping the input in reverse finds those lines, since the other one of
+// the two is then skipped.
 import { isDeepStrictEqual } from 'node:util';
 import { collectPairs, type Pair, type Subject } from '../harness.ts';
 import type { InputRecord } from '../records.ts';

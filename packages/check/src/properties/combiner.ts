@@ -46,7 +46,8 @@ function comparisonsOf(subject: Subject): Comparisons {
 const search = oncePerSubject((subject) => findDifference(subject, comparisonsOf(subject)));
 
 /**
- * The property that a combiner keeps the key and the type of values. A changed type fails only if the output changes.
+ * The property that a combiner keeps the key and the type of values. A changed type fails only if
+ * the output changes.
  */
 export const combinerTypes: Property = property('combiner-types', (subject) => {
   if (subject.job.combine.kind !== 'function') return NO_FUNCTION;
@@ -85,7 +86,10 @@ export const combiner: Property = property(
   [combinerTypes],
 );
 
-/** Returns ways to apply the combiner to groups of a key's values. All keep the order, which `value-order` tests. */
+/**
+ * Returns ways to apply the combiner to groups of a key's values. All keep the order, which
+ * `value-order` tests.
+ */
 function regroupsOf(subject: Subject): Pick<Variant, 'label' | 'combine'>[] {
   const cuts = randomCuts(subject, 4);
   const regroups: Record<string, Regroup> = {

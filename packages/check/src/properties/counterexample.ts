@@ -18,7 +18,9 @@ export function differing(
   return kind && outputsOf(kind, labels, [one, other]);
 }
 
-/** Shrinks the records for which `test` returns outputs. Returns null if it passes on all of them. */
+/**
+ * Shrinks the records for which `test` returns outputs. Returns null if it passes on all of them.
+ */
 export function findCounterexample(
   subject: Subject,
   test: (records: readonly InputRecord[]) => Outputs | null,

@@ -2,8 +2,9 @@
 // the job's output, since accumulators may differ in ways that `reduce` ignores, as when it sorts a
 // list.
 //
-// A fold is a combiner of the form `{ start, add, merge }`. Each law compares adding a key's values in order with other
-// ways to fold them. For example, a sum whose `start()` returns 1 changes when it is merged with `start()`.
+// A fold is a combiner of the form `{ start, add, merge }`. Each law compares adding a key's values
+// in order with other ways to fold them. For example, a sum whose `start()` returns 1 changes when
+// it is merged with `start()`.
 import { isDeepStrictEqual } from 'node:util';
 import { cloneValue, json, type AnyJob, type FoldDefinition } from '@lisping/core';
 import { cut, findDifference, randomCuts, type Comparisons, type Variant } from '../difference.ts';
@@ -60,7 +61,10 @@ export const fold: Property = property('fold', (subject) => {
   return warning ?? holds;
 });
 
-/** Returns a quick test of whether the values of one key give another accumulator in some order or grouping. */
+/**
+ * Returns a quick test of whether the values of one key give another accumulator in some order or
+ * grouping.
+ */
 export function screenFor(
   subject: Subject,
   fold: AnyFold,

@@ -1,5 +1,6 @@
-// Tests that `reduce` does not hold all values of a key in memory, as `[...values]` would. The test repeats the values
-// of the largest group, and warns if the live heap grows with the number of values that `reduce` has read.
+// Tests that `reduce` does not hold all values of a key in memory, as `[...values]` would. The test
+// repeats the values of the largest group, and warns if the live heap grows with the number of
+// values that `reduce` has read.
 import { getHeapStatistics } from 'node:v8';
 import type { AnyJob } from '@lisping/core';
 import { collectGarbage } from '@lisping/runtime';
@@ -10,7 +11,10 @@ import { passed, property, skipped, type Finding, type Property } from './invari
 /** The heap is measured after these numbers of values. A top-N list is full before the first. */
 const FIRST = 20_000;
 const LAST = 120_000;
-/** The heap growth per value that causes the warning. An array of the values would take at least 8 bytes for each. */
+/**
+ * The heap growth per value that causes the warning. An array of the values would take at least 8
+ * bytes for each.
+ */
 const BYTES_PER_VALUE = 5;
 const TIMEOUT_MS = 2_000;
 
@@ -57,7 +61,9 @@ function largestGroup(subject: Subject): readonly [string, InputRecord[]] | unde
   return largest && [largest[0], [...largest[1]]];
 }
 
-/** Repeats each value in place, which keeps sorted values sorted. Adds the heap's sizes to `sizes`. */
+/**
+ * Repeats each value in place, which keeps sorted values sorted. Adds the heap's sizes to `sizes`.
+ */
 function* repeated(
   { value: codec }: AnyJob,
   values: readonly unknown[],

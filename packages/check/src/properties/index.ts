@@ -15,14 +15,20 @@ import { stringOrder } from './string-order.ts';
 import { unusualRecords } from './unusual-records.ts';
 import { valueOrder } from './value-order.ts';
 
-/** For a property, the others whose failure causes it to be skipped, since the same bug would fail both. */
+/**
+ * For a property, the others whose failure causes it to be skipped, since the same bug would fail
+ * both.
+ */
 export const ROOT_CAUSES: Partial<Record<PropertyName, readonly PropertyName[]>> = {
   state: ['partition'],
   splits: ['partition', 'retry', 'state'],
   'value-order': ['partition', 'retry', 'state'],
 };
 
-/** The properties, in the order of testing. Each assumes that the job runs on the sample without an error. */
+/**
+ * The properties, in the order of testing. Each assumes that the job runs on the sample without an
+ * error.
+ */
 export const JOB_PROPERTIES: readonly (readonly [PropertyName, Property])[] = [
   // Tasks depend on nothing but their input.
   ['partition', partition],

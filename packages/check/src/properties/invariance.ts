@@ -1,5 +1,5 @@
-// What the properties of the form "the output does not depend on X" have in common: how a difference
-// becomes a result, and which property is blamed for a bug that violates several.
+// What the properties of the form "the output does not depend on X" have in common: how a
+// difference becomes a result, and which property is blamed for a bug that violates several.
 import { WARNINGS, type ErrorCode } from '@lisping/core';
 import {
   counterexampleOf,
@@ -121,7 +121,8 @@ export function judgeByFinalOutput(
   describe: (difference: Difference | 'unstable') => Finding,
 ): Finding {
   if (!subject.later?.length || difference === 'unstable') return describe(difference);
-  // If only the order of pairs differs, the check of the next job shows whether it depends on that order.
+  // If only the order of pairs differs, the check of the next job shows whether it depends on that
+  // order.
   const reachesOutput = (each: Difference): boolean =>
     each.kind === 'error' || (each.kind !== 'order' && changesFinalLines(subject, each));
   const lasting = reachesOutput(difference)

@@ -1,6 +1,6 @@
-// Warns of keys that look like two spellings of one key, such as "Oslo" and "oslo". The shuffle groups by bytes, so
-// they are reduced separately. Two keys are suspect if a rule, such as lowercasing, makes them equal, or if `reduce`
-// itself writes both with the same spelling.
+// Warns of keys that look like two spellings of one key, such as "Oslo" and "oslo". The shuffle
+// groups by bytes, so they are reduced separately. Two keys are suspect if a rule, such as
+// lowercasing, makes them equal, or if `reduce` itself writes both with the same spelling.
 import { compareStrings, isStruct, parseJson } from '@lisping/core';
 import { finalOutcome } from '../downstream.ts';
 import { keyText, watchingReduce, type Pair, type Subject } from '../harness.ts';
@@ -13,8 +13,9 @@ interface Rule {
   readonly fix: string;
   readonly apply: (text: string) => string;
   /**
-   * Applies the rule only if no record emits several pairs, which suggests that keys are fields rather than words.
-   * Running text has "The" and "the", or "1" and "01", which a word count may well keep apart.
+   * Applies the rule only if no record emits several pairs, which suggests that keys are fields
+   * rather than words. Running text has "The" and "the", or "1" and "01", which a word count may
+   * well keep apart.
    */
   readonly onlyForFields?: true;
 }
@@ -91,7 +92,9 @@ export function loosely(text: string): string {
   return text.toLowerCase().replaceAll(/\s/g, '');
 }
 
-/** Finds two keys that differ in case or whitespace, and for which `reduce` emits the same spelling. */
+/**
+ * Finds two keys that differ in case or whitespace, and for which `reduce` emits the same spelling.
+ */
 export function mergedByReduce(subject: Subject): Finding | null {
   const { job, records, later = [] } = subject;
   const plan = { splits: [records], reduces: 1 };

@@ -42,7 +42,9 @@ export const partition: Property = property('partition', (subject) => {
   return againstOneReduce(subject, counts) ?? passed(message);
 });
 
-/** Warns if several reduce tasks give other lines than one, as when each task emits its own maximum. */
+/**
+ * Warns if several reduce tasks give other lines than one, as when each task emits its own maximum.
+ */
 function againstOneReduce(subject: Subject, counts: readonly number[]): Finding | null {
   const adapt = (job: AnyJob): AnyJob => ({ ...job, partition: null });
   const difference = findDifference(

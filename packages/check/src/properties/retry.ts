@@ -1,6 +1,6 @@
-// Tests that a retried task gives the same output. The job runs once while its use of the clock, the locale and random
-// numbers is recorded, and then again with one condition changed at a time. For example, a job that has called
-// `Date.now()` runs again with the clock about a year ahead.
+// Tests that a retried task gives the same output. The job runs once while its use of the clock,
+// the locale and random numbers is recorded, and then again with one condition changed at a time.
+// For example, a job that has called `Date.now()` runs again with the clock about a year ahead.
 import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
 import {
   usualConditions,
@@ -74,7 +74,8 @@ export function retriesAt(now: number): Retry[] {
       message: 'The output depends on the clock, so it changes when a task is retried',
       hint: "Take the time from the record, or pass it with --param now=DATE and read it with context.parameter('now').",
     })),
-    // A deadline, such as `performance.now() + 50`, may never pass on this machine, but does on one that is overloaded.
+    // A deadline, such as `performance.now() + 50`, may never pass on this machine, but does on one
+    // that is overloaded.
     ...(['timer', 'now'] as const).map((source): Retry => ({
       source,
       change: { stallMs: 7 * DAY_MS },
@@ -120,8 +121,9 @@ export const retry: Property = property('retry', (subject) => {
 });
 
 /**
- * Returns a counterexample if a job object gives another output on a retry under the same conditions. Unlike a job
- * file, it cannot be evaluated anew, so variables left by the first attempt are the likely cause.
+ * Returns a counterexample if a job object gives another output on a retry under the same
+ * conditions. Unlike a job file, it cannot be evaluated anew, so variables left by the first
+ * attempt are the likely cause.
  */
 export function stateSeenOnRetry(subject: Subject): Counterexample | null {
   const found = firstChange(subject);
@@ -139,7 +141,8 @@ const firstChange = oncePerSubject((subject) => {
   const whole = run(subject.records, {});
   for (const each of retriesAt(usual.now)) {
     const { source, change, labels } = each;
-    // One other host is always tried, since the reads of `import { pid } from 'node:process'` cannot be observed.
+    // One other host is always tried, since the reads of `import { pid } from 'node:process'`
+    // cannot be observed.
     const mayMatter = source === undefined || whole.uses.has(source) || change.host === LARGE_HOST;
     if (!mayMatter) continue;
     const counterexample = findCounterexample(subject, (records) => {

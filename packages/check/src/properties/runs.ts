@@ -34,14 +34,15 @@ export function runs({
   }
   if (error.exit !== 1) throw error;
   const records = describeRecords(causeOf(error, scanned));
-  // Sampling itself can cause an error: an earlier pass may have given this one totals that are too low, or `reduce`
-  // may have received only some of a key's values.
+  // Sampling itself can cause an error: an earlier pass may have given this one totals that are too
+  // low, or `reduce` may have received only some of a key's values.
   const mayBeIncomplete = !isInputWhole || (!isWhole && isFromReduce(error));
   return { ...base, name: propertyOf(error), ...errorFinding(error, records, { mayBeIncomplete }) };
 }
 
 /**
- * Reports a job's error as a failure, or as a warning if it may come from reading only a part of the input.
+ * Reports a job's error as a failure, or as a warning if it may come from reading only a part of
+ * the input.
  *
  * @throws The error itself if the job is not at fault, that is, if its exit code is not 1.
  */
@@ -75,7 +76,8 @@ function causeOf(error: LispingError, subject: Subject): readonly InputRecord[] 
   const hasKey = ({ keyBytes }: Pair): boolean => keyBytes === bytes;
   const suspects =
     found.length > 0 ? found : subject.records.filter((each) => subject.pairsOf(each).some(hasKey));
-  // Do not shrink the input of a job that hangs, since each failing candidate would wait for the timeout.
+  // Do not shrink the input of a job that hangs, since each failing candidate would wait for the
+  // timeout.
   if (code === 'LISPING_E_TASK_STUCK') return suspects.slice(0, RECORDS_SHOWN_MAX);
   const shrunk = (records: readonly InputRecord[]): readonly InputRecord[] | undefined =>
     shrink(

@@ -1,7 +1,8 @@
 // The output does not depend on where the input is split. The combine function is turned off, so
 // that it is not blamed here.
 //
-// For example, a `map` that numbers its records with a counter gives 1, 2 in one split, but 1, 1 in two splits.
+// For example, a `map` that numbers its records with a counter gives 1, 2 in one split, but 1, 1 in
+// two splits.
 import {
   cut,
   findDifference,
@@ -48,7 +49,8 @@ function test(subject: Subject): Finding {
       { ...whole, label: labelOf(splits), splits },
     ]);
   };
-  // A job that keeps state for each task may emit partial results, which a later job of its pipeline merges.
+  // A job that keeps state for each task may emit partial results, which a later job of its
+  // pipeline merges.
   const isMergedLater = (each: Difference): boolean =>
     usesTaskContext(each) && Boolean(subject.later?.length) && !changesFinalLines(subject, each);
   const difference = findDifference(subject, comparisons, (each) => !isMergedLater(each));
@@ -83,8 +85,9 @@ function usesTaskContext({ outcomes }: Difference): boolean {
 }
 
 /**
- * Compares giving `reduce` one accumulator per key with giving it one from each map task. Both runs have the same map
- * tasks, so a difference is a bug even in a job that uses `context.task` or `context.random`.
+ * Compares giving `reduce` one accumulator per key with giving it one from each map task. Both runs
+ * have the same map tasks, so a difference is a bug even in a job that uses `context.task` or
+ * `context.random`.
  */
 function foldDifference(subject: Subject): Difference | 'unstable' | null {
   return findDifference(

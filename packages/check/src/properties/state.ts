@@ -1,8 +1,10 @@
-// Tests that no state leaks between records or tasks. An instance is one evaluation of the job file, with its own
-// module-level variables. Runs that share an instance are compared with runs that get fresh ones.
+// Tests that no state leaks between records or tasks. An instance is one evaluation of the job
+// file, with its own module-level variables. Runs that share an instance are compared with runs
+// that get fresh ones.
 //
-// For example, a `map` that drops duplicates with a module-level `Set` emits a repeated line once with a shared
-// instance, and twice with a fresh one for each call. Only the output counts, so a cache is not a leak.
+// For example, a `map` that drops duplicates with a module-level `Set` emits a repeated line once
+// with a shared instance, and twice with a fresh one for each call. Only the output counts, so a
+// cache is not a leak.
 import type { AnyJob } from '@lisping/core';
 import { byFile, keepsTaskState, type Outcome, type Plan, type Subject } from '../harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
@@ -50,7 +52,10 @@ function test(subject: Subject): Finding {
   };
 }
 
-/** Gives `job` the `map` of another instance. A task then sets up both, since it still uses the rest of `job`. */
+/**
+ * Gives `job` the `map` of another instance. A task then sets up both, since it still uses the rest
+ * of `job`.
+ */
 function withMapOf({ map, mapSetup }: AnyJob, job: AnyJob): AnyJob {
   const setUpBoth: AnyJob['mapSetup'] = (context) => {
     job.mapSetup?.(context);
@@ -162,8 +167,8 @@ function betweenRuns(subject: Subject): Counterexample | null {
 }
 
 /**
- * The variables of a job object cannot be reset. They may have stopped changing after its first run,
- * as a set of the records seen has, so only a comparison with that run shows them.
+ * The variables of a job object cannot be reset. They may have stopped changing after its first
+ * run, as a set of the records seen has, so only a comparison with that run shows them.
  */
 function sinceFirstRun(subject: Subject): Counterexample | null {
   const { records, history } = subject;

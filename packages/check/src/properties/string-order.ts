@@ -18,8 +18,8 @@ export const stringOrder: Property = property('string-order', (subject) => {
   const valueOrder = otherOrder(job.value, [...new Set(values)]);
   if (keyOrder === null && valueOrder === null) return holds;
   const isNumeric = (valueOrder ?? keyOrder) === byNumber;
-  // Numeric ids are often sorted only to list them in some fixed order. So for numbers, ignore outputs that merely
-  // rearrange the same characters, such as "10,9" and "9,10".
+  // Numeric ids are often sorted only to list them in some fixed order. So for numbers, ignore
+  // outputs that merely rearrange the same characters, such as "10,9" and "9,10".
   const matters = ({ kind, outcomes: [left, right] }: Difference): boolean =>
     kind === 'content' && !(isNumeric && sortedCharacters(left) === sortedCharacters(right));
   const difference = findDifference(
@@ -58,7 +58,9 @@ type Order = (a: unknown, b: unknown) => number;
 const byNumber: Order = (a, b) => Number(a) - Number(b);
 const byString: Order = (a, b) => compareStrings(String(a), String(b));
 
-/** Returns JavaScript's order for the items, or null if there is none or their bytes agree with it. */
+/**
+ * Returns JavaScript's order for the items, or null if there is none or their bytes agree with it.
+ */
 function otherOrder(codec: AnyJob['key'], items: readonly unknown[]): Order | null {
   if (!items.every((item) => typeof item === 'string' || typeof item === 'number')) return null;
   const order = items.every((item) => /^-?\d+(\.\d+)?$/.test(String(item))) ? byNumber : byString;
@@ -67,7 +69,9 @@ function otherOrder(codec: AnyJob['key'], items: readonly unknown[]): Order | nu
   return bytes.every((each, i) => i === 0 || bytes[i - 1]! <= each) ? null : order;
 }
 
-/** Holds the groups of a reduce task back until its end, and then reduces them in the given orders. */
+/**
+ * Holds the groups of a reduce task back until its end, and then reduces them in the given orders.
+ */
 function reordered(job: AnyJob, keyOrder: Order | null, valueOrder: Order | null): AnyJob {
   const groups: { key: unknown; values: unknown[] }[] = [];
   return {

@@ -1,8 +1,9 @@
 // Reads a bounded number of records from input of any size. Every file gets an equal share of the
 // budget, so the small side of a join is read whole, and a large file is read at several places.
 //
-// Files are read smallest first, and pass on what they do not use. With a budget of 2,000 KiB, a file of 100 KiB is
-// read whole, and a text file of 1 GiB supplies the other 1,900 KiB from 16 evenly spaced ranges, called windows.
+// Files are read smallest first, and pass on what they do not use. With a budget of 2,000 KiB, a
+// file of 100 KiB is read whole, and a text file of 1 GiB supplies the other 1,900 KiB from 16
+// evenly spaced ranges, called windows.
 import {
   compressionOf,
   CounterSet,
@@ -127,7 +128,10 @@ function concatenate(sampleReads: readonly SampleRead[]): SampleRead {
   };
 }
 
-/** Where a parser can start: as in a compressed file, as in lines, or as in Parquet and in CSV with quoted line breaks. */
+/**
+ * Where a parser can start: as in a compressed file, as in lines, or as in Parquet and in CSV with
+ * quoted line breaks.
+ */
 type ParserStart = 'file start' | 'any offset' | 'planned offsets';
 
 function findParserStart(job: AnyJob, { path }: FileRef): ParserStart {
@@ -211,8 +215,9 @@ function sampleRange(
 }
 
 /**
- * Collects the records of `read` until the quota is spent, but at least one. To reach further into the input, it may
- * then drop every other block of records and read on, keeping one block in 2, then one in 4, up to `strideMax`.
+ * Collects the records of `read` until the quota is spent, but at least one. To reach further into
+ * the input, it may then drop every other block of records and read on, keeping one block in 2,
+ * then one in 4, up to `strideMax`.
  */
 function collect(
   file: string,
@@ -252,5 +257,8 @@ function blockOf(index: number): number {
   return Math.floor(index / BLOCK_RECORDS);
 }
 
-/** The timeout for a record. It is long, since a `source` may do all its work first, and a disk may be slow. */
+/**
+ * The timeout for a record. It is long, since a `source` may do all its work first, and a disk may
+ * be slow.
+ */
 const READ_TIMEOUT_MS = 4 * CALL_TIMEOUT_MS;

@@ -125,10 +125,14 @@ function sampleOf(options: SampleOptions, scan: Scan, isInputWhole: boolean): Sa
   };
 }
 
-/** Returns the share of the records that the properties have time for, given what one run on them has spent. */
+/**
+ * Returns the share of the records that the properties have time for, given what one run on them
+ * has spent.
+ */
 function affordableShare(budget: Budget, records: number): number {
   budget.meter.read();
-  // Only a slow job's sample depends on the measured time. Otherwise the same seed always gives the same sample.
+  // Only a slow job's sample depends on the measured time. Otherwise the same seed always gives the
+  // same sample.
   const isSlow = budget.spent > SLOW_RUN_MS && budget.spent / records > SLOW_RECORD_MS;
   return isSlow ? budget.left / (RUNS_PER_PASS * budget.spent) : 1;
 }
@@ -155,7 +159,9 @@ function surveyed(
   return { subject: thinned, survey: survey(thinned, Infinity), counters, hasGaps };
 }
 
-/** Runs the pass. On part of its input, `reduce` may reject keys that lack some of their records. */
+/**
+ * Runs the pass. On part of its input, `reduce` may reject keys that lack some of their records.
+ */
 function runScanned(
   subject: Subject,
   isWhole: boolean,

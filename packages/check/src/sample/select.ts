@@ -1,8 +1,9 @@
 // Selects the records on which properties are tested. It selects by key, because records that are
 // drawn independently seldom meet in a reducer: a join would find no matches.
 //
-// The records are grouped by a seeded hash of the key that `map` emits, and groups are taken until the sample is full.
-// For example, in a join by customer id, a customer is selected together with that customer's orders.
+// The records are grouped by a seeded hash of the key that `map` emits, and groups are taken until
+// the sample is full. For example, in a join by customer id, a customer is selected together with
+// that customer's orders.
 import { recordText, type LispingError } from '@lisping/core';
 import { Draws, hashText } from '@lisping/host/instruments';
 import { byFile, type Subject } from '../harness.ts';

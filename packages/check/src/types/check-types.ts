@@ -1,5 +1,5 @@
-// The property `types`: the compiler accepts the job file. It runs as a process, since TypeScript 7 has no
-// stable API, and so that it can be stopped.
+// The property `types`: the compiler accepts the job file. It runs as a process, since TypeScript 7
+// has no stable API, and so that it can be stopped.
 import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -31,7 +31,10 @@ interface Compiler {
   readonly version: string;
 }
 
-/** The `package.json` of `typescript`. If that is an npm alias of `@typescript/typescript6`, the executable is `tsc6`. */
+/**
+ * The `package.json` of `typescript`. If that is an npm alias of `@typescript/typescript6`, the
+ * executable is `tsc6`.
+ */
 interface CompilerManifest {
   readonly bin: { readonly tsc?: string; readonly tsc6?: string };
   readonly version: string;
@@ -45,7 +48,10 @@ interface Compilation {
   readonly files: readonly string[];
 }
 
-/** The latest findings, by compiler and configuration. A property test must not start the compiler in each of its runs. */
+/**
+ * The latest findings, by compiler and configuration. A property test must not start the compiler
+ * in each of its runs.
+ */
 const findings = new Map<
   string,
   { readonly finding: Finding; readonly isCurrent: () => boolean }
@@ -57,7 +63,8 @@ const ERRORS_LISTED_MAX = 5;
 const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
 
 /**
- * Returns null if the job file is not TypeScript, and a warning if the compiler is installed but cannot finish.
+ * Returns null if the job file is not TypeScript, and a warning if the compiler is installed but
+ * cannot finish.
  *
  * @throws `LISPING_E_NO_JOB` or `LISPING_E_JOB_COMPILE`.
  */

@@ -1,4 +1,5 @@
-// Reads the errors that the compiler has printed, and tells those of the user's code from the others.
+// Reads the errors that the compiler has printed, and tells those of the user's code from the
+// others.
 import { isAbsolute, resolve } from 'node:path';
 
 export interface Diagnostic {
@@ -12,7 +13,9 @@ const FIRST_SEMANTIC_CODE = 2000;
 const DIAGNOSTIC = /^(?:(.+)\((\d+),(\d+)\): )?error TS(\d+): (.*(?:\n .*)*)/gm;
 
 const UNRESOLVED_IMPORT: ReadonlySet<number> = new Set([2307, 2732, 2792, 2882, 7016]);
-/** A module, or a global of Node or the web, that exists when the job runs, but has no declaration. */
+/**
+ * A module, or a global of Node or the web, that exists when the job runs, but has no declaration.
+ */
 const MISSING_DECLARATION: ReadonlySet<number> = new Set([...UNRESOLVED_IMPORT, 2580, 2584, 2591]);
 const UNKNOWN_NAME: ReadonlySet<number> = new Set([2304, 2503, 2552]);
 /** A parameter, a variable or an index whose type is `any` by default. */
@@ -48,7 +51,10 @@ export function isUnresolvedImport({ code }: Diagnostic): boolean {
   return UNRESOLVED_IMPORT.has(code);
 }
 
-/** Whether an error is in the configuration or in the syntax of a file. The compiler then checks no types. */
+/**
+ * Whether an error is in the configuration or in the syntax of a file. The compiler then checks no
+ * types.
+ */
 export function stopsCompiler({ at, code }: Diagnostic): boolean {
   return at === undefined || at.file.endsWith('.json') || code < FIRST_SEMANTIC_CODE;
 }
@@ -59,7 +65,8 @@ export function userErrors(diagnostics: readonly Diagnostic[]): Diagnostic[] {
     ({ at }) => at && !/[\\/]node_modules[\\/]|\.d\.[cm]?ts$|\.json$/.test(at.file),
   );
   const lacksDeclarations = own.some(isMissingDeclaration);
-  // What comes from a module without declarations has no type, and neither have the callbacks that it takes.
+  // What comes from a module without declarations has no type, and neither have the callbacks that
+  // it takes.
   const isConsequence = ({ code }: Diagnostic): boolean =>
     lacksDeclarations && (IMPLICIT_ANY.has(code) || UNKNOWN_VALUE.has(code));
   return own.filter((each) => !isMissingDeclaration(each) && !isConsequence(each));

@@ -1,5 +1,5 @@
-// Tells whether the compiler would read the same sources as in an earlier run. The bundle's hash cannot tell that, since
-// a bundle has neither declarations nor the modules of `import type`.
+// Tells whether the compiler would read the same sources as in an earlier run. The bundle's hash
+// cannot tell that, since a bundle has neither declarations nor the modules of `import type`.
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stateOf, type Probe } from '@lisping/bundle';
@@ -11,8 +11,9 @@ const RESOLUTION_ENTRIES = ['package.json', 'node_modules', 'node_modules/@types
 const COARSE_TIME_MS = 2000;
 
 /**
- * Returns a function that tells whether `files` are as they were at `startedAt`, and no new file takes the place of one.
- * The libraries have several megabytes of declarations, so it compares the files' times instead of their contents.
+ * Returns a function that tells whether `files` are as they were at `startedAt`, and no new file
+ * takes the place of one. The libraries have several megabytes of declarations, so it compares the
+ * files' times instead of their contents.
  */
 export function snapshotSources(files: readonly string[], startedAt: number): () => boolean {
   const directories = new Set(files.flatMap((file) => ancestorsOf(dirname(file))));
@@ -47,7 +48,9 @@ function mayBeAfter(fileTime: number, time: number): boolean {
   return Math.floor(fileTime) + (fileTime % 1000 === 0 ? COARSE_TIME_MS : 0) > time;
 }
 
-/** Lists the declaration files that a pattern of `include` may match, such as `/app/types/*.d.ts`. */
+/**
+ * Lists the declaration files that a pattern of `include` may match, such as `/app/types/*.d.ts`.
+ */
 export function listDeclarations(pattern: string): string[] {
   const root = ancestorsOf(pattern).find((path) => !/[*?]/.test(path));
   if (root === undefined || !existsSync(root)) return [];

@@ -1,5 +1,5 @@
-// Audits dataset programs on a table in memory, and lists wrong programs. A limit in rows stands in for the time limit,
-// so that no test depends on speed.
+// Audits dataset programs on a table in memory, and lists wrong programs. A limit in rows stands in
+// for the time limit, so that no test depends on speed.
 import { appendFileSync } from 'node:fs';
 import { createAnalyzer } from '@lisping/bundle/analysis';
 import { checkProgram, type CheckResult } from '@lisping/check';
@@ -231,7 +231,8 @@ export const WRONG_PROGRAMS: readonly [string, RegExp, () => unknown][] = [
     /^state: .*how the rows are divided/,
     () => {
       const pending: number[] = [];
-      // Most probes are of the first 1,000 rows, so neither they nor a shadow instance fill the buffer.
+      // Most probes are of the first 1,000 rows, so neither they nor a shadow instance fill the
+      // buffer.
       return count(
         table().flatMap(({ id }) =>
           id < 1000 || pending.push(id) < 3500 ? [] : pending.splice(0),

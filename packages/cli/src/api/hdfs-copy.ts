@@ -3,9 +3,10 @@ import { randomUUID } from 'node:crypto';
 import type { SubmitOptions } from './submit/options.ts';
 
 /**
- * Uploads a local file or directory into a new private directory under `/tmp` in HDFS, and calls `use`
- * with the path of that directory. The copy keeps its name. When `use` ends, also with an error, the
- * directory is deleted with everything in it. The NameNode and the credentials are those of `lisping hdfs`.
+ * Uploads a local file or directory into a new private directory under `/tmp` in HDFS, and calls
+ * `use` with the path of that directory. The copy keeps its name. When `use` ends, also with an
+ * error, the directory is deleted with everything in it. The NameNode and the credentials are those
+ * of `lisping hdfs`.
  *
  * @returns The result of `use`.
  * @throws The error of `use`, or a `LispingError` if the upload or the deletion fails.

@@ -1,4 +1,5 @@
-// Lets `run()` and `submit()` take a job file as a URL, such as `new URL('job.ts', import.meta.url)`.
+// Lets `run()` and `submit()` take a job file as a URL, such as
+// `new URL('job.ts', import.meta.url)`.
 import { fileURLToPath } from 'node:url';
 import { LispingError, type Job, type Pipeline } from '@lisping/core';
 import type { Dataset, JobContext, Output } from '@lisping/dataset';

@@ -2,7 +2,10 @@
 // not repeat the same warning for each call.
 import type { Warning, WarningCode } from '@lisping/core';
 
-/** The warnings that a right program gets on a few rows or none, which a property test soon generates. */
+/**
+ * The warnings that a right program gets on a few rows or none, which a property test soon
+ * generates.
+ */
 const OF_SMALL_INPUT: readonly WarningCode[] = [
   'LISPING_W_ALL_REJECTED',
   'LISPING_W_EMPTY_OUTPUT',
@@ -13,14 +16,20 @@ const OF_SMALL_INPUT: readonly WarningCode[] = [
 ];
 
 /**
- * The programs for which each warning was printed, by its code and hint. The message is not part of that key, since it
- * may quote a generated row.
+ * The programs for which each warning was printed, by its code and hint. The message is not part of
+ * that key, since it may quote a generated row.
  */
 const printedFor = new Map<string, Set<unknown>>();
-/** The printed messages. They identify the warnings of a program that a property builds anew in each run. */
+/**
+ * The printed messages. They identify the warnings of a program that a property builds anew in each
+ * run.
+ */
 const printedMessages = new Set<string>();
 
-/** Returns the warnings to print, each only once in this process. `program` is a path or a program object. */
+/**
+ * Returns the warnings to print, each only once in this process. `program` is a path or a program
+ * object.
+ */
 export function takeNewWarnings(
   program: unknown,
   warnings: readonly Warning[],

@@ -15,8 +15,8 @@ declare module 'vitest' {
   interface Matchers {
     /**
      * Asserts that `simulate()` passes for a job file, a job, a pipeline or a dataset. Without
-     * `faults` or `failRate`, it runs 20 schedules of the swarm on 5 replicas. The first makes a task run again,
-     * so `schedules: 1` is enough in a property that generates the `seed`.
+     * `faults` or `failRate`, it runs 20 schedules of the swarm on 5 replicas. The first makes a
+     * task run again, so `schedules: 1` is enough in a property that generates the `seed`.
      *
      * If it passes, it prints each warning once, unless `allow` has its code.
      *
@@ -25,8 +25,8 @@ declare module 'vitest' {
      */
     toSurviveFaults(options?: SimulateOptions): Promise<void>;
     /**
-     * Asserts that `check()` passes for a job file, a job, a pipeline or a dataset. It treats warnings as
-     * `toSurviveFaults` does.
+     * Asserts that `check()` passes for a job file, a job, a pipeline or a dataset. It treats
+     * warnings as `toSurviveFaults` does.
      *
      * @example
      * await expect('word-count.ts').toPassCheck({ input: 'books' });
@@ -42,8 +42,8 @@ interface MatcherResult {
 }
 
 /**
- * The defaults of `toSurviveFaults`, since `simulate()` injects no faults by default. A schedule is one simulated run,
- * and `swarm` gives each a random mix of faults.
+ * The defaults of `toSurviveFaults`, since `simulate()` injects no faults by default. A schedule is
+ * one simulated run, and `swarm` gives each a random mix of faults.
  */
 const DEFAULT_FAULTS = { faults: 'swarm', schedules: 20, replicas: 5 } as const;
 
@@ -67,7 +67,9 @@ async function toSurviveFaults(
   );
 }
 
-/** Returns a line with the id of a failed schedule, unless the id embeds too much input to print. */
+/**
+ * Returns a line with the id of a failed schedule, unless the id embeds too much input to print.
+ */
 function formatReplayId({ shrunk, failing }: SimulateResult): string {
   const id = (shrunk ?? failing)?.replay;
   return id === undefined || id.length > REPLAY_ID_LENGTH_MAX ? '' : `\n\nReplay id: ${id}`;
@@ -94,7 +96,10 @@ interface Assertion {
   readonly allowed: readonly string[];
 }
 
-/** Reports a verdict, and prints new warnings. `formatVerdict` explains a verdict other than `passed`. */
+/**
+ * Reports a verdict, and prints new warnings. `formatVerdict` explains a verdict other than
+ * `passed`.
+ */
 function matcherResult(
   { program, claim, allowed }: Assertion,
   result: Pick<SimulateResult, 'job' | 'seed' | 'verdict' | 'warnings'>,
@@ -121,6 +126,8 @@ export const matchers = {
    * swarm on 5 replicas. The message of a failure has the seed and the counterexample.
    */
   toSurviveFaults,
-  /** Asserts that `check()` passes. The message of a failure has the seed and the counterexample. */
+  /**
+   * Asserts that `check()` passes. The message of a failure has the seed and the counterexample.
+   */
   toPassCheck,
 };

@@ -8,7 +8,10 @@ import { connector, inSession, fileSystemSettings } from './file-systems.ts';
 
 /** The options that `check()` and `simulate()` share. */
 export interface TestOptions<Progress> {
-  /** Paths, rows, or files in memory such as `{ lines: ['a b', 'c'] }`. Omit it for a job with a `source`. */
+  /**
+   * Paths, rows, or files in memory such as `{ lines: ['a b', 'c'] }`. Omit it for a job with a
+   * `source`.
+   */
   readonly input?: Input | undefined;
   /** The NameNode's web address, for `hdfs://` paths. [default: as for `lisping run`] */
   readonly nameNode?: string | undefined;
@@ -42,7 +45,10 @@ export function withFileSystems<T>(
   });
 }
 
-/** Returns LISPING_SEED, or else a random seed. Ten digits make collisions unlikely and are still easy to copy. */
+/**
+ * Returns LISPING_SEED, or else a random seed. Ten digits make collisions unlikely and are still
+ * easy to copy.
+ */
 export function defaultSeed(): string {
   return process.env['LISPING_SEED'] || String(randomInt(1_000_000_000, 10_000_000_000));
 }

@@ -1,4 +1,5 @@
-// `lisping head`: shows the first rows of a data file and the call that reads it, or the first rows of a program.
+// `lisping head`: shows the first rows of a data file and the call that reads it, or the first rows
+// of a program.
 import { BaseCommand } from '../base-command.ts';
 import { inputFlag, namenodeFlag } from '../flags/common.ts';
 import { PROGRAM } from '../flags/groups.ts';

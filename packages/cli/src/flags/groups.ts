@@ -1,4 +1,5 @@
-// The headings under which a command's help lists its flags. A flag joins a group by spreading it into its options.
+// The headings under which a command's help lists its flags. A flag joins a group by spreading it
+// into its options.
 export const INPUT = { helpGroup: 'INPUT' } as const;
 export const OUTPUT = { helpGroup: 'OUTPUT' } as const;
 export const TABLE = { helpGroup: 'TABLE' } as const;
@@ -11,7 +12,10 @@ export const GLOBAL = { helpGroup: 'GLOBAL' } as const;
 
 const GROUPS = [INPUT, OUTPUT, TABLE, PROGRAM, SIMULATION, DEBUGGING, TUNING, CLUSTER, GLOBAL];
 
-/** Returns the flags in the order of their groups, after those without one. Within a group, they keep their order. */
+/**
+ * Returns the flags in the order of their groups, after those without one. Within a group, they
+ * keep their order.
+ */
 export function sortByGroup<Flag extends { readonly helpGroup?: string | undefined }>(
   flags: Readonly<Record<string, Flag>>,
 ): Record<string, Flag> {

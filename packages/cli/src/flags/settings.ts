@@ -65,7 +65,9 @@ export const settingFlags = {
   }),
 };
 
-/** Converts those of the flags that a command has. The compiler requires a member for each setting. */
+/**
+ * Converts those of the flags that a command has. The compiler requires a member for each setting.
+ */
 export function toSettingOptions(
   flags: Partial<Interfaces.InferredFlags<typeof settingFlags>>,
 ): SettingOptions {
@@ -81,6 +83,7 @@ export function toSettingOptions(
     strict: flags.strict,
     allow: flags.allow,
   } satisfies Record<keyof SettingOptions, unknown>;
-  // Leave out unset options. `check()` has no option `parts`, for example, and would reject even `parts: undefined`.
+  // Leave out unset options. `check()` has no option `parts`, for example, and would reject even
+  // `parts: undefined`.
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
 }

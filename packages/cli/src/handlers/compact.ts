@@ -1,4 +1,5 @@
-// Implements `lisping table compact` over the public `compactTable()`, adding progress, Ctrl-C and the summary.
+// Implements `lisping table compact` over the public `compactTable()`, adding progress, Ctrl-C and
+// the summary.
 import { keepNoThreads } from '@lisping/runtime';
 import type { CompactOptions } from '../api/tables/options.ts';
 import { compactTable } from '../api/tables/tables.ts';

@@ -5,7 +5,10 @@ import { connector } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 
-/** Starts a daemon and waits until it stops. After a signal, it finishes its running work, and the exit code is 0. */
+/**
+ * Starts a daemon and waits until it stops. After a signal, it finishes its running work, and the
+ * exit code is 0.
+ */
 export async function runDaemon(
   io: CommandIO,
   level: LogOptions['level'] | undefined,

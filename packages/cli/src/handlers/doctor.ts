@@ -1,5 +1,5 @@
-// Implements `lisping doctor`: runs the local checks and that of the metastore, then the bridge's cluster checks,
-// and prints each result as it arrives.
+// Implements `lisping doctor`: runs the local checks and that of the metastore, then the bridge's
+// cluster checks, and prints each result as it arrives.
 import { isLispingError, LispingError, plural } from '@lisping/core';
 import { resolveSettings, type SettingOptions } from '@lisping/driver';
 import { checkCluster, type Check, type DoctorOptions } from '@lisping/hadoop-bridge';
@@ -37,7 +37,8 @@ export async function runDoctor(
   const doctor = checkCluster({
     ...options,
     onCheck,
-    // Omit the notice of how the job is submitted (REST API or `hadoop` command), since one of the checks reports that.
+    // Omit the notice of how the job is submitted (REST API or `hadoop` command), since one of the
+    // checks reports that.
     onEvent: (event) => event.kind !== 'route' && report(event),
   });
   io.onInterrupt(async () => {

@@ -137,7 +137,10 @@ async function findInputs(
   }
 }
 
-/** Returns the number of parts of each pass that writes an output, by its index. It is null if only a run can tell. */
+/**
+ * Returns the number of parts of each pass that writes an output, by its index. It is null if only
+ * a run can tell.
+ */
 function predictParts(
   program: ProgramOutline,
   inputs: ResolvedInputs | null,
@@ -150,7 +153,8 @@ function predictParts(
   const predict = (pass: PassOutline): number | null => {
     const isSized = pass.reduces === null && pass.independentOfSplits;
     if (parts !== null && (isSized || !pass.hasReduce)) return parts;
-    // Without reduce tasks, as in a broadcast join, the number of parts depends on the input's splits.
+    // Without reduce tasks, as in a broadcast join, the number of parts depends on the input's
+    // splits.
     if (reduceTasks[pass.index] === 0 || mayBroadcast(program, pass)) return null;
     if (!isSized) return reduceTasks[pass.index] ?? null;
     if (inputs === null) return reduces;
@@ -220,7 +224,9 @@ async function evaluateOutline(
   }
 }
 
-/** Returns true if a table has files or partitions that a filter can skip, and all of them are read. */
+/**
+ * Returns true if a table has files or partitions that a filter can skip, and all of them are read.
+ */
 function couldHaveSkipped({ table, files, skippedFiles, partitions }: TableScan): boolean {
   if (table.kind === 'Hive') return partitions?.skipped.length === 0;
   return files.length > 1 && skippedFiles === 0;

@@ -46,7 +46,10 @@ export async function headProgram(
   return await outcome;
 }
 
-/** Arranges records as rows and columns. Unless all are objects, each is shown in the single column `value`. */
+/**
+ * Arranges records as rows and columns. Unless all are objects, each is shown in the single column
+ * `value`.
+ */
 function tableOf(records: readonly unknown[]): Table {
   const rows = records.every(isRow) ? records : records.map((value) => ({ value }));
   return { columns: [...new Set(rows.flatMap(Object.keys))], rows };

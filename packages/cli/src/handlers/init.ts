@@ -64,8 +64,8 @@ function requireEmpty(path: string): void {
 }
 
 /**
- * Returns a note if the project's path has a character that breaks `npm test`. Vite treats the path as a URL, Node
- * refuses a backslash in the URL of a module, and npm adds the path to PATH.
+ * Returns a note if the project's path has a character that breaks `npm test`. Vite treats the path
+ * as a URL, Node refuses a backslash in the URL of a module, and npm adds the path to PATH.
  */
 function pathNotes(directory: string): string[] {
   const names = directory.replaceAll(sep, '');

@@ -1,4 +1,5 @@
-// Chooses the default slots and heap limit of a replica, so that its tasks fit the machine or the container.
+// Chooses the default slots and heap limit of a replica, so that its tasks fit the machine or the
+// container.
 import { availableParallelism } from 'node:os';
 import { memoryLimit, workersThatFit } from '@lisping/host';
 import { MAX_SLOTS, TASK_MEMORY_BYTES } from '@lisping/protocol/limits';
@@ -24,7 +25,10 @@ export function chooseReplicaSize(
   return { slots: Math.min(Math.max(1, round(tasks / replicas)), MAX_SLOTS), taskMemoryMiB };
 }
 
-/** Returns a heap limit with which each replica can run one task. It is never less than a task's budget for data. */
+/**
+ * Returns a heap limit with which each replica can run one task. It is never less than a task's
+ * budget for data.
+ */
 function heapMiBThatFits(replicas: number): number {
   const free = (memoryLimit().bytes - DAEMON_BYTES) / replicas - TASK_MEMORY_BYTES;
   const heapMiB = Math.floor(Math.max(free, TASK_MEMORY_BYTES) / MIB);

@@ -56,7 +56,10 @@ function documentsIn(root: string): PackedFile[] {
   });
 }
 
-/** Finds a package `@lisping/*`. Its entry point is directly in `dist`, so its directory is one level up. */
+/**
+ * Finds a package `@lisping/*`. Its entry point is directly in `dist`, so its directory is one
+ * level up.
+ */
 function locate(name: string): Package {
   return readPackage(new URL('..', import.meta.resolve(name)));
 }

@@ -1,5 +1,6 @@
-// Rewrites links in the Markdown files of the npm tarball, which lacks the examples and sources that they point to. For
-// example, "[a job](examples/a.ts)" becomes "a job (`examples/a.ts` in the repository)".
+// Rewrites links in the Markdown files of the npm tarball, which lacks the examples and sources
+// that they point to. For example, "[a job](examples/a.ts)" becomes "a job (`examples/a.ts` in the
+// repository)".
 import { posix } from 'node:path';
 
 /** `[label]: target`, on a line of its own. */

@@ -1,4 +1,5 @@
-// Rewrites the manifests of Lisping's packages for the tarball, in which `lisping` bundles the others.
+// Rewrites the manifests of Lisping's packages for the tarball, in which `lisping` bundles the
+// others.
 import { assert } from '@lisping/core';
 
 /** Version ranges by package name. */
@@ -25,7 +26,10 @@ function isOwn(name: string): boolean {
   return name.startsWith('@lisping/');
 }
 
-/** Returns the manifest of a bundled package without its dependencies, which npm would expect to be bundled too. */
+/**
+ * Returns the manifest of a bundled package without its dependencies, which npm would expect to be
+ * bundled too.
+ */
 export function withoutDependencies(manifest: Manifest): Manifest {
   return {
     ...manifest,

@@ -30,8 +30,9 @@ export interface ExplainedPass {
   readonly index: number;
   readonly name: string;
   /**
-   * Each input, with the operators of its map tasks. It comes from the program's `input` of that name, or from an
-   * earlier `pass`. In a loop, later rounds read the previous round's output of the pass `carried` instead.
+   * Each input, with the operators of its map tasks. It comes from the program's `input` of that
+   * name, or from an earlier `pass`. In a loop, later rounds read the previous round's output of
+   * the pass `carried` instead.
    */
   readonly inputs: readonly {
     readonly input?: string | undefined;
@@ -41,9 +42,13 @@ export interface ExplainedPass {
   }[];
   /** The passes whose output every task can read whole. */
   readonly sideInputs: readonly number[];
-  /** The operators of the reduce tasks. The first names the shuffle's key. Empty without a shuffle. */
+  /**
+   * The operators of the reduce tasks. The first names the shuffle's key. Empty without a shuffle.
+   */
   readonly reduce: readonly Operator[];
-  /** The shuffle is a join that becomes a broadcast if one of its datasets turns out to be small. */
+  /**
+   * The shuffle is a join that becomes a broadcast if one of its datasets turns out to be small.
+   */
   readonly mayBroadcast: boolean;
   /** The shuffle is a sort that samples its keys first if the output has several parts. */
   readonly maySample: boolean;

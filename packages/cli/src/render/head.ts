@@ -103,8 +103,8 @@ export function formatCall(name: string, { format, options, maxRejected }: Previ
 }
 
 /**
- * Returns a value as JavaScript source. Strings are escaped, since a column's name comes from the file, and must not
- * inject code or terminal commands.
+ * Returns a value as JavaScript source. Strings are escaped, since a column's name comes from the
+ * file, and must not inject code or terminal commands.
  */
 function sourceOf(value: unknown, indent: string): string {
   if (typeof value === 'string')

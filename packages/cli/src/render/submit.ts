@@ -17,8 +17,8 @@ export function showSubmission(progress: Progress): Pick<SubmitOptions, 'onProgr
       // The `hadoop` command does not report its tasks.
       const details =
         tasks.total > 0 ? [`${formatCount(tasks.done)}/${formatCount(tasks.total)} tasks`] : [];
-      // Stay at 99% until all tasks are done. A task may run long after reading its input, and a log omits updates of
-      // 100%.
+      // Stay at 99% until all tasks are done. A task may run long after reading its input, and a
+      // log omits updates of 100%.
       const percent = Math.min(Math.round(100 * fraction), tasks.done < tasks.total ? 99 : 100);
       progress.update({ label, done: percent, total: 100, unit: 'percent', details });
     },

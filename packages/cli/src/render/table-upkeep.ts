@@ -107,7 +107,9 @@ export function formatVacuum(
   ].join('\n');
 }
 
-/** Returns the lines about the files that a vacuum has kept although no retained version needs them. */
+/**
+ * Returns the lines about the files that a vacuum has kept although no retained version needs them.
+ */
 function formatLeftovers(
   { youngOrphans, otherTable, outsideFile, leftFiles }: VacuumResult,
   output: Output,

@@ -1,5 +1,6 @@
-// Simplifies a pass for `lisping explain` and the report. Whether a join shuffles or broadcasts is chosen at run time,
-// so a compiled pass has inputs for every choice. Users see only those of the shuffle.
+// Simplifies a pass for `lisping explain` and the report. Whether a join shuffles or broadcasts is
+// chosen at run time, so a compiled pass has inputs for every choice. Users see only those of the
+// shuffle.
 import { isDefaultInput, type PassOutline } from '@lisping/core';
 
 /** Returns the pass as it runs if no join becomes a broadcast. */

@@ -8,8 +8,8 @@ import { visiblePass } from '../render/visible-pass.ts';
 
 /**
  * Returns no nodes for a single pass. `steps` are the passes as they ran, with one entry for each
- * round of a loop. `stopped` is the index of the pass that failed or was interrupted, if any. Only a real run
- * of a dataset that has succeeded has `passOperators`.
+ * round of a loop. `stopped` is the index of the pass that failed or was interrupted, if any. Only
+ * a real run of a dataset that has succeeded has `passOperators`.
  */
 export function passGraph(
   passes: readonly PassOutline[],
@@ -49,7 +49,8 @@ export function passGraph(
     const { rounds, records, duration } = passTotals(own);
     const time = [describeSharedTime(duration, operators), ...rounds].join(' in ');
     if (index === stopped) return { ...node, facts: ['did not succeed', time], status: 'failed' };
-    // A join that has become a broadcast has run no shuffle, but at most passes that collect its small side.
+    // A join that has become a broadcast has run no shuffle, but at most passes that collect its
+    // small side.
     const isBroadcast =
       outline.join !== undefined &&
       index < (stopped ?? Infinity) &&

@@ -21,7 +21,8 @@ export function simulationReport(
 ): string {
   const { title, verdict, checks, properties, warnings } = reply;
   const commands = reproduceCommands(reply, replayCommands.minimal, invocation);
-  // The report shows one schedule (simulated run). The original command identifies it only if there was just one.
+  // The report shows one schedule (simulated run). The original command identifies it only if there
+  // was just one.
   const hasPassed = verdict === 'passed' || failedProperty(reply) !== undefined;
   const isOnlySchedule = hasPassed && invocation.schedules === 1;
   return renderReport({
@@ -51,8 +52,8 @@ export function simulationReport(
 }
 
 /**
- * Returns the pass to mark as failed: that of a failed property, or else the last that ran. Nondeterminism is detected
- * after all passes have run, so it marks none.
+ * Returns the pass to mark as failed: that of a failed property, or else the last that ran.
+ * Nondeterminism is detected after all passes have run, so it marks none.
  */
 function failedPass(reply: SimReply): PassRef | undefined {
   const { verdict, divergence, passes } = reply;

@@ -1,4 +1,5 @@
-// Whole checks of the corpus and the examples. They show false alarms, and a property that hides another's finding.
+// Whole checks of the corpus and the examples. They show false alarms, and a property that hides
+// another's finding.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '@lisping/test-support/cli';

@@ -1,5 +1,5 @@
-// Tests the slower wrong jobs of the corpus against their property, and runs a whole check of a few job files.
-// corpus.full.test.ts has the other whole checks.
+// Tests the slower wrong jobs of the corpus against their property, and runs a whole check of a few
+// job files. corpus.full.test.ts has the other whole checks.
 import { describe, test } from 'vitest';
 import {
   expectMistake,

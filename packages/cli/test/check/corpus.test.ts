@@ -1,5 +1,5 @@
-// Tests wrong jobs of the corpus against only the property that must find their mistake. corpus.long.test.ts has the
-// slower ones.
+// Tests wrong jobs of the corpus against only the property that must find their mistake.
+// corpus.long.test.ts has the slower ones.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -1,4 +1,5 @@
-// `check` varies the host, however a job file reads it. Named imports need Node's own loader, so these tests use files.
+// `check` varies the host, however a job file reads it. Named imports need Node's own loader, so
+// these tests use files.
 import { check } from 'lisping';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { createSandbox } from '../support/lisping.ts';

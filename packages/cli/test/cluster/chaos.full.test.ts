@@ -1,4 +1,5 @@
-// Runs of a job on live clusters with injected faults. FC_SEED sets the first seed, and FC_RUNS the number of runs.
+// Runs of a job on live clusters with injected faults. FC_SEED sets the first seed, and FC_RUNS the
+// number of runs.
 import { caseCount, SEED } from '@lisping/test-support/cases';
 import { vi } from 'vitest';
 import { testChaos } from '../support/chaos.ts';

@@ -1,5 +1,5 @@
-// What an operator meets on a real cluster: lost files, closed ports, an impostor, a restored backup, and the recording
-// of a run. Each test starts a cluster of its own.
+// What an operator meets on a real cluster: lost files, closed ports, an impostor, a restored
+// backup, and the recording of a run. Each test starts a cluster of its own.
 import { once } from 'node:events';
 import { copyFileSync, cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';

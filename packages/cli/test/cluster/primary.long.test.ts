@@ -1,4 +1,5 @@
-// Tests `lisping primary` as a process: its start-up errors, its lock, its journal and its shutdown.
+// Tests `lisping primary` as a process: its start-up errors, its lock, its journal and its
+// shutdown.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import {

@@ -1,5 +1,5 @@
-// The task processes of a live cluster: what they can do, when attempts share one, and what becomes of their failures
-// and their printed output. The tests share one cluster.
+// The task processes of a live cluster: what they can do, when attempts share one, and what becomes
+// of their failures and their printed output. The tests share one cluster.
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';

@@ -47,7 +47,9 @@ function version(bin = BIN, ...nodeFlags: string[]): string {
   });
 }
 
-/** Changes the first word that `--version` prints, in source code or bytecode of the same length. */
+/**
+ * Changes the first word that `--version` prints, in source code or bytecode of the same length.
+ */
 function capitalize(path: string): void {
   const text = readFileSync(path, 'latin1');
   expect(text).toContain('lisping ');

@@ -1,5 +1,5 @@
-// Each file in testdata/plans has a program and its `lisping explain`, so that a changed plan shows in a
-// diff. To re-record them:
+// Each file in testdata/plans has a program and its `lisping explain`, so that a changed plan shows
+// in a diff. To re-record them:
 //   REWRITE=1 npm test -- golden-plans
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,4 +1,5 @@
-// `lisping head` as a command, mostly for a job file. head.test.ts calls its handler for each format.
+// `lisping head` as a command, mostly for a job file. head.test.ts calls its handler for each
+// format.
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';

@@ -1,4 +1,5 @@
-// The directories that `lisping init` refuses. tools/test/package.long.test.ts tests the projects that it writes.
+// The directories that `lisping init` refuses. tools/test/package.long.test.ts tests the projects
+// that it writes.
 import { expect, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
 

@@ -1,4 +1,5 @@
-// One test each of `run`, `sim` and `check` as commands. All other tests of commands are in the tier `long`.
+// One test each of `run`, `sim` and `check` as commands. All other tests of commands are in the
+// tier `long`.
 import { expect, test } from 'vitest';
 import { WORD_COUNT } from '../support/jobs.ts';
 import { parseJson, useSandbox } from '../support/lisping.ts';

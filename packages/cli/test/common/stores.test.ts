@@ -1,4 +1,5 @@
-// What every remote store must do, and whether its row in `STORES` is true. The tests connect as a command does.
+// What every remote store must do, and whether its row in `STORES` is true. The tests connect as a
+// command does.
 import { fileAt, FileSystems, isSameLocation, STORES, type StoreId } from '@lisping/io';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { variations } from '@lisping/test-support/cases';
@@ -12,8 +13,8 @@ import { connector, fileSystemSettings } from '../../src/api/file-systems.ts';
 import { csv, fromRows, read, run } from '../../src/index.ts';
 
 /**
- * Each function sets up an empty store for one test, and returns two of its origins. If two origins can have the same
- * files, these two must.
+ * Each function sets up an empty store for one test, and returns two of its origins. If two origins
+ * can have the same files, these two must.
  */
 const SETUPS: Record<StoreId, () => Promise<[string, string]>> = {
   async hdfs() {
@@ -25,7 +26,8 @@ const SETUPS: Record<StoreId, () => Promise<[string, string]>> = {
     MemoryBucket.serveByName();
     for (const name of ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_REGION'])
       vi.stubEnv(name, 'test');
-    vi.stubEnv('AWS_ENDPOINT_URL', 'http://127.0.0.1:1'); // a request that misses the stub stays on this machine
+    // A request that misses the stub stays on this machine.
+    vi.stubEnv('AWS_ENDPOINT_URL', 'http://127.0.0.1:1');
     return ['s3://lake', 's3://pond'];
   },
 };
@@ -35,7 +37,9 @@ const create = fromRows([{ id: 1 }]).write(format);
 const copy = read('rows', format).write(format);
 
 const STORE_IDS = Object.keys(STORES) as StoreId[];
-/** Commits and loads use the same code in every store, so `npm test` tries them only in the newest. */
+/**
+ * Commits and loads use the same code in every store, so `npm test` tries them only in the newest.
+ */
 const WITH_LOADS = variations(STORE_IDS.toReversed());
 
 describe.each(STORE_IDS)('%s', (id) => {

@@ -47,7 +47,8 @@ test('doctor runs its checks', async () => {
 });
 
 describe('the HDFS user name', () => {
-  // A path with a colon is rejected once the home directory is known, and the error shows the resolved path.
+  // A path with a colon is rejected once the home directory is known, and the error shows the
+  // resolved path.
   test.each([
     [{}, '/user/12345/a:b'],
     [{ USER: 'ann' }, '/user/ann/a:b'],

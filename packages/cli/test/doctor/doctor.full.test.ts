@@ -1,4 +1,5 @@
-// The trial job of `lisping doctor` leaves nothing on the cluster. The docs' test also runs a trial job.
+// The trial job of `lisping doctor` leaves nothing on the cluster. The docs' test also runs a trial
+// job.
 import { expect, test } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
 import { states, useDoctor } from '../support/doctor.ts';

@@ -1,4 +1,5 @@
-// On a real cluster, `lisping doctor` reports each failed check with a hint. These tests start no trial job.
+// On a real cluster, `lisping doctor` reports each failed check with a hint. These tests start no
+// trial job.
 import { expect, test } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
 import { states, useDoctor } from '../support/doctor.ts';

@@ -1,4 +1,5 @@
-// Without a cluster, `lisping doctor` reports each failed check with a hint, and still runs the independent checks.
+// Without a cluster, `lisping doctor` reports each failed check with a hint, and still runs the
+// independent checks.
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
 import { states } from '../support/doctor.ts';

@@ -1,4 +1,5 @@
-// Every plan gives the same files, counters and warnings in the simulator and on a live cluster as on the local engine.
+// Every plan gives the same files, counters and warnings in the simulator and on a live cluster as
+// on the local engine.
 import { test } from 'vitest';
 import { ALL_PLANS, BASIC_PLANS, useConformance } from './conformance.ts';
 

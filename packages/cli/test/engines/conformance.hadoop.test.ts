@@ -1,4 +1,5 @@
-// The plans give the same files, counters and warnings on Hadoop's local runner as on the local engine.
+// The plans give the same files, counters and warnings on Hadoop's local runner as on the local
+// engine.
 import { ALL_PLANS } from './conformance.ts';
 import { runOf, testOnHadoop, WITH_FAILED_TASKS } from './on-hadoop.ts';
 

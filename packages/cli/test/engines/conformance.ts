@@ -1,4 +1,5 @@
-// Runs the plans of plans.ts on an engine, and compares files, counters and warnings with those of the local engine.
+// Runs the plans of plans.ts on an engine, and compares files, counters and warnings with those of
+// the local engine.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { beforeAll, expect, onTestFinished } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
@@ -18,7 +19,10 @@ import {
 export type Plan = keyof typeof PLANS;
 export const ALL_PLANS = Object.keys(PLANS) as Plan[];
 
-/** The plans that run on every engine in the tier `long`: a graph, a loop, a join with a trial, Parquet, divided CSV, and a monorepo. */
+/**
+ * The plans that run on every engine in the tier `long`: a graph, a loop, a join with a trial,
+ * Parquet, divided CSV, and a monorepo.
+ */
 export const BASIC_PLANS: readonly Plan[] = [
   'diamond.mjs',
   'dataset.mjs',

@@ -1,4 +1,5 @@
-// A small monorepo whose meaning depends on the tsconfig.json of each package, and on the names of its functions.
+// A small monorepo whose meaning depends on the tsconfig.json of each package, and on the names of
+// its functions.
 import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -64,7 +65,10 @@ prototype.require = function (name) {
 for (const row of JSON.parse(process.argv[1]).flatMap(require('./app/dist').measure))
   console.log(JSON.stringify(row));`;
 
-/** Compiles the monorepo below `root` with `tsc`, and returns the results of its `measure` as JSON lines. */
+/**
+ * Compiles the monorepo below `root` with `tsc`, and returns the results of its `measure` as JSON
+ * lines.
+ */
 export function measureWithTsc(root: string, orders: readonly object[]): string {
   const node = (...args: string[]): string =>
     execFileSync(process.execPath, args, { cwd: join(root, 'repo'), encoding: 'utf8' });

@@ -1,5 +1,5 @@
-// Runs plans on Hadoop, and compares them with the local engine. Lisping's planning, mappers, reducers and commit are the
-// same on the local runner, which is several times cheaper than YARN.
+// Runs plans on Hadoop, and compares them with the local engine. Lisping's planning, mappers,
+// reducers and commit are the same on the local runner, which is several times cheaper than YARN.
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -55,7 +55,10 @@ export function testOnHadoop(runs: readonly HadoopRun[]): void {
     expect(await once(child, 'close'), printed).toEqual([null, 'SIGKILL']);
   }
 
-  /** Returns the cluster of a route, and the variables and the flags with which `lisping submit` takes that route. */
+  /**
+   * Returns the cluster of a route, and the variables and the flags with which `lisping submit`
+   * takes that route.
+   */
   async function connect(route: HadoopRun['route']) {
     const cluster = await (route === 'YARN with Kerberos'
       ? hadoopCluster({ secure: true })

@@ -82,8 +82,9 @@ export default graph([
   { job: shares, inputs: [{ origin: { pass: 1 } }, { origin: { pass: 2 } }], sideFiles: { all: 2 }, destination: { kind: 'output', directory: 'shares' } },
 ]);`,
 
-  // Each round moves the totals to the next user in the alphabet. `--env` sets the number of rounds. The rows carry
-  // a time and an id from the load of an earlier task, which must be those of every later task.
+  // Each round moves the totals to the next user in the alphabet. `--env` sets the number of
+  // rounds. The rows carry a time and an id from the load of an earlier task, which must be those
+  // of every later task.
   'dataset.mjs': `import { randomUUID } from 'node:crypto';
 import { csv, jsonLines, lines, read, sideFile } from 'lisping';
 const stamp = new Date().toISOString() + randomUUID();
@@ -108,7 +109,8 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
   .map(({ loaded, ...row }) => (loaded === stamp ? row : { ...row, total: -1 }))
   .write(csv({ header: true, schema: { user: 'string?', total: 'int' } }), { partitionBy: ['day', 'city'] });`,
 
-  // The padding is too large for any table, so the trial of the users is abandoned. It is never encoded.
+  // The padding is too large for any table, so the trial of the users is abandoned. It is never
+  // encoded.
   'joins.mjs': `import { csv, jsonLines, lines, read } from 'lisping';
 const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema: { user: 'string', amount: 'int' } }));
 const users = read('users', jsonLines({ schema: { id: 'string', city: 'string', next: 'int' } }));
@@ -120,7 +122,8 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
   .groupBy(([, user]) => user.city)
   .aggregate((a) => ({ total: a.sum(([order, user]) => order.amount + user.padding.length) }));`,
 
-  // The join is written at once, by map tasks. Each order has several matches, whose order shows in the output.
+  // The join is written at once, by map tasks. Each order has several matches, whose order shows in
+  // the output.
   'small-join.mjs': `import { csv, jsonLines, lines, read } from 'lisping';
 const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema: { user: 'string', amount: 'int' } }));
 const users = read('users', jsonLines({ schema: { id: 'string', city: 'string' } }));
@@ -146,9 +149,10 @@ export default ({ parameter }) => parameter('throws', 'yes') && rows
   .map(([row, { total }]) => inspect({ ...row, total }, { compact: true, breakLength: Infinity }))
   .write(lines());`,
 
-  // A filter and a broadcast each make the reader drop rows. It would fail if it built them, since `checked` is null.
-  // The simulator's reference run builds every row, so there the column is nullable.
-  // The first 300 known ids come from an ORC file, each of whose three stripes is a split. The next 40 are Hive's text.
+  // A filter and a broadcast each make the reader drop rows. It would fail if it built them, since
+  // `checked` is null. The simulator's reference run builds every row, so there the column is
+  // nullable. The first 300 known ids come from an ORC file, each of whose three stripes is a
+  // split. The next 40 are Hive's text.
   'parquet.mjs': `import { fromRows, hive, orc, parquet, read } from 'lisping';
 const schema = { id: 'int', half: 'int', name: 'string', checked: 'int' };
 const known = fromRows([2560]).flatMap((length) => Array.from({ length }, (_, n) => ({ id: 340 + n })))
@@ -186,7 +190,8 @@ const events = tryRead('events', jsonLines());
 const tagged = events.rows.tryMap((event) => { const tags = event.tags; return [...tags]; });
 export default ({ parameter }) => parameter('throws', 'yes') && orders.rejected.union(events.rejected).union(tagged.rejected);`,
 
-  // The keys of the users filter the notes before the shuffle. A quoted line break follows the end of their first split.
+  // The keys of the users filter the notes before the shuffle. A quoted line break follows the end
+  // of their first split.
   'filtered.mjs': `import { csv, jsonLines, read } from 'lisping';
 const users = read('users', jsonLines({ schema: { id: 'string' } }));
 const notes = read('notes', csv({ header: true, schema: { user: 'string', note: 'string' } }));
@@ -194,13 +199,15 @@ export default ({ parameter }) => parameter('throws', 'yes') && users
   .leftJoin(notes, 'id', 'user')
   .map(([{ id }, match]) => ({ id, note: match?.note ?? null }));`,
 
-  // Maps write the output, so the parts show where each host has divided the files. See `EDGES` and `INNER`.
+  // Maps write the output, so the parts show where each host has divided the files. See `EDGES` and
+  // `INNER`.
   'converted.mjs': `import { csv, outputs, parquet, read } from 'lisping';
 const schema = { id: 'int', note: 'string' };
 const convert = (name) => read(name, csv({ header: true, schema })).write(parquet({ schema }));
 export default ({ parameter }) => parameter('throws', 'yes') && outputs({ inner: convert('inner'), edges: convert('edges') });`,
 
-  // It reads one partition of `visits`, and none of `archive`. The others would fail. One task reads its files.
+  // It reads one partition of `visits`, and none of `archive`. The others would fail. One task
+  // reads its files.
   'partitions.mjs': `import { csv, outputs, read } from 'lisping';
 const format = csv({ header: true, schema: { day: 'int', n: 'int' } });
 const visits = read('visits', format).filter((visit) => visit.n > 0).filter((visit) => visit.day === 2);
@@ -268,7 +275,10 @@ export const TRIPS = `SELECT range AS id, md5(id::TEXT) AS unused, id % 2 AS hal
 /** The rows that the table of `table.mjs` has deleted. They lie in both row groups of its file. */
 export const DELETED_TRIPS = [0, 2047, 2048, 2999];
 
-/** Returns the files of a Delta Lake table that holds `TRIPS` in a file of `size` bytes, apart from that file. */
+/**
+ * Returns the files of a Delta Lake table that holds `TRIPS` in a file of `size` bytes, apart from
+ * that file.
+ */
 export function tripsTable(size: number): Record<string, string | Buffer> {
   const vector = deletionVectorFile(DELETED_TRIPS);
   const column = (name: string, type: string, stored: string) => ({
@@ -345,18 +355,30 @@ export function splitBytesOf(plan: keyof typeof PLANS): string {
   return plan === 'empty.mjs' || plan === 'partitions.mjs' ? '8MiB' : '80';
 }
 
-/** Rows of 1 KiB. The row of `bob` starts 10 bytes before the end of the first split, and its second line is valid CSV. */
+/**
+ * Rows of 1 KiB. The row of `bob` starts 10 bytes before the end of the first split, and its second
+ * line is valid CSV.
+ */
 const unmatched = (rows: number): string => `nobody,${'x'.repeat(1016)}\n`.repeat(rows);
 const NOTES = `user,note\n${unmatched(2047)}ann,${'y'.repeat(999)}\nbob,"two lines:\nzoe,"\n${unmatched(2500)}cy,last\n`;
 
-/** Returns a CSV file from pieces of text. Each piece but the last is padded at its `~` to fill a split of 80 bytes. */
+/**
+ * Returns a CSV file from pieces of text. Each piece but the last is padded at its `~` to fill a
+ * split of 80 bytes.
+ */
 function inSplits(...pieces: string[]): string {
   return pieces.map((piece) => piece.replace('~', '.'.repeat(81 - piece.length))).join('');
 }
 
-/** A quoted line break is the first byte of the second split. Others surround the next edge. A tentative pass fails. */
+/**
+ * A quoted line break is the first byte of the second split. Others surround the next edge. A
+ * tentative pass fails.
+ */
 const EDGES = inSplits('id,note\n1,"~', '\n9,"\n2,b\n3,"~\n', '\r\n9,""c"" "\r\n4,d\n5,"e\n"');
-/** A quoted line break is the last byte of the first split, and no record starts in the second. A tentative pass succeeds. */
+/**
+ * A quoted line break is the last byte of the first split, and no record starts in the second. A
+ * tentative pass succeeds.
+ */
 const INNER = inSplits('id,note\n1,"~\n', '~', '"\n2,"b\n9,"\n3,c\n');
 
 export const INPUTS = {

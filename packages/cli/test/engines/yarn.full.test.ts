@@ -1,5 +1,5 @@
-// The plans that need what YARN adds to the local runner: the error of a failed task, Lisping's own split files, second
-// attempts, Kerberos and resuming.
+// The plans that need what YARN adds to the local runner: the error of a failed task, Lisping's own
+// split files, second attempts, Kerberos and resuming.
 import type { Plan } from './conformance.ts';
 import { runOf, testOnHadoop, WITH_FAILED_TASKS } from './on-hadoop.ts';
 

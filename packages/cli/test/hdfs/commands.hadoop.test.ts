@@ -182,7 +182,8 @@ describe('on a real HDFS', () => {
     { timeout: 120_000 },
     async () => {
       await hdfs('mkdir', dir);
-      truncateSync(sandbox.file('empty'), 10_000_000_000); // Sparse, and too large to finish uploading.
+      // Sparse, and too large to finish uploading.
+      truncateSync(sandbox.file('empty'), 10_000_000_000);
       const list = `${cluster.nameNode}/webhdfs/v1${dir}?op=LISTSTATUS`;
       const put = await interruptedWhen(['put', 'a', 'empty', dir], async () =>
         /"a".*[.]lisping|[.]lisping.*"a"/s.test(await (await fetch(list)).text()),

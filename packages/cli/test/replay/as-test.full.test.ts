@@ -1,5 +1,5 @@
-// The test that `--as-test` writes fails until the bug is fixed, for each kind of bug in a job and for a bug in the
-// protocol.
+// The test that `--as-test` writes fails until the bug is fixed, for each kind of bug in a job and
+// for a bug in the protocol.
 import {
   cpSync,
   existsSync,

@@ -43,7 +43,9 @@ function embedded(path: string, text: string): ReplayRecord['inputs'] {
   return [{ path, hash, content: Buffer.from(text).toString('base64') }];
 }
 
-/** Runs the `lisping replay` command in `text` with a shell, and returns the error that it reports. */
+/**
+ * Runs the `lisping replay` command in `text` with a shell, and returns the error that it reports.
+ */
 function runPrinted(text: string): unknown {
   const command = /lisping replay \S+ .*/.exec(text)?.[0];
   const script = `lisping() { "$NODE" "$BIN" "$@" --json; }; ${command}; true`;

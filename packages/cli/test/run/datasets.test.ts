@@ -1,4 +1,5 @@
-// Dataset programs as objects: their errors, warnings, inputs and results. datasets.long.test.ts has job files.
+// Dataset programs as objects: their errors, warnings, inputs and results. datasets.long.test.ts
+// has job files.
 import { writeFileSync } from 'node:fs';
 import { runInThisContext } from 'node:vm';
 import {

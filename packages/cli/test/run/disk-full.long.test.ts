@@ -7,7 +7,9 @@ import { mountSmallDisk, unmount } from '../support/small-disk.ts';
 
 const DISK_BYTES = 256 * 1024;
 
-/** Emits more than the disk holds, either as compressed spills or as the output of a map-only job. */
+/**
+ * Emits more than the disk holds, either as compressed spills or as the output of a map-only job.
+ */
 const LARGE_MAP = `map(line, emit) { for (let i = 0; i < 40000; i++) emit(line + i, 'x'.repeat(100)); },`;
 
 const sandbox = useSandbox({

@@ -25,7 +25,10 @@ function mount({ skip, onTestFinished }: TestContext, args: string[], needs: str
   return directory;
 }
 
-/** Returns a directory on a disk that ignores case: the machine's own, as on macOS, or else an image of exFAT. */
+/**
+ * Returns a directory on a disk that ignores case: the machine's own, as on macOS, or else an image
+ * of exFAT.
+ */
 function caseInsensitiveDirectory(context: TestContext): string {
   const directory = scratch();
   mkdirSync(`${directory}/own`);

@@ -1,4 +1,5 @@
-// The driver raises some errors outside the thread that has evaluated the job file. They must still point into that file.
+// The driver raises some errors outside the thread that has evaluated the job file. They must still
+// point into that file.
 import { run } from 'lisping';
 import { expect, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';

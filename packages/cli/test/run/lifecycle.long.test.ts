@@ -1,4 +1,5 @@
-// Setup and cleanup functions, and side files, give the same output in the local engine and in the simulator.
+// Setup and cleanup functions, and side files, give the same output in the local engine and in the
+// simulator.
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { useSandbox, parseJson } from '../support/lisping.ts';

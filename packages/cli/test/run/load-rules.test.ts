@@ -1,4 +1,5 @@
-// Each rule of a load once, on Delta Lake. load-rules.long.test.ts has the same cases for a directory and Iceberg.
+// Each rule of a load once, on Delta Lake. load-rules.long.test.ts has the same cases for a
+// directory and Iceberg.
 import { fromRows, outputs, parquet, read, restoreTable, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';

@@ -1,4 +1,5 @@
-// Which programs may update their table, append to it, or replace the partitions that get rows, on each kind of table.
+// Which programs may update their table, append to it, or replace the partitions that get rows, on
+// each kind of table.
 import { run, type RunOptions } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { BY_CITY, FORMAT, readCities } from '../support/city-table.ts';

@@ -1,4 +1,5 @@
-// The output of `run()`: the names, order and contents of its parts. output.long.test.ts has the command.
+// The output of `run()`: the names, order and contents of its parts. output.long.test.ts has the
+// command.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { fromRows, job, run, sum, type Emit } from 'lisping';

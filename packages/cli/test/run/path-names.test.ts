@@ -1,4 +1,5 @@
-// Named inputs with unusual paths, partitions that Windows spells differently, and the files of a desktop.
+// Named inputs with unusual paths, partitions that Windows spells differently, and the files of a
+// desktop.
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { scratch } from '@lisping/test-support/cli';
 import { lines, read, run } from 'lisping';

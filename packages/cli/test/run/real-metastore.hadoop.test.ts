@@ -1,4 +1,5 @@
-// Reads and loads tables by name, against Hive's own metastore: without security, with Kerberos, and with encryption.
+// Reads and loads tables by name, against Hive's own metastore: without security, with Kerberos,
+// and with encryption.
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -7,7 +7,10 @@ import { collect } from '../support/collect.ts';
 
 const rows = fromRows([1, 2]);
 
-/** Counts the open sockets and files with content. Other descriptors belong to the pool of worker threads, whose size varies. */
+/**
+ * Counts the open sockets and files with content. Other descriptors belong to the pool of worker
+ * threads, whose size varies.
+ */
 function countDescriptors(): number {
   return readdirSync('/proc/self/fd')
     .map((fd) => statSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false }))
@@ -17,7 +20,8 @@ function countDescriptors(): number {
 }
 
 test('descriptors do not grow with the number of runs', { tags: ['needs-proc'] }, async () => {
-  // Other test files of this process leave unread results. A temporary directory of its own keeps this test out of their store.
+  // Other test files of this process leave unread results. A temporary directory of its own keeps
+  // this test out of their store.
   vi.stubEnv('TMPDIR', scratch());
   onTestFinished(() => {
     vi.unstubAllEnvs();

@@ -1,4 +1,5 @@
-// A run that replaces the files that it reads must keep their values, and must really delete the old ones.
+// A run that replaces the files that it reads must keep their values, and must really delete the
+// old ones.
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import {

@@ -1,4 +1,5 @@
-// Reads the tables in `tables/testdata` with filters, in old versions, and after files of the log are lost.
+// Reads the tables in `tables/testdata` with filters, in old versions, and after files of the log
+// are lost.
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parquet, read, run, type Dataset } from 'lisping';
 import { describe, expect, test } from 'vitest';
@@ -27,7 +28,10 @@ import {
 const sandbox = useSandbox({});
 const catalog = serveCatalog(sandbox.path);
 
-/** Lists the first versions of a copied table that write rows. Version 0 of Delta Lake only creates the table. */
+/**
+ * Lists the first versions of a copied table that write rows. Version 0 of Delta Lake only creates
+ * the table.
+ */
 function listWrites(table: string): string[] {
   return (
     catalog.tables.get(table)?.snapshots.map((each) => each['snapshot-id']) ?? ['1', '2', '3', '4']

@@ -1,4 +1,5 @@
-// Lisping reads the same rows as Spark from the tables in `tables/testdata`, or names the feature that it lacks.
+// Lisping reads the same rows as Spark from the tables in `tables/testdata`, or names the feature
+// that it lacks.
 import type { Dataset } from 'lisping';
 import { expect, test } from 'vitest';
 import { locateSparkTable, readSparkRows } from '../../../tables/test/support/spark-tables.ts';

@@ -1,4 +1,5 @@
-// Further loads into the tables that Spark wrote: other layouts of deletes, and Iceberg's types and partition transforms.
+// Further loads into the tables that Spark wrote: other layouts of deletes, and Iceberg's types and
+// partition transforms.
 import { fromRows, outputs, parquet, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
@@ -31,7 +32,10 @@ test("replacing one member's partition does not delete the rows appended to anot
 });
 
 describe('Iceberg', () => {
-  /** Copies a table, adds the column `extra`, and partitions new files by a transform of the column `sourceId`. */
+  /**
+   * Copies a table, adds the column `extra`, and partitions new files by a transform of the column
+   * `sourceId`.
+   */
   async function copyWith(type: string, transform: string, sourceId: number): Promise<string> {
     const output = await copySparkTable('iceberg/deletes', catalog);
     const { metadata } = catalog.tables.get(output) ?? expect.unreachable();

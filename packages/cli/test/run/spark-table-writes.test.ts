@@ -1,4 +1,5 @@
-// Lisping changes the tables that Spark wrote without reviving deleted rows, and refuses a write that a table forbids.
+// Lisping changes the tables that Spark wrote without reviving deleted rows, and refuses a write
+// that a table forbids.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fromRows, job, jsonLines, mapOf, parquet, read, run, type Schema } from 'lisping';
 import { describe, expect, test } from 'vitest';

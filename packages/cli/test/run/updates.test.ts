@@ -1,4 +1,5 @@
-// `update: true` must give a table the rows that a whole rewrite would, and keep the files that need no change.
+// `update: true` must give a table the rows that a whole rewrite would, and keep the files that
+// need no change.
 import { readdirSync } from 'node:fs';
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';

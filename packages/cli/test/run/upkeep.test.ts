@@ -1,4 +1,5 @@
-// The upkeep of a Delta Lake table on a disk: new columns, several tables, history, ranges, restore and vacuum.
+// The upkeep of a Delta Lake table on a disk: new columns, several tables, history, ranges, restore
+// and vacuum.
 import {
   appendFileSync,
   existsSync,

@@ -1,4 +1,5 @@
-// A later `run()`, `simulate()` or `check()` of a job file reuses the thread of an earlier one, and sees nothing that it has left.
+// A later `run()`, `simulate()` or `check()` of a job file reuses the thread of an earlier one, and
+// sees nothing that it has left.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -103,7 +103,8 @@ test('the word count is the only built-in job', async () => {
 });
 
 test('importing lisping does not load the simulator, but simulate() does', () => {
-  // The loader of the bundle reads each script as it is needed. Only the simulator's has the name of this check.
+  // The loader of the bundle reads each script as it is needed. Only the simulator's has the name
+  // of this check.
   const script = `import fs from 'node:fs';
     import { syncBuiltinESMExports } from 'node:module';
     const { readFileSync } = fs;

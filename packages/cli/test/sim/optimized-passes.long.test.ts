@@ -1,4 +1,5 @@
-// The oracle runs a pass without the engine's readers and tables, and must still expect the bytes of their fast paths.
+// The oracle runs a pass without the engine's readers and tables, and must still expect the bytes
+// of their fast paths.
 import { fromRows, parquet, read, run, simulate } from 'lisping';
 import { expect, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';

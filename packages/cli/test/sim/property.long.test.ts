@@ -1,4 +1,5 @@
-// A whole property test, with its search and shrinking. property.test.ts tests what one of its calls does.
+// A whole property test, with its search and shrinking. property.test.ts tests what one of its
+// calls does.
 import fc from 'fast-check';
 import { job, sum, type Emit } from 'lisping';
 import { matchers } from 'lisping/testing';

@@ -1,5 +1,5 @@
-// `lisping sim` minimizes a failing schedule and its input, and reports the result. The replay ID of the result embeds
-// the remaining input. shrinking.full.test.ts has variations.
+// `lisping sim` minimizes a failing schedule and its input, and reports the result. The replay ID
+// of the result embeds the remaining input. shrinking.full.test.ts has variations.
 import { rmSync } from 'node:fs';
 import type { SimulateResult } from 'lisping';
 import { expect, it } from 'vitest';

@@ -24,7 +24,8 @@ test('takes a file URL, and rejects a NameNode without a scheme', async () => {
 });
 
 test('importing the package does not load the Hadoop bridge', async () => {
-  // The loader reads each script of the bundle, and a comment in the script names each of its modules.
+  // The loader reads each script of the bundle, and a comment in the script names each of its
+  // modules.
   const program = `import fs from 'node:fs';
     import { syncBuiltinESMExports } from 'node:module';
     const { readFileSync } = fs;

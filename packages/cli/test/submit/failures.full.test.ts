@@ -1,5 +1,6 @@
-// Runs the whole catalog of failures on a real cluster, and checks the error that `lisping submit` reports. REWRITE=1
-// also prints each error, and records YARN's answers for recorded-failures.test.ts. Select cases with `-t`.
+// Runs the whole catalog of failures on a real cluster, and checks the error that `lisping submit`
+// reports. REWRITE=1 also prints each error, and records YARN's answers for
+// recorded-failures.test.ts. Select cases with `-t`.
 import type { ErrorReport } from '@lisping/core';
 import { test } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';

@@ -1,6 +1,6 @@
 // Some clusters keep the MapReduce framework in an archive in HDFS rather than on the nodes. This
-// test moves two essential jars from the nodes' class path into such an archive. As in HDP, the class path
-// lacks the nodes' configuration, although tasks need to resolve a nameservice.
+// test moves two essential jars from the nodes' class path into such an archive. As in HDP, the
+// class path lacks the nodes' configuration, although tasks need to resolve a nameservice.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,7 +47,8 @@ describe('on a real cluster', () => {
       execFileSync('tar', ['-czhf', sandbox.file('framework.tgz'), '-C', library, ...packed]);
       const archive = `${fixture.directory}/framework.tgz`;
       await fixture.hdfs.create(archive, readFileSync(sandbox.file('framework.tgz')));
-      // The cluster's own flags put all jars on the class path, for the sake of its class data archive.
+      // The cluster's own flags put all jars on the class path, for the sake of its class data
+      // archive.
       const flags = containerFlags({ library, classArchive: null });
       const settings = {
         ...flags,

@@ -1,4 +1,5 @@
-// The delegation tokens of a pipeline, of a failed job and of a rejected application, on a cluster with Kerberos.
+// The delegation tokens of a pipeline, of a failed job and of a rejected application, on a cluster
+// with Kerberos.
 import { expect, test } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
 import { parseJson } from '../support/lisping.ts';

@@ -1,5 +1,5 @@
-// The output of jobs that are submitted over HTTP: into a table, with side files, and compressed. Each job takes at
-// least 30 seconds, so extend one of them rather than adding another.
+// The output of jobs that are submitted over HTTP: into a table, with side files, and compressed.
+// Each job takes at least 30 seconds, so extend one of them rather than adding another.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-// Submits a job to YARN with the hadoop command, and compares its output with that of `lisping run`.
+// Submits a job to YARN with the hadoop command, and compares its output with that of
+// `lisping run`.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
-// Replays what a real YARN has said about each failed application of the catalog, and expects the catalog's error from
-// the bridge. To record the answers again, run failures.full.test.ts with REWRITE=1.
+// Replays what a real YARN has said about each failed application of the catalog, and expects the
+// catalog's error from the bridge. To record the answers again, run failures.full.test.ts with
+// REWRITE=1.
 import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { isLispingError, type LispingError } from '@lisping/core';
@@ -34,14 +35,18 @@ for (const failureCase of RECORDED_CASES) {
   });
 }
 
-/** Starts one server in place of the ResourceManager, the history server and the NodeManager. Returns its URL. */
+/**
+ * Starts one server in place of the ResourceManager, the history server and the NodeManager.
+ * Returns its URL.
+ */
 async function serve(recording: Recording): Promise<string> {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());
   const server = createServer(({ url = '', headers: { host = '' } }, response) => {
     const body = recording[url.replace(/\?.*/, '')];
     if (body === undefined) {
-      vi.advanceTimersByTime(60_000); // The client would wait for the history server to learn of the job.
+      // The client would wait for the history server to learn of the job.
+      vi.advanceTimersByTime(60_000);
       response.writeHead(404).end();
       return;
     }

@@ -1,5 +1,6 @@
-// A program of two passes on YARN, from S3 to S3, whose client is killed and resumed. The tier can afford only a few YARN
-// applications, so these two also have a side file, compressed input and nested partitions.
+// A program of two passes on YARN, from S3 to S3, whose client is killed and resumed. The tier can
+// afford only a few YARN applications, so these two also have a side file, compressed input and
+// nested partitions.
 // @module-tag needs-seaweedfs
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

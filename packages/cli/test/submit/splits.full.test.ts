@@ -1,4 +1,5 @@
-// A map-only job gives the same parts on YARN as under `lisping run`, so both split the blocks of HDFS alike.
+// A map-only job gives the same parts on YARN as under `lisping run`, so both split the blocks of
+// HDFS alike.
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';

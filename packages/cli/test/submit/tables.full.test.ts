@@ -1,4 +1,5 @@
-// Loads into a Delta Lake table with a job on YARN. engines/update.hadoop.test.ts uses the local runner.
+// Loads into a Delta Lake table with a job on YARN. engines/update.hadoop.test.ts uses the local
+// runner.
 import { randomUUID } from 'node:crypto';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
 import { expect, onTestFinished, test } from 'vitest';

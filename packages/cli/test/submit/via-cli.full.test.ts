@@ -1,6 +1,6 @@
 // If YARN's REST API rejects submissions, `lisping submit` falls back to the local hadoop command.
-// Errors and Ctrl-C must behave as they do over HTTP. Every job here gets there by that fallback, and
-// has to override hostile site defaults.
+// Errors and Ctrl-C must behave as they do over HTTP. Every job here gets there by that fallback,
+// and has to override hostile site defaults.
 import type { ChildProcess } from 'node:child_process';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -140,7 +140,8 @@ describe('through the hadoop command', () => {
         const { process: child, result } = submit.asText('good.ts', ...flags);
         await waitForStderr(child, /YARN accepted/);
         const application = await waitForApplication(fixture);
-        // If the first few RPCs fail, the command deletes the job's files. Wait until it is polling.
+        // If the first few RPCs fail, the command deletes the job's files. Wait until it is
+        // polling.
         const before = requestCount();
         await poll(() => requestCount() > before + 10 || undefined);
         close();

@@ -1,5 +1,5 @@
-// Runs a job on real processes while injecting faults. A seed determines the faults and the points in the job at which
-// they start, but not the interleaving of the processes.
+// Runs a job on real processes while injecting faults. A seed determines the faults and the points
+// in the job at which they start, but not the interleaving of the processes.
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

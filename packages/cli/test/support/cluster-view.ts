@@ -1,4 +1,5 @@
-// Makes up the status of a busy cluster and serves it, for the tests of the dashboard and the metrics.
+// Makes up the status of a busy cluster and serves it, for the tests of the dashboard and the
+// metrics.
 import type { ClusterSnapshot, ClusterView, JobView } from '@lisping/report';
 import { onTestFinished } from 'vitest';
 import { serveStatus } from '../../src/handlers/status/web.ts';
@@ -100,7 +101,10 @@ export function busyCluster(
 
 export const PRIMARY_DOWN = { message: 'Cannot reach the primary', hint: 'Start it.' };
 
-/** Starts the server of `lisping status --web` for the current test. Assign to `snapshot` to change what it serves. */
+/**
+ * Starts the server of `lisping status --web` for the current test. Assign to `snapshot` to change
+ * what it serves.
+ */
 export async function serveCluster(status: ClusterSnapshot['status']) {
   const snapshot: ClusterSnapshot = { address: 'primary:7070', status, error: null };
   const state = { snapshot };

@@ -1,7 +1,8 @@
-// The warm process of warm-process.ts. It calls the executable's `main` once for each message of its parent.
+// The warm process of warm-process.ts. It calls the executable's `main` once for each message of
+// its parent.
 //
-// A command has ended when the event loop is empty, which is when the executable would exit. So a command that leaves a
-// handle open still hangs its test.
+// A command has ended when the event loop is empty, which is when the executable would exit. So a
+// command that leaves a handle open still hangs its test.
 import { fileURLToPath } from 'node:url';
 
 const [, , marker] = process.argv;

@@ -1,4 +1,5 @@
-// The corpus of `check`: common mistakes in check/wrong, and correct jobs that resemble them in check/right.
+// The corpus of `check`: common mistakes in check/wrong, and correct jobs that resemble them in
+// check/right.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
@@ -120,8 +121,8 @@ const QUICK_JOBS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The jobs of which the tier `long` runs a whole check. The tier `full` checks the others. Only a whole check sees the
- * variable that `dataset-stage-from-shell` reads at its top level.
+ * The jobs of which the tier `long` runs a whole check. The tier `full` checks the others. Only a
+ * whole check sees the variable that `dataset-stage-from-shell` reads at its top level.
  */
 const WHOLE_JOBS: ReadonlySet<string> = new Set([
   'distinct-in-map',
@@ -141,7 +142,10 @@ export function hasWholeCheckInLong([job]: WrongJob | RightJob): boolean {
 
 const require = createRequire(import.meta.url);
 
-/** Loads a job file. As in a real check, each instance of the program has its own module-level state. */
+/**
+ * Loads a job file. As in a real check, each instance of the program has its own module-level
+ * state.
+ */
 async function loadProgram(path: string): Promise<CompiledProgram> {
   const { code } = await transform(readFileSync(path, 'utf8'), { loader: 'ts', format: 'cjs' });
   const evaluate = compileFunction(code, ['module', 'require'], { filename: path });
@@ -161,7 +165,10 @@ async function loadProgram(path: string): Promise<CompiledProgram> {
   return { ...program, passes, instantiate };
 }
 
-/** Tests a wrong job against only the property that must find its mistake, on this thread and without bundling it. */
+/**
+ * Tests a wrong job against only the property that must find its mistake, on this thread and
+ * without bundling it.
+ */
 export async function expectPropertyToFind(
   ...[job, name, status, { input, parameters }]: WrongJob
 ): Promise<void> {

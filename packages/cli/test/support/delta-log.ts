@@ -4,7 +4,10 @@ import { crc32 } from 'node:zlib';
 
 const uint32s = (...values: number[]): Buffer => Buffer.from(Uint32Array.from(values).buffer);
 
-/** Returns a file with one deletion vector, and the size of that vector. `positions` ascend, and are below 65,536. */
+/**
+ * Returns a file with one deletion vector, and the size of that vector. `positions` ascend, and are
+ * below 65,536.
+ */
 export function deletionVectorFile(positions: readonly number[]): {
   bytes: Buffer;
   sizeInBytes: number;
@@ -23,7 +26,10 @@ export function deletionVectorFile(positions: readonly number[]): {
   return { bytes: Buffer.concat(framed), sizeInBytes: vector.length };
 }
 
-/** Makes version 1 of a table, which deletes the first row of each file of version 0 with a deletion vector. */
+/**
+ * Makes version 1 of a table, which deletes the first row of each file of version 0 with a deletion
+ * vector.
+ */
 export function deleteFirstRows(table: string): void {
   const commitOf = (version: number): string =>
     `${table}/_delta_log/${String(version).padStart(20, '0')}.json`;

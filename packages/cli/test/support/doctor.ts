@@ -10,7 +10,10 @@ export function states(result: ProcessResult): Record<string, string> {
   return Object.fromEntries(checks.map(({ name, state }) => [name, state]));
 }
 
-/** Creates a user with a home directory on the shared cluster. Other test files use the cluster at the same time. */
+/**
+ * Creates a user with a home directory on the shared cluster. Other test files use the cluster at
+ * the same time.
+ */
 export function useDoctor(sandbox: Sandbox, name: string) {
   let cluster: HadoopCluster;
   let hdfs: Hdfs;

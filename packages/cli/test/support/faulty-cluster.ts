@@ -1,4 +1,5 @@
-// A live cluster into which a test can inject faults. Every connection between two nodes passes through a proxy.
+// A live cluster into which a test can inject faults. Every connection between two nodes passes
+// through a proxy.
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
@@ -40,7 +41,9 @@ export class FaultyCluster {
   readonly #disks: string[] = [];
   #client: TcpProxy | undefined;
 
-  /** With `hasSmallDisks`, each node mounts a disk of its own, which the fault `disk-full` needs. */
+  /**
+   * With `hasSmallDisks`, each node mounts a disk of its own, which the fault `disk-full` needs.
+   */
   constructor(sandbox: Sandbox, { hasSmallDisks }: { readonly hasSmallDisks: boolean }) {
     this.#hasSmallDisks = hasSmallDisks;
     this.#sandbox = sandbox;

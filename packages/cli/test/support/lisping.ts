@@ -42,7 +42,10 @@ export interface Sandbox {
     environment: Readonly<Record<string, string>>,
     ...args: readonly string[]
   ): Promise<ProcessResult>;
-  /** Starts a new process. Use it if the process is the subject: for signals, start-up or exit handlers. */
+  /**
+   * Starts a new process. Use it if the process is the subject: for signals, start-up or exit
+   * handlers.
+   */
   start(...args: readonly string[]): {
     readonly process: ChildProcess;
     readonly result: Promise<ProcessResult>;
@@ -62,8 +65,8 @@ export function createSandbox(files: Files): Sandbox {
 }
 
 /**
- * Returns a sandbox for all tests of a file or a suite. Its directory exists only while those tests run, so loading the
- * file has no effect. The hooks that follow the call can use the directory.
+ * Returns a sandbox for all tests of a file or a suite. Its directory exists only while those tests
+ * run, so loading the file has no effect. The hooks that follow the call can use the directory.
  */
 export function useSandbox(files: Files): Sandbox {
   const sandbox = sandboxAt(temporaryPath());

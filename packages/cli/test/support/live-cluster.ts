@@ -1,4 +1,5 @@
-// Starts, kills and restarts a primary and its replicas as real processes on the loopback interface.
+// Starts, kills and restarts a primary and its replicas as real processes on the loopback
+// interface.
 import { spawnSync, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { freePorts } from '@lisping/test-support/hadoop';
@@ -18,7 +19,10 @@ export class Daemon {
   readonly dataDir: string;
   /** What all its processes have logged so far. */
   readonly events: DaemonEvent[] = [];
-  /** Chosen at the first start. Its port is not ephemeral, so no outgoing connection can take it during a restart. */
+  /**
+   * Chosen at the first start. Its port is not ephemeral, so no outgoing connection can take it
+   * during a restart.
+   */
   address = '';
   readonly #spawn: () => ReturnType<Sandbox['start']>;
   #running: ReturnType<Sandbox['start']> | null = null;

@@ -1,5 +1,5 @@
-// One table of cases for the rules of a load. Each must give the same rows or the same error in a directory, Delta Lake
-// and Iceberg.
+// One table of cases for the rules of a load. Each must give the same rows or the same error in a
+// directory, Delta Lake and Iceberg.
 import { cpSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import type { LispingError } from '@lisping/core';
@@ -122,7 +122,8 @@ export function testRules(newOutput: NewOutput): void {
   ])('a run that reads its table conflicts with another that %s', async (_title, old, other) => {
     const into = newOutput();
     if (old.length > 0) await run(byDay(...old), into);
-    // A run reads its streams after it has found its other inputs, so the other run commits in between.
+    // A run reads its streams after it has found its other inputs, so the other run commits in
+    // between.
     async function* added() {
       await run(byDay(other), { ...into, ...WRITTEN });
       yield rowOf(11);

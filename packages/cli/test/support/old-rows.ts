@@ -1,4 +1,5 @@
-// Programs that update their table, append to it, or replace the partitions that get rows, with the result of each.
+// Programs that update their table, append to it, or replace the partitions that get rows, with the
+// result of each.
 import { scratch } from '@lisping/test-support/cli';
 import { DELETE, fromRows, run, tryRead, type Dataset } from 'lisping';
 import { expect } from 'vitest';

@@ -122,7 +122,10 @@ export const BUG_NAMES: readonly string[] = Object.keys(BUGS);
 /** One bug that `sim` finds, and one that `check` finds. The tier `full` has the others. */
 export const LONG_BUG_NAMES: readonly string[] = ['throws', 'check-order'];
 
-/** Writes a test for each of these bugs, and expects it to fail on the wrong job and to pass on the fixed one. */
+/**
+ * Writes a test for each of these bugs, and expects it to fail on the wrong job and to pass on the
+ * fixed one.
+ */
 export async function expectFailureUntilFixed(names: readonly string[]): Promise<void> {
   const bugs = Object.entries(BUGS).filter(([name]) => names.includes(name));
   expect(bugs).toHaveLength(names.length);

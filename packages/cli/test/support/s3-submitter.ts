@@ -1,4 +1,5 @@
-// Submits a program of two passes to the shared cluster. Its input, its side file and its output are on a real SeaweedFS.
+// Submits a program of two passes to the shared cluster. Its input, its side file and its output
+// are on a real SeaweedFS.
 import { gzipSync } from 'node:zlib';
 import { s3Connector } from '@lisping/s3';
 import { afterAll, beforeAll, expect } from 'vitest';
@@ -15,7 +16,10 @@ const OBJECTS = {
   'totals/part-00007': 'old',
 };
 
-/** The unit of a row is the side file, followed by the names of any credentials in the task's environment. */
+/**
+ * The unit of a row is the side file, followed by the names of any credentials in the task's
+ * environment.
+ */
 const PROGRAM = `import { csv, read, sideFile } from 'lisping';
 const unit = sideFile('unit', (bytes) => new TextDecoder().decode(bytes));
 const secrets = () => Object.keys(process.env).filter((name) => /^AWS_(ACCESS|SECRET)/.test(name));

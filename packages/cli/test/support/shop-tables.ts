@@ -1,4 +1,5 @@
-// The inputs and the first lines of the programs in run/datasets.test.ts and run/datasets.long.test.ts.
+// The inputs and the first lines of the programs in run/datasets.test.ts and
+// run/datasets.long.test.ts.
 
 export const SHOP_FILES: Readonly<Record<string, string>> = {
   'shop/sales.csv': 'id,n\n1,5\n',

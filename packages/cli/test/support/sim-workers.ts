@@ -1,4 +1,5 @@
-// Simulates a pipeline that records which threads have run it, for the tests of `lisping sim --workers`.
+// Simulates a pipeline that records which threads have run it, for the tests of
+// `lisping sim --workers`.
 import { expect, onTestFinished } from 'vitest';
 import { createSandbox, parseJson } from './lisping.ts';
 
@@ -30,7 +31,9 @@ const PIPELINE = `
 
 type Environment = Readonly<Record<string, string>>;
 
-/** Returns the result without its wall time, and the number of threads that have run the last pass. */
+/**
+ * Returns the result without its wall time, and the number of threads that have run the last pass.
+ */
 export async function simulateOnWorkers(
   workers: number,
   environment: Environment,
@@ -49,7 +52,10 @@ export async function simulateOnWorkers(
   return { json: parseJson({ ...result, stdout }), threads };
 }
 
-/** Expects each of these numbers of workers to use helper threads, and to give the result of one worker. */
+/**
+ * Expects each of these numbers of workers to use helper threads, and to give the result of one
+ * worker.
+ */
 export async function expectSameResult(
   verdict: string,
   environment: Environment,

@@ -1,4 +1,5 @@
-// Gives a test file a user and a directory on the shared cluster, for jobs that must leave nothing but their output.
+// Gives a test file a user and a directory on the shared cluster, for jobs that must leave nothing
+// but their output.
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { hadoopCluster, STARTING_MS } from '@lisping/test-support/hadoop';
@@ -9,7 +10,10 @@ interface Submitter {
   readonly fixture: () => Fixture;
   /** Returns the variables for a route. `http` must work without Java. */
   readonly environmentOf: (via: 'http' | 'cli') => Record<string, string>;
-  /** Checks that the staging directory is empty, and that the fixture's directory has no hidden files. */
+  /**
+   * Checks that the staging directory is empty, and that the fixture's directory has no hidden
+   * files.
+   */
   readonly expectNoLeftovers: () => Promise<void>;
 }
 

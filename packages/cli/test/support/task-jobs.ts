@@ -76,7 +76,9 @@ export default job({
   'long.txt': `${'x'.repeat(500_000)}\nlast\n`,
 };
 
-/** Jobs that leave something behind in their process, or look for what an earlier attempt has left. */
+/**
+ * Jobs that leave something behind in their process, or look for what an earlier attempt has left.
+ */
 export const REUSE_FILES = {
   'three.txt': 'a\nb\nc\n',
   'many.txt': 'a\n'.repeat(102),

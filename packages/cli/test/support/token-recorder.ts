@@ -1,5 +1,5 @@
-// A client of the cluster with Kerberos that has a ticket but no Java. It reaches the NameNode through a proxy that records
-// every token and cookie.
+// A client of the cluster with Kerberos that has a ticket but no Java. It reaches the NameNode
+// through a proxy that records every token and cookie.
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
@@ -21,7 +21,10 @@ export default pipeline([count, job({
 })]);`,
 };
 
-/** Sets up the client for the tests of a file, with the sandbox's directory `in` copied to `home` in HDFS. */
+/**
+ * Sets up the client for the tests of a file, with the sandbox's directory `in` copied to `home` in
+ * HDFS.
+ */
 export function useTokenRecorder(name: string) {
   const home = `/user/ann/${name}-${process.pid}`;
   const sandbox = useSandbox(FILES);

@@ -1,5 +1,5 @@
-// The life cycle of a table: new columns, several tables, history, ranges, restore and vacuum, through the public functions.
-// The same scenario runs on each format and file system.
+// The life cycle of a table: new columns, several tables, history, ranges, restore and vacuum,
+// through the public functions. The same scenario runs on each format and file system.
 import {
   fromRows,
   outputs,

@@ -1,6 +1,7 @@
-// Runs one command after another in the same child process, which loads the executable only once. That saves about two
-// thirds of the time of a short command. Each command still parses its flags, bundles its job, starts new threads, and
-// prints to real pipes. command-loop.mjs is the child's side.
+// Runs one command after another in the same child process, which loads the executable only once.
+// That saves about two thirds of the time of a short command. Each command still parses its flags,
+// bundles its job, starts new threads, and prints to real pipes. command-loop.mjs is the child's
+// side.
 import { spawn, type ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
@@ -16,7 +17,10 @@ export interface ProcessResult {
 
 interface WarmProcess {
   readonly child: ChildProcessByStdio<Writable, Readable, Readable>;
-  /** The environment, as JSON. Node and Lisping read some variables only once, so a process serves one environment. */
+  /**
+   * The environment, as JSON. Node and Lisping read some variables only once, so a process serves
+   * one environment.
+   */
   readonly environment: string;
   readonly exited: Promise<unknown>;
 }

@@ -1,7 +1,8 @@
 // Cancels a job, or whichever pass of its pipeline is running.
 //
-// Each pass is a job of its own on the primary, and the id of one gives the ids of all. If pass 2 of 3 succeeds just
-// before its cancellation arrives, pass 3 is canceled instead, even if it has not been submitted yet.
+// Each pass is a job of its own on the primary, and the id of one gives the ids of all. If pass 2
+// of 3 succeeds just before its cancellation arrives, pass 3 is canceled instead, even if it has
+// not been submitted yet.
 import { LispingError } from '@lisping/core';
 import type { JobId, JobStatus } from '@lisping/protocol';
 import { withConnection, type Connection, type ConnectionOptions } from './connection.ts';
@@ -79,8 +80,9 @@ async function cancelPasses(
     signal,
   );
   if (first.status === 'unknown') return null;
-  // Canceling a pass that has not been submitted yet makes the primary reject it when it arrives. An unknown pass
-  // cannot be one that has ended and been forgotten, since the primary still knows an earlier one.
+  // Canceling a pass that has not been submitted yet makes the primary reject it when it arrives.
+  // An unknown pass cannot be one that has ended and been forgotten, since the primary still knows
+  // an earlier one.
   for (const pass of passes) {
     const status = await requestCancel(connection, pass, signal, first.endedJobs);
     if (status === 'succeeded') continue;
@@ -91,8 +93,8 @@ async function cancelPasses(
 }
 
 /**
- * Cancels one job, and waits until its outcome is decided. `since` is a number of jobs that are known to have ended
- * before this one. It is used only if this client is not yet tracking the job.
+ * Cancels one job, and waits until its outcome is decided. `since` is a number of jobs that are
+ * known to have ended before this one. It is used only if this client is not yet tracking the job.
  */
 export async function requestCancel(
   connection: Connection,

@@ -1,6 +1,6 @@
-// A client's connection to the primary. It runs the client state machine over a WebSocket (the control link), and
-// transfers files over HTTP (the data plane). Once it is open, it waits for a primary that has gone away, up to a
-// timeout.
+// A client's connection to the primary. It runs the client state machine over a WebSocket (the
+// control link), and transfers files over HTTP (the data plane). Once it is open, it waits for a
+// primary that has gone away, up to a timeout.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { LispingError, type NodeBuild } from '@lisping/core';
@@ -37,17 +37,22 @@ export interface ConnectionOptions {
 /** An effect of the client, a job status that it has received, or a link that has come up. */
 type ClientEvent = HostEffect | JobStatus | { readonly kind: 'connected' };
 
-/** The protocol's timing. The lease is arbitrary: a client uses only the poll interval, which does not depend on it. */
+/**
+ * The protocol's timing. The lease is arbitrary: a client uses only the poll interval, which does
+ * not depend on it.
+ */
 const TIMING = timingForLease(10_000_000);
 /**
- * When to report a primary that is connected but silent. If it were merely paused, the link would have closed by then.
+ * When to report a primary that is connected but silent. If it were merely paused, the link would
+ * have closed by then.
  */
 const SILENCE_NOTICE_SECONDS = 15;
 const RETRY_DELAY_SECONDS = 0.25;
 
 export class Connection {
   /**
-   * The state machine. Read its state directly, but call its methods through `runner`, which performs their effects.
+   * The state machine. Read its state directly, but call its methods through `runner`, which
+   * performs their effects.
    */
   readonly client: Client;
   readonly runner: MachineRunner<Client>;

@@ -1,5 +1,5 @@
-// Follows a submitted job to its end. It reports progress, and turns a failure into the error that a
-// local run would throw.
+// Follows a submitted job to its end. It reports progress, and turns a failure into the error that
+// a local run would throw.
 import { dirname, resolve } from 'node:path';
 import { isVerdict, LispingError, type Counters } from '@lisping/core';
 import type { JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/protocol';

@@ -1,15 +1,17 @@
-// Sends a job's keys for S3 to the primary at intervals. The primary keeps them only in memory, so it
-// loses them in a restart, and temporary ones expire.
+// Sends a job's keys for S3 to the primary at intervals. The primary keeps them only in memory, so
+// it loses them in a restart, and temporary ones expire.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JobId } from '@lisping/protocol';
 import type { TransferContext } from './transfers.ts';
 
-/** The time between two sends. It is well below the time for which a replica waits for missing keys. */
+/**
+ * The time between two sends. It is well below the time for which a replica waits for missing keys.
+ */
 const INTERVAL_MS = 2000;
 
 /**
- * Starts sending the current keys for the S3 `urls`, together with the job's `credentials` for other file systems.
- * Returns a function that stops the sending.
+ * Starts sending the current keys for the S3 `urls`, together with the job's `credentials` for
+ * other file systems. Returns a function that stops the sending.
  */
 export function keepSendingKeys(
   { connection, fileSystems }: TransferContext,

@@ -21,7 +21,10 @@ import type { FileSource } from '../manifest.ts';
 import { type Digest, type StoredFile, type StoredPart } from '../transport/primary-api.ts';
 import type { Connection } from './connection.ts';
 
-/** The number of files in transfer at once. For small files, it hides the latency of each request and disk sync. */
+/**
+ * The number of files in transfer at once. For small files, it hides the latency of each request
+ * and disk sync.
+ */
 const CONCURRENT_FILES = 4;
 
 export interface TransferContext extends EngineContext {
@@ -35,8 +38,8 @@ export function uploadBytes(context: TransferContext, data: Uint8Array): Promise
 }
 
 /**
- * Returns where replicas find each file, by its location. Local files are identified by their content,
- * and uploaded unless the primary has them or `dryRun` is set.
+ * Returns where replicas find each file, by its location. Local files are identified by their
+ * content, and uploaded unless the primary has them or `dryRun` is set.
  */
 export async function uploadInput(
   context: TransferContext,
@@ -182,7 +185,8 @@ interface Transfer {
 }
 
 /**
- * Runs a few transfers at a time, and reports progress. The first error ends the run, whose signal stops the others.
+ * Runs a few transfers at a time, and reports progress. The first error ends the run, whose signal
+ * stops the others.
  */
 async function runTransfers(
   { onProgress, signal }: TransferContext,

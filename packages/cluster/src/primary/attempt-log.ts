@@ -1,8 +1,9 @@
 // Records the attempts of the jobs that a client writes a report of, by watching the primary's
 // messages. A log is kept in memory, from the first request for it until requests stop.
 //
-// For example, an `assign` message gives the event `started`. The replica's `report` of success is held until the
-// primary acknowledges it, which gives `ended` with the outcome `committed` or `superseded`.
+// For example, an `assign` message gives the event `started`. The replica's `report` of success is
+// held until the primary acknowledges it, which gives `ended` with the outcome `committed` or
+// `superseded`.
 import {
   attemptName,
   type AttemptId,
@@ -73,7 +74,10 @@ export class AttemptLog {
     return { created, now, events: events.slice(from, to), more: to < events.length };
   }
 
-  /** Observes a message from a replica. Call it before the primary's state machine receives the message. */
+  /**
+   * Observes a message from a replica. Call it before the primary's state machine receives the
+   * message.
+   */
   received(replica: NodeId, message: Message): void {
     if (message.kind === 'register') {
       const { incarnation, endpoint } = message;
@@ -152,8 +156,9 @@ export class AttemptLog {
   }
 
   /**
-   * Ends the selected attempts that the primary no longer considers live. The primary reuses their slots at once, but
-   * tells the replica only later. Waiting for that message would show two attempts in one slot.
+   * Ends the selected attempts that the primary no longer considers live. The primary reuses their
+   * slots at once, but tells the replica only later. Waiting for that message would show two
+   * attempts in one slot.
    */
   #endRevoked(reason: string, applies: (open: OpenAttempt) => boolean): void {
     for (const { id, replica, result } of this.#allOpen().filter(applies)) {

@@ -16,7 +16,10 @@ export class CredentialStore {
     this.#directory = directory;
   }
 
-  /** Stores a job's credentials. The write need not be atomic, since the client submits the job only afterward. */
+  /**
+   * Stores a job's credentials. The write need not be atomic, since the client submits the job only
+   * afterward.
+   */
   async put(job: string, credentials: string): Promise<void> {
     const stored = withoutIrrevocableKeys(credentials);
     if (stored !== (await this.#read(job))) {

@@ -9,7 +9,9 @@ import { renameWithRetry } from '@lisping/io';
 import { syncDirectory } from '../disk.ts';
 import { withChecksums } from './checksums.ts';
 
-/** Uploads leave this much space, or 5% of a small disk, because a full journal stops the primary. */
+/**
+ * Uploads leave this much space, or 5% of a small disk, because a full journal stops the primary.
+ */
 const RESERVE_BYTES = 256 * 1024 * 1024;
 const WRITE_BYTES = 256 * 1024;
 
@@ -37,7 +39,9 @@ export function renew(path: string): boolean {
   }
 }
 
-/** Stores `chunks` and their checksums atomically and durably. If `chunks` throws, nothing is left. */
+/**
+ * Stores `chunks` and their checksums atomically and durably. If `chunks` throws, nothing is left.
+ */
 export async function receiveFile(
   staging: string,
   path: string,

@@ -22,7 +22,10 @@ export type JournalEffect = Extract<Effect, { kind: `journal-${string}` }>;
 
 const FILE_NAME = /^epoch-(\d+)(\.new)?$/;
 const CHECKSUM_LENGTH = 16;
-/** The flags for appending. They omit O_CREAT, so that a deleted journal is not recreated without its checkpoint. */
+/**
+ * The flags for appending. They omit O_CREAT, so that a deleted journal is not recreated without
+ * its checkpoint.
+ */
 const APPEND = constants.O_WRONLY | constants.O_APPEND;
 
 /** Performs the journal effects of effects.ts on the files in one directory. */
@@ -91,8 +94,9 @@ export class JournalFiles {
     const data = await readFile(path);
     const records = split(data, '\n').map(decodeRecord);
     const bad = records.indexOf(null);
-    // A crash can tear only the last write, so a bad record before a good one means corruption. So does a bad first
-    // record: it is the checkpoint of the primary's state, which was written atomically.
+    // A crash can tear only the last write, so a bad record before a good one means corruption. So
+    // does a bad first record: it is the checkpoint of the primary's state, which was written
+    // atomically.
     const lacksCheckpoint = data.length > 0 && !records[0];
     if (lacksCheckpoint || (bad >= 0 && records.slice(bad).some((record) => record !== null))) {
       this.problem = `The journal ${path} is corrupt at record ${Math.max(bad, 0) + 1}`;

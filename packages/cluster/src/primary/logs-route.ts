@@ -7,11 +7,17 @@ import { logsQuerySchema, replicaLogsSchema, type ClusterLogs } from '../transpo
 import type { Secret } from '../transport/secret.ts';
 import { readJsonRequest, sendJson, type Route } from '../transport/server.ts';
 
-/** The most bytes of logs in a response, divided equally among the replicas. It is below the limit of a JSON body. */
+/**
+ * The most bytes of logs in a response, divided equally among the replicas. It is below the limit
+ * of a JSON body.
+ */
 const RESPONSE_BYTES_MAX = 24 * 2 ** 20;
 const REPLICA_TIMEOUT_MS = 10_000;
 
-/** Serves `POST /logs` by asking every replica. That includes lost ones, whose link alone may be down. */
+/**
+ * Serves `POST /logs` by asking every replica. That includes lost ones, whose link alone may be
+ * down.
+ */
 export function clusterLogsRoute(
   secret: Secret,
   scoreboard: () => readonly ScoreboardEntry[],

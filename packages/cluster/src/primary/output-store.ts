@@ -43,7 +43,9 @@ const SUCCESS = '_SUCCESS';
 /** The header is an `Upload` as JSON, padded with spaces. */
 const HEADER_BYTES = 512;
 
-/** Stores the output of jobs. Every change is durable when it is reported. Callers validate names. */
+/**
+ * Stores the output of jobs. Every change is durable when it is reported. Callers validate names.
+ */
 export class OutputStore {
   readonly directory: string;
   readonly #staging: string;
@@ -123,7 +125,8 @@ export class OutputStore {
   }
 
   /**
-   * Logs a corrupt part, and returns its error. The file is kept, because the output would look complete without it.
+   * Logs a corrupt part, and returns its error. The file is kept, because the output would look
+   * complete without it.
    */
   #onCorrupt(path: string): LispingError {
     this.#log.error({ event: 'file-corrupt', path }, "A job's output is corrupt. Check the disk");

@@ -15,8 +15,8 @@ const probeSchema = v.object({
 });
 
 /**
- * Serves `POST /probe`: sends an empty shuffle request to the replica that asks. The response is null if that works,
- * and otherwise a description of the failure, which is also logged.
+ * Serves `POST /probe`: sends an empty shuffle request to the replica that asks. The response is
+ * null if that works, and otherwise a description of the failure, which is also logged.
  */
 export function probeRoute(secret: Secret, log: Logger): Route {
   return {

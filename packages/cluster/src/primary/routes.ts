@@ -1,5 +1,6 @@
-// The primary's HTTP routes, which carry files and other bulk data. transport/primary-api.ts is their client. Names
-// from a URL become file names, so the patterns admit only names that are safe in a path.
+// The primary's HTTP routes, which carry files and other bulk data. transport/primary-api.ts is
+// their client. Names from a URL become file names, so the patterns admit only names that are safe
+// in a path.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { parseJson } from '@lisping/core';

@@ -1,5 +1,5 @@
-// Stores the versions of the lake tables that a run reads. A client that continues the run with `--attach` then finds
-// the same files, even if a table has changed since.
+// Stores the versions of the lake tables that a run reads. A client that continues the run with
+// `--attach` then finds the same files, even if a table has changed since.
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseJson } from '@lisping/core';
@@ -15,7 +15,10 @@ export class VersionStore {
     this.#directory = directory;
   }
 
-  /** Stores a run's versions. The write need not be atomic, since the client submits its first job only afterward. */
+  /**
+   * Stores a run's versions. The write need not be atomic, since the client submits its first job
+   * only afterward.
+   */
   async put(run: string, versions: TableVersions): Promise<void> {
     await writeFile(join(this.#directory, run), JSON.stringify(versions), { flush: true });
     await syncDirectory(this.#directory);
@@ -26,7 +29,9 @@ export class VersionStore {
     return parseJson(await readFile(join(this.#directory, run), 'utf8').catch(nullIfMissing)) ?? {};
   }
 
-  /** Deletes the versions that were stored before `cutoff`, unless a job of their run is running. */
+  /**
+   * Deletes the versions that were stored before `cutoff`, unless a job of their run is running.
+   */
   async sweep(running: readonly JobSpec[], cutoff: number): Promise<void> {
     for (const run of await readdir(this.#directory)) {
       if (running.some(({ job }) => job.includes(run))) continue;

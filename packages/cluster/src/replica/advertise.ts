@@ -24,8 +24,9 @@ export function advertisedEndpoint(
   const endpoint = formatEndpoint({ host, port: given?.port || server.port });
   const isChosen = given !== undefined || !isWildcard(server.host);
   let problem: string | null = null;
-  // A wildcard address is never reachable. A loopback address is accepted without a warning only if the user chose it
-  // and the primary is reached over loopback too, which suggests a cluster on one machine.
+  // A wildcard address is never reachable. A loopback address is accepted without a warning only if
+  // the user chose it and the primary is reached over loopback too, which suggests a cluster on one
+  // machine.
   if (isWildcard(host) || (isLoopback(host) && !(isChosen && isLoopback(localAddress)))) {
     problem = `Replicas on other machines cannot reach ${endpoint}. If there are any, pass --advertise with an address of this machine, and --listen on it`;
   } else if (!isChosen && isIpv6(host) && !isIpv6(server.host)) {

@@ -230,7 +230,8 @@ export class Attempt {
         onOutput: async (name, bytes) => await handles[name]?.appendFile(bytes),
         onPrint: (bytes) => this.#printed.add(bytes),
       });
-      // Verify the input even if the task has failed, since a file that changed meanwhile is the likelier cause.
+      // Verify the input even if the task has failed, since a file that changed meanwhile is the
+      // likelier cause.
       await input?.verify();
       return await this.#accept(outcome, order);
     } finally {
@@ -317,8 +318,8 @@ export class Attempt {
 }
 
 /**
- * Describes a range of a file for the task process. The file's source is replaced by its position in the split, by
- * which the process asks the replica for its bytes.
+ * Describes a range of a file for the task process. The file's source is replaced by its position
+ * in the split, by which the process asks the replica for its bytes.
  */
 function forProcess(
   { file, range }: FileSlice<ManifestFile>,
@@ -341,7 +342,10 @@ function failed(error: TaskError): EffectResult {
   };
 }
 
-/** Returns the path of a side file in a process's directory. The suffix comes from a client, so it is sanitized. */
+/**
+ * Returns the path of a side file in a process's directory. The suffix comes from a client, so it
+ * is sanitized.
+ */
 function sideFilePath(directory: string, { suffix }: SideFile, index: number): string {
   return join(directory, `side-file-${index}${sideFileSuffix(suffix)}`);
 }

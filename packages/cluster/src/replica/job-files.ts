@@ -18,13 +18,16 @@ import { TaskInput } from './task-input.ts';
 const CACHE_BYTES_MAX = 32 * 1024 * 1024;
 const CACHE_ENTRIES_MAX = 16;
 /**
- * Enough tries of a request to outlast a restart of the primary. After a longer outage, the replica's lease expires,
- * which ends the attempt anyway.
+ * Enough tries of a request to outlast a restart of the primary. After a longer outage, the
+ * replica's lease expires, which ends the attempt anyway.
  */
 const TRIES_MAX = 20;
 const RETRY_DELAY_MS = 500;
 
-/** Returns a function that connects to remote file systems such as HDFS, given the settings of a job's client. */
+/**
+ * Returns a function that connects to remote file systems such as HDFS, given the settings of a
+ * job's client.
+ */
 export type ConnectRemote = (settings: FileSystemSettings) => Connect;
 
 export class JobFiles {
@@ -43,7 +46,10 @@ export class JobFiles {
     this.manifests = new BlobCache(download, (data) => decodeManifest(data, version));
   }
 
-  /** Opens files wherever they are stored. Reads are streams, so the network reads ahead while the task maps. */
+  /**
+   * Opens files wherever they are stored. Reads are streams, so the network reads ahead while the
+   * task maps.
+   */
   async open(
     files: readonly ManifestFile[],
     { job, fileSystems }: { readonly job: string; readonly fileSystems: FileSystemSettings },

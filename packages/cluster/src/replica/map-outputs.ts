@@ -6,7 +6,8 @@
 //
 // A restarted replica rebuilds its outputs from the indexes. Reducers verify the segments.
 //
-// A segment is a map's output for one reduce task. It consists of runs, each a sorted sequence of pairs.
+// A segment is a map's output for one reduce task. It consists of runs, each a sorted sequence of
+// pairs.
 import { mkdir, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checksum, totalLength, type SegmentInfo } from '@lisping/core';
@@ -54,7 +55,10 @@ interface Output {
 
 /** An open segment. The caller closes it. */
 interface OpenSegment extends SegmentInfo {
-  /** Reads bytes of the output's file. A short read is not detected here, but by the reducer's checksum. */
+  /**
+   * Reads bytes of the output's file. A short read is not detected here, but by the reducer's
+   * checksum.
+   */
   read(position: number, length: number): Promise<Buffer>;
   close(): Promise<void>;
 }

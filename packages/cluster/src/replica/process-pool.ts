@@ -12,15 +12,18 @@ import { removeWithRetry } from '../disk.ts';
 import { Sandbox } from './sandbox.ts';
 import { TaskProcess } from './task-process.ts';
 
-/** How long an idle process is kept. The next attempt normally arrives within a round trip, or else a heartbeat. */
+/**
+ * How long an idle process is kept. The next attempt normally arrives within a round trip, or else
+ * a heartbeat.
+ */
 const IDLE_TIMEOUT_MS = 5000;
 
 interface ProcessRequest {
   /** Identifies the job, its code and its side files. */
   readonly job: string;
   /**
-   * Whether the process writes each record to a file first, so that a crash can name the record. Such a process is
-   * always new, and runs only one attempt.
+   * Whether the process writes each record to a file first, so that a crash can name the record.
+   * Such a process is always new, and runs only one attempt.
    */
   readonly isTraced: boolean;
   /** Writes the job's files to the directory of a process that is about to start. */
@@ -38,7 +41,10 @@ export class ProcessPool {
   #capacity: number;
   #started = 0;
 
-  /** For each process that is stopped, `cleanUp` receives a promise of its exit and the deletion of its directory. */
+  /**
+   * For each process that is stopped, `cleanUp` receives a promise of its exit and the deletion of
+   * its directory.
+   */
   constructor(
     directory: string,
     { slots, taskMemoryMiB }: { readonly slots: number; readonly taskMemoryMiB: number },

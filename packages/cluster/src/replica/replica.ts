@@ -78,7 +78,9 @@ export interface ReplicaDaemonOptions {
   readonly version: string;
   readonly log: Logger;
   readonly connectRemote: ConnectRemote;
-  /** Whether the replica runs inside the primary's process. It then does not log its own address. */
+  /**
+   * Whether the replica runs inside the primary's process. It then does not log its own address.
+   */
   readonly isLocal?: boolean;
 }
 
@@ -98,8 +100,9 @@ const WAITING_LOG_INTERVAL_MS = 60_000;
 
 /**
  * Starts a replica. It resolves once the replica listens, and then waits for the primary as long as
- * it takes. `stopped` rejects if the primary has another cluster, another version of Lisping or another
- * major version of Node, or if a replica that has never joined a cluster finds another secret.
+ * it takes. `stopped` rejects if the primary has another cluster, another version of Lisping or
+ * another major version of Node, or if a replica that has never joined a cluster finds another
+ * secret.
  *
  * @throws `LISPING_E_DATA_DIR_IN_USE`, `LISPING_E_PORT_IN_USE`, or an error about one of its files.
  */
@@ -108,7 +111,8 @@ export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemo
   const secret = readSecret(options.secretFile);
   const directory = await openDataDirectory(dataDir, 'replica', [OUTPUTS, ATTEMPTS, LOGS]);
   try {
-    // Tasks are confined by Node's permission model, which compares real paths and takes `*` for a wildcard.
+    // Tasks are confined by Node's permission model, which compares real paths and takes `*` for a
+    // wildcard.
     const path = await realpath(directory.path);
     if (path.includes('*')) {
       const hint = 'Choose another --data-dir. The task sandbox cannot confine tasks to this one.';
@@ -317,8 +321,8 @@ class ReplicaDaemon implements Daemon {
       return this.#attemptOf(effect.attempt)
         .run(effect)
         .then((result) => {
-          // An attempt's directory is normally deleted by the effect `abandon`. A successful map gets no such effect,
-          // so its directory is deleted here.
+          // An attempt's directory is normally deleted by the effect `abandon`. A successful map
+          // gets no such effect, so its directory is deleted here.
           if (result?.kind === 'mapped') this.#cleanUp(this.#remove(effect.attempt));
           return result;
         });

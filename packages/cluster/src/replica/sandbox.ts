@@ -7,7 +7,10 @@ const PERMISSION_FLAG = process.allowedNodeEnvironmentFlags.has('--permission')
   ? '--permission'
   : '--experimental-permission';
 
-/** In some releases of Node, `node:sqlite` opens files without asking the permission model. Node 20 lacks the module. */
+/**
+ * In some releases of Node, `node:sqlite` opens files without asking the permission model. Node 20
+ * lacks the module.
+ */
 const SQLITE_FLAGS = ['--no-experimental-sqlite'].filter((flag) =>
   process.allowedNodeEnvironmentFlags.has(flag),
 );
@@ -32,7 +35,8 @@ export class Sandbox {
 
   /**
    * Runs the module `program`, which can read only the directory that it is in, and write only
-   * `directory`. Neither path may contain a symbolic link. Descriptors 1 to 4 are pipes, and 5 is `fd`.
+   * `directory`. Neither path may contain a symbolic link. Descriptors 1 to 4 are pipes, and 5 is
+   * `fd`.
    */
   start(program: string, directory: string, fd: number | undefined): ChildProcess {
     const flags = [
@@ -47,8 +51,9 @@ export class Sandbox {
       cwd: directory,
       env: { TZ: 'UTC' },
       stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe', fd ?? 'ignore'],
-      // Ctrl-C drains the replica, and must not reach its tasks. So a task gets its own process group, or on Windows
-      // its own hidden console. A detached process would outlive the replica there.
+      // Ctrl-C drains the replica, and must not reach its tasks. So a task gets its own process
+      // group, or on Windows its own hidden console. A detached process would outlive the replica
+      // there.
       detached: HAS_WATCHDOG,
       windowsHide: true,
     });

@@ -1,8 +1,10 @@
-// Transfers map output between replicas. A segment is one map's output for one partition, and consists of sorted runs.
+// Transfers map output between replicas. A segment is one map's output for one partition, and
+// consists of sorted runs.
 //
-// `POST /segments` names a partition and some map attempts. For each attempt, the response has the number of runs in
-// the segment, or -1 if the segment is missing. Each run follows as its length and its bytes. Numbers are doubles. For
-// example, a segment with one run of 300 bytes and a missing segment are sent as `1, 300, <bytes>, -1`.
+// `POST /segments` names a partition and some map attempts. For each attempt, the response has the
+// number of runs in the segment, or -1 if the segment is missing. Each run follows as its length
+// and its bytes. Numbers are doubles. For example, a segment with one run of 300 bytes and a
+// missing segment are sent as `1, 300, <bytes>, -1`.
 import { constants, open, type FileHandle } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
@@ -29,9 +31,15 @@ import { attemptKey } from './workspace.ts';
 const NUMBER_BYTES = 8;
 const MISSING = -1;
 const CHUNK_BYTES = 256 * 1024;
-/** After this long, small chunks are sent without waiting for more, so that a slow disk does not cause a timeout. */
+/**
+ * After this long, small chunks are sent without waiting for more, so that a slow disk does not
+ * cause a timeout.
+ */
 const COALESCE_MS = 100;
-/** The idle timeout of a fetch. It is shorter than for other transfers, since unreachable maps can be run again. */
+/**
+ * The idle timeout of a fetch. It is shorter than for other transfers, since unreachable maps can
+ * be run again.
+ */
 const FETCH_IDLE_TIMEOUT_MS = 10_000;
 
 const requestSchema = v.object({

@@ -1,4 +1,5 @@
-// The files that one attempt reads, by their position. Those in remote file systems share their connections.
+// The files that one attempt reads, by their position. Those in remote file systems share their
+// connections.
 import { assert, type ByteRange, type FileRange } from '@lisping/core';
 import {
   assertUnchanged,

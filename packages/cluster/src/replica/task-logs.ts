@@ -149,7 +149,10 @@ export class TaskLogs {
     return log.success ? log.output : null;
   }
 
-  /** Queues a change to the directory. A failure is only logged, since a task must not fail because of its log. */
+  /**
+   * Queues a change to the directory. A failure is only logged, since a task must not fail because
+   * of its log.
+   */
   #change(change: () => Promise<void>): void {
     this.#changes = this.#changes
       .then(change)

@@ -1,6 +1,6 @@
-// Supervises a task process: gives it attempts, feeds it input, receives its output, and explains its death. The two
-// sides exchange frames, which are length-prefixed messages on pipes. The process runs user code, so its frames are
-// validated.
+// Supervises a task process: gives it attempts, feeds it input, receives its output, and explains
+// its death. The two sides exchange frames, which are length-prefixed messages on pipes. The
+// process runs user code, so its frames are validated.
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, createReadStream, openSync } from 'node:fs';
 import { join } from 'node:path';
@@ -62,11 +62,17 @@ const messageSchema: v.GenericSchema<unknown, TaskMessage> = v.variant('kind', [
   v.object({ kind: v.literal('failed'), error: taskErrorSchema }),
 ]);
 
-/** The minimum timeout until an attempt first reports, since Node may be slow to start on a busy machine. */
+/**
+ * The minimum timeout until an attempt first reports, since Node may be slow to start on a busy
+ * machine.
+ */
 const START_TIMEOUT_MS = 60_000;
 /** The largest frame accepted. It is enough for the index of a map with two million sorted runs. */
 const FRAME_BYTES_MAX = 64 * 2 ** 20;
-/** The most attempts that one process runs. It limits the effect of a leak, and of changes to built-in objects. */
+/**
+ * The most attempts that one process runs. It limits the effect of a leak, and of changes to
+ * built-in objects.
+ */
 const ATTEMPTS_MAX = 100;
 const RECORD_BYTES_MAX = 16 * 1024;
 /** Enough of the end of stderr to hold V8's report of a fatal error. */
@@ -268,7 +274,9 @@ export class TaskProcess {
   }
 }
 
-/** Yields the frames of a stream. A process that dies may leave an incomplete one, which is dropped. */
+/**
+ * Yields the frames of a stream. A process that dies may leave an incomplete one, which is dropped.
+ */
 async function* readFrames(stream: AsyncIterable<Buffer>): AsyncGenerator<Frame, void> {
   let chunks: Buffer[] = [];
   let buffered = 0;
@@ -321,8 +329,8 @@ class InputFeeder {
   }
 
   /**
-   * Queues a requested range. A process asks only once it has the previous range, whose transfer may still be ending,
-   * so more than two pending requests are invalid.
+   * Queues a requested range. A process asks only once it has the previous range, whose transfer
+   * may still be ending, so more than two pending requests are invalid.
    */
   enqueue({ file, start, length }: FileRange): void {
     if (start + length > (this.#sizes[file] ?? -1) || ++this.#pending > 2)

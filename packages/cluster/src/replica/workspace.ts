@@ -1,5 +1,5 @@
-// The directory of a running attempt, and the operations that are in progress on it. No task process
-// has access to it.
+// The directory of a running attempt, and the operations that are in progress on it. No task
+// process has access to it.
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AttemptId } from '@lisping/protocol';

@@ -1,5 +1,6 @@
 // Bundles a job for a task process, as two modules. The host module has Lisping, and is evaluated
-// once. The job module is a function, which evaluates the job file and its libraries for each attempt.
+// once. The job module is a function, which evaluates the job file and its libraries for each
+// attempt.
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {

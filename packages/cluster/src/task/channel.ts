@@ -58,8 +58,8 @@ export function receiveOrder(): TaskOrder {
 }
 
 /**
- * Opens an input file of the current map, whose bytes come from the replica. `location` is the file's position in the
- * task's split. The replica detects whether the file changes.
+ * Opens an input file of the current map, whose bytes come from the replica. `location` is the
+ * file's position in the task's split. The replica detects whether the file changes.
  */
 export const openInput: OpenFile = ({ size, location }, opened) => {
   const request = (range: ByteRange): void => {

@@ -18,7 +18,8 @@ export class Pacer {
   }
 
   /**
-   * Notes one record, value or emitted pair. Reading the clock is costly, so the faster the steps, the fewer read it.
+   * Notes one record, value or emitted pair. Reading the clock is costly, so the faster the steps,
+   * the fewer read it.
    */
   step(): void {
     if (++this.#steps < this.#stepsPerCheck) return;
@@ -59,8 +60,9 @@ export function traceRecords(fd: number, where: () => RecordRef | undefined): Tr
 }
 
 /**
- * Returns the job with functions that report progress to `pacer`, which keeps the task from timing out. As on Hadoop,
- * reading a record or value, emitting, counters and status all count as progress.
+ * Returns the job with functions that report progress to `pacer`, which keeps the task from timing
+ * out. As on Hadoop, reading a record or value, emitting, counters and status all count as
+ * progress.
  */
 export function instrument(job: AnyJob, pacer: Pacer, trace: Trace | null): AnyJob {
   const { map, combine, reduce } = job;
@@ -109,7 +111,8 @@ function paceValues(values: Iterable<unknown>, pacer: Pacer): Iterable<unknown> 
 }
 
 /**
- * Returns a context whose `counter` and `status` always read the clock, so a slow job can use them to avoid a timeout.
+ * Returns a context whose `counter` and `status` always read the clock, so a slow job can use them
+ * to avoid a timeout.
  */
 function paceContext<C extends Context>(context: C, pacer: Pacer): C {
   // Copy the descriptors, because spreading would invoke the getters.

@@ -30,10 +30,11 @@ import { watchProcessState } from './process-state.ts';
 
 /** Runs the replica's orders until it ends the process. The job imports `api` as `lisping`. */
 export async function main(file: string, api: object): Promise<never> {
-  // This code is bundled to run on any machine, which replaces `import.meta.url` by a placeholder. So the job's module
-  // is found from the path of the running script.
+  // This code is bundled to run on any machine, which replaces `import.meta.url` by a placeholder.
+  // So the job's module is found from the path of the running script.
   const url = new URL(JOB_MODULE, pathToFileURL(process.argv[1] ?? '')).href;
-  // The permission model does not cover signals, which could stop the replica or start its debugger.
+  // The permission model does not cover signals, which could stop the replica or start its
+  // debugger.
   for (const name of ['kill', '_kill', '_debugProcess']) Reflect.set(process, name, denySignal);
   redirectPrinting();
   const late = listenForAsyncErrors();
@@ -111,7 +112,10 @@ function sendFailure(error: LispingError): void {
   send({ kind: 'failed', error: shortenError(error.toJSON()) });
 }
 
-/** Returns how far into its split a map is, from its current record. That is finer than counting the bytes read. */
+/**
+ * Returns how far into its split a map is, from its current record. That is finer than counting the
+ * bytes read.
+ */
 function bytesMapped({ request }: TaskOrder, record: RecordRef | undefined): number {
   if (request.kind !== 'map') return 0;
   let before = 0;
@@ -130,7 +134,10 @@ function denySignal(): never {
   throw Object.assign(new Error('Access to this API has been restricted'), { code: DENIED });
 }
 
-/** Explains an error that the sandbox has caused. Node's own message names neither the sandbox nor the denied path. */
+/**
+ * Explains an error that the sandbox has caused. Node's own message names neither the sandbox nor
+ * the denied path.
+ */
 function explainSandbox(error: LispingError): LispingError {
   const hint =
     'On a cluster, a task can use only files in its own working directory, which starts without your files, and cannot start processes or threads, or send signals. Ship a data file with --file NAME=PATH, and read it at context.file(NAME).';

@@ -5,7 +5,8 @@
 //   descriptor 4    frames from the replica
 //   descriptor 5    a file for the current record, if the process traces records
 //
-// A frame is the index of its kind as a byte, the length of its payload as 32 bits, and the payload.
+// A frame is the index of its kind as a byte, the length of its payload as 32 bits, and the
+// payload.
 import type { Counters, FileRange, SegmentInfo } from '@lisping/core';
 import type { JobEnvironment } from '@lisping/host';
 import type { TaskError } from '@lisping/protocol';
@@ -65,13 +66,21 @@ interface Success {
   readonly isReusable: boolean;
 }
 
-/** For each order, a process sends any number of `progress`, `prefetch` and `read`, then one of the others. */
+/**
+ * For each order, a process sends any number of `progress`, `prefetch` and `read`, then one of the
+ * others.
+ */
 export type TaskMessage =
-  /** The ranges that a map will probably read next, in place of those of its previous such message. */
+  /**
+   * The ranges that a map will probably read next, in place of those of its previous such message.
+   */
   | { readonly kind: 'prefetch'; readonly ranges: readonly FileRange[] }
   /** The task is advancing, and has read this many bytes of its split or segments. */
   | { readonly kind: 'progress'; readonly bytes: number }
-  /** The map needs a range of the file at this position in its slices. It has received all of the previous range. */
+  /**
+   * The map needs a range of the file at this position in its slices. It has received all of the
+   * previous range.
+   */
   | ({ readonly kind: 'read' } & FileRange)
   | ({ readonly kind: 'mapped'; readonly segments: readonly SegmentInfo[] } & Success)
   | ({ readonly kind: 'part'; readonly records: number } & Success)

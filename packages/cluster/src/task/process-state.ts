@@ -5,7 +5,10 @@ import { getHeapStatistics } from 'node:v8';
 import { trackGlobals } from '@lisping/bundle/evaluate';
 import { watchLeftovers } from '@lisping/host';
 
-/** A process whose heap is fuller than this is not reused, so that no attempt fails because of earlier leaks. */
+/**
+ * A process whose heap is fuller than this is not reused, so that no attempt fails because of
+ * earlier leaks.
+ */
 const HEAP_FRACTION_MAX = 0.25;
 
 /**

@@ -53,7 +53,8 @@ test("another user's directory is refused", { tags: 'needs-root' }, async () => 
   });
 });
 
-// Outside Windows, the name of a pipe is a relative path, at which Node creates a socket and deletes it on closing.
+// Outside Windows, the name of a pipe is a relative path, at which Node creates a socket and
+// deletes it on closing.
 test("Windows' lock excludes a second daemon by any path, and does not outlive a crash", async () => {
   const path = directoryWith(0o777, 'lock-1-0123abcd');
   const previous = process.cwd();

@@ -24,8 +24,8 @@ export function connectionError(endpoint: string, cause: unknown): LispingError 
 }
 
 /**
- * Returns whether a request to a node that has authenticated before is worth retrying. That includes
- * a wrong secret, which any process can claim while it holds the node's port.
+ * Returns whether a request to a node that has authenticated before is worth retrying. That
+ * includes a wrong secret, which any process can claim while it holds the node's port.
  */
 export function isTransient(error: unknown): boolean {
   return ['LISPING_E_CLUSTER_UNREACHABLE', 'LISPING_E_CLUSTER_SECRET'].includes(errorCode(error));

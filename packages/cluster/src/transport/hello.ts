@@ -1,5 +1,5 @@
-// The hello, with which the primary and a replica or client identify themselves when they connect. It travels in a
-// header of the WebSocket handshake.
+// The hello, with which the primary and a replica or client identify themselves when they connect.
+// It travels in a header of the WebSocket handshake.
 import { LispingError, parseJson, type NodeBuild } from '@lisping/core';
 import { NODE_BUILD, NODE_MAJOR } from '@lisping/host';
 import { PROTOCOL_VERSION } from '@lisping/protocol';
@@ -56,7 +56,8 @@ export function encodeHello({
 export function checkHello(header: unknown, primary: Hello): Hello | LispingError {
   const hello = parseJson(header);
   if (!v.is(versionsSchema, hello)) return badRequest('malformed hello');
-  // An equal protocol is not enough. Another release may encode records differently, and all tasks of a job must agree.
+  // An equal protocol is not enough. Another release may encode records differently, and all tasks
+  // of a job must agree.
   if (hello.protocol !== PROTOCOL_VERSION || hello.version !== primary.version) {
     return new LispingError(
       'LISPING_E_CLUSTER_VERSION',

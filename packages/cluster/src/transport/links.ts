@@ -24,8 +24,8 @@ const SOCKET_OPTIONS = { maxPayload: 16 * 1024 * 1024, perMessageDeflate: false 
 const BUFFERED_BYTES_MAX = 4 * 1024 * 1024;
 const PING_INTERVAL_MS = 2000;
 /**
- * A link is closed after this many ping intervals without a response. Intervals are counted, not timed, so that a node
- * that was itself paused does not close healthy links.
+ * A link is closed after this many ping intervals without a response. Intervals are counted, not
+ * timed, so that a node that was itself paused does not close healthy links.
  */
 const SILENT_INTERVALS_MAX = 5;
 const BACKOFF_MIN_MS = 50;

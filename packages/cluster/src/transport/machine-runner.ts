@@ -4,8 +4,8 @@
 // If LISPING_RECORD names a directory, each runner writes a file of JSON Lines there: first
 // `{ role, options }`, then `{ method, args, effects }` for every call into the machine.
 //
-// A state machine does no I/O. Each call leaves a list of effects, such as "send this message" or "set this timer". The
-// runner starts them, and passes their results back as further calls.
+// A state machine does no I/O. Each call leaves a list of effects, such as "send this message" or
+// "set this timer". The runner starts them, and passes their results back as further calls.
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -66,7 +66,9 @@ export class MachineRunner<M extends Machine> {
     this.#enqueue(method, args);
   }
 
-  /** Cancels the timers. Later calls and results are ignored, and so are effects not yet started. */
+  /**
+   * Cancels the timers. Later calls and results are ignored, and so are effects not yet started.
+   */
   stop(): void {
     this.#isStopped = true;
     this.#timers.forEach(clearTimeout);

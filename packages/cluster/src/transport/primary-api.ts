@@ -1,7 +1,8 @@
-// The client of the primary's HTTP routes (primary/routes.ts), through which replicas and clients transfer files.
+// The client of the primary's HTTP routes (primary/routes.ts), through which replicas and clients
+// transfer files.
 //
-// A blob is an uploaded file, named by its SHA-256. A part is one task's output file. Its captured pairs are what the
-// task has emitted, kept so that `run()` can return them as values.
+// A blob is an uploaded file, named by its SHA-256. A part is one task's output file. Its captured
+// pairs are what the task has emitted, kept so that `run()` can return them as values.
 import { buffer } from 'node:stream/consumers';
 import { sha256Of } from '@lisping/bundle';
 import { isLispingError } from '@lisping/core';
@@ -220,7 +221,9 @@ export class PrimaryApi {
     return this.#http.json(this.#endpoint, request, attemptPageSchema);
   }
 
-  /** Asks the primary to connect to a replica. Resolves to a description of the failure, or null. */
+  /**
+   * Asks the primary to connect to a replica. Resolves to a description of the failure, or null.
+   */
   probe(node: NodeId, endpoint: string, signal?: AbortSignal): Promise<string | null> {
     const body = JSON.stringify({ node, endpoint });
     const request = { method: 'POST', path: '/probe', body, signal };
@@ -246,7 +249,10 @@ export class PrimaryApi {
     return this.#http.json(this.#endpoint, request, v.nullable(v.string()));
   }
 
-  /** Stores the versions of the lake tables that a run reads. `run` is the text that all its job ids contain. */
+  /**
+   * Stores the versions of the lake tables that a run reads. `run` is the text that all its job ids
+   * contain.
+   */
   async putTableVersions(
     run: string,
     versions: TableVersions,

@@ -1,4 +1,5 @@
-// V8 keeps the parent of a sliced string alive, and a line or a field is a slice of a whole chunk of input.
+// V8 keeps the parent of a sliced string alive, and a line or a field is a slice of a whole chunk
+// of input.
 
 /** V8 copies a shorter substring instead of slicing. */
 export const SLICED_LENGTH_MIN = 13;

@@ -16,15 +16,15 @@ interface SpecialCharacters {
 }
 
 /**
- * The characters that send escaped text to the slow path. They include TAB, LF and CR, but not the higher control
- * characters, which a dataset's keys use as separators.
+ * The characters that send escaped text to the slow path. They include TAB, LF and CR, but not the
+ * higher control characters, which a dataset's keys use as separators.
  */
 const SPECIAL_IN_TEXT: SpecialCharacters = { below: 0x0e, other: BACKSLASH };
 const SPECIAL_IN_JSON: SpecialCharacters = { below: 0x20, other: QUOTE };
 
 /**
- * Writes a string as UTF-8 at `at`, where three bytes per code unit are free, and returns the number
- * of bytes. A lone surrogate becomes U+FFFD.
+ * Writes a string as UTF-8 at `at`, where three bytes per code unit are free, and returns the
+ * number of bytes. A lone surrogate becomes U+FFFD.
  */
 export type Encoder = (text: string, bytes: Uint8Array, at: number) => number;
 
@@ -150,8 +150,9 @@ function hasSpecialByte(
 }
 
 /**
- * Tests four ASCII bytes at once: some byte of the result has its high bit set if any of them is special. Subtracting
- * sets that bit in a byte that is too small, and XOR first turns a byte that equals a special character into zero.
+ * Tests four ASCII bytes at once: some byte of the result has its high bit set if any of them is
+ * special. Subtracting sets that bit in a byte that is too small, and XOR first turns a byte that
+ * equals a special character into zero.
  */
 function specialBits(word: number, below: number, other: number): number {
   return (word - below) | ((word ^ other) - ONES) | ((word ^ (BACKSLASH * ONES)) - ONES);

@@ -1,5 +1,6 @@
 // Checks that a value survives a JSON round trip. NaN, nested undefined, Date, Map and class
-// instances do not. Two changes are accepted: -0 becomes 0, and an object without a prototype gets one.
+// instances do not. Two changes are accepted: -0 becomes 0, and an object without a prototype gets
+// one.
 
 /** The nesting limit, which also stops the check on circular references. */
 export const DEPTH_MAX = 2000;
@@ -30,14 +31,19 @@ export function isPlainArray(array: readonly unknown[]): boolean {
   return Reflect.ownKeys(array).length === array.length + 1 && isArrayPrototype(prototypeOf(array));
 }
 
-/** Returns whether an object has no class and only enumerable string keys. It may lack a prototype. */
+/**
+ * Returns whether an object has no class and only enumerable string keys. It may lack a prototype.
+ */
 export function isPlainObject(object: object): boolean {
   if (Reflect.ownKeys(object).length !== Object.keys(object).length) return false;
   const prototype = prototypeOf(object);
   return prototype === null || isObjectPrototype(prototype);
 }
 
-/** Returns the prototype of an object, with `Object.prototype` for that of any realm, or a proxy of it. */
+/**
+ * Returns the prototype of an object, with `Object.prototype` for that of any realm, or a proxy of
+ * it.
+ */
 export function classOf(object: object): object | null {
   const prototype = prototypeOf(object);
   return isObjectPrototype(prototype) ? Object.prototype : prototype;

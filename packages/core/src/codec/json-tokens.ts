@@ -1,7 +1,8 @@
-// Finds tokens in JSON text. For example, the pattern `/"|\d+/g` finds `"a1"` and `2` in `{"a1":2}`.
+// Finds tokens in JSON text. For example, the pattern `/"|\d+/g` finds `"a1"` and `2` in
+// `{"a1":2}`.
 //
-// A pattern is global, and matches only the opening quote of a string. The rest is found here, because a regular
-// expression for a whole string overflows the stack at a few million escapes.
+// A pattern is global, and matches only the opening quote of a string. The rest is found here,
+// because a regular expression for a whole string overflows the stack at a few million escapes.
 
 const BACKSLASH = 0x5c;
 export const JSON_STRING_OR_NUMBER: RegExp = /"|-?\d[\d.eE+-]*/g;
@@ -44,7 +45,10 @@ function visitTokens(
   }
 }
 
-/** Returns the position after the closing quote, which is the first to follow an even number of backslashes. */
+/**
+ * Returns the position after the closing quote, which is the first to follow an even number of
+ * backslashes.
+ */
 export function findJsonStringEnd(json: string, start: number): number {
   for (let at = json.indexOf('"', start + 1); at >= 0; at = json.indexOf('"', at + 1)) {
     let backslashes = 0;

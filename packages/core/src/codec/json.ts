@@ -30,7 +30,9 @@ function encodeKey(key: unknown): string {
   );
 }
 
-/** Appends a value as JSON. Integers and plain strings, the most common values, skip `stringify`. */
+/**
+ * Appends a value as JSON. Integers and plain strings, the most common values, skip `stringify`.
+ */
 export function writeJson(out: ByteWriter, value: unknown, encode?: Encoder): void {
   if (typeof value === 'number' && Number.isSafeInteger(value)) {
     out.writeInteger(value);

@@ -1,9 +1,13 @@
-// Builds a codec from a conversion to text and back. For example, `sortableInt()` prints 10 as `b10`.
+// Builds a codec from a conversion to text and back. For example, `sortableInt()` prints 10 as
+// `b10`.
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { writeUtf8 } from '../bytes/utf8-encode.ts';
 import { builtIn, type BuiltInCodec, type Codec, type Wire } from './codec.ts';
 
-/** `print` must return no TAB or line break, since nothing is escaped, and no empty text, which is a missing value. */
+/**
+ * `print` must return no TAB or line break, since nothing is escaped, and no empty text, which is a
+ * missing value.
+ */
 export function stringCodec<T>(
   name: string,
   print: (value: unknown) => string,

@@ -1,4 +1,5 @@
-// Marks Decimals. A job's bundle and its host each have a copy of the class, so `instanceof` would fail.
+// Marks Decimals. A job's bundle and its host each have a copy of the class, so `instanceof` would
+// fail.
 export const DECIMAL_BRAND: symbol = Symbol.for('lisping.decimal');
 
 /** Every object has `toString`, so the type needs `toNumber` to narrow anything. */

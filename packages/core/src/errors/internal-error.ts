@@ -3,8 +3,8 @@ import { errorMessage } from './error-code.ts';
 import { isLispingError, LispingError } from './lisping-error.ts';
 
 /**
- * Returns a `LispingError` as it is. A failed system call becomes `LISPING_E_IO`, and any other thrown
- * value is a bug, which becomes `LISPING_E_INTERNAL`.
+ * Returns a `LispingError` as it is. A failed system call becomes `LISPING_E_IO`, and any other
+ * thrown value is a bug, which becomes `LISPING_E_INTERNAL`.
  */
 export function toLispingError(cause: unknown): LispingError {
   if (isLispingError(cause)) return cause;

@@ -1,5 +1,5 @@
-// Lisping's error class. It is recognized by a registered symbol rather than `instanceof`, because a
-// job file and its host may each load their own copy of this module.
+// Lisping's error class. It is recognized by a registered symbol rather than `instanceof`, because
+// a job file and its host may each load their own copy of this module.
 import { shorten } from '../strings.ts';
 import { ERRORS, type ErrorCode } from './codes.ts';
 
@@ -82,7 +82,10 @@ export interface ErrorReport {
   readonly record?: RecordRef;
   /** For `LISPING_E_JOB_THREW` in a `job()`: the function that threw. */
   readonly functionName?: JobFunction;
-  /** The last lines that the failed attempt printed, if it ran on a live cluster, or died on Hadoop without a report. */
+  /**
+   * The last lines that the failed attempt printed, if it ran on a live cluster, or died on Hadoop
+   * without a report.
+   */
   readonly printed?: string;
   /** The pass that failed, if the program has several. */
   readonly pass?: PassRef;
@@ -109,7 +112,10 @@ export class LispingError extends Error {
   readonly record?: RecordRef;
   /** For `LISPING_E_JOB_THREW` in a `job()`: the function that threw. */
   readonly functionName?: JobFunction;
-  /** The last lines that the failed attempt printed, if it ran on a live cluster, or died on Hadoop without a report. */
+  /**
+   * The last lines that the failed attempt printed, if it ran on a live cluster, or died on Hadoop
+   * without a report.
+   */
   readonly printed?: string;
   /** The pass that failed, if the program has several. */
   readonly pass?: PassRef;
@@ -140,7 +146,9 @@ export class LispingError extends Error {
     return ERRORS[this.code].exit;
   }
 
-  /** Returns a copy with a missing `where`, `record`, `pass` or `cause` filled in from `details`. */
+  /**
+   * Returns a copy with a missing `where`, `record`, `pass` or `cause` filled in from `details`.
+   */
   with(details: ErrorDetails): LispingError {
     return this.replacing({
       where: this.where ?? details.where,
@@ -187,13 +195,19 @@ export function isLispingError(error: unknown): error is LispingError {
   return typeof error === 'object' && error !== null && BRAND in error;
 }
 
-/** Makes the `where` of an error the place in the user's source at which the stack `site` was captured. */
+/**
+ * Makes the `where` of an error the place in the user's source at which the stack `site` was
+ * captured.
+ */
 export function withSite(error: LispingError, site: string): LispingError {
   error.stack = `${error.name}: ${error.message}${site.slice(site.indexOf('\n'))}`;
   return error;
 }
 
-/** Returns an error with the stack trace `site`, for code that finds a source position from the stack of an error. */
+/**
+ * Returns an error with the stack trace `site`, for code that finds a source position from the
+ * stack of an error.
+ */
 export function errorAt(site: string): Error {
   return Object.assign(new Error(), { stack: site });
 }

@@ -2,7 +2,8 @@
 // not overlap, so additions lose nothing and their order does not matter. See J. R. Shewchuk,
 // "Adaptive Precision Floating-Point Arithmetic and Fast Robust Geometric Predicates" (1997).
 //
-// For example, 1e100 + 1 is held as [1, 1e100]. Adding -1e100 then leaves [1], where plain addition would give 0.
+// For example, 1e100 + 1 is held as [1, 1e100]. Adding -1e100 then leaves [1], where plain addition
+// would give 0.
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { createFold, type Fold } from './fold.ts';
@@ -94,7 +95,8 @@ function round(total: ExactTotal): number {
 
 /**
  * Adds finite numbers exactly and rounds once at the end, so the result does not depend on the
- * order of values. Use it instead of `sum` for fractions. The algorithm is that of Shewchuk (1997), as in Python's `math.fsum`.
+ * order of values. Use it instead of `sum` for fractions. The algorithm is that of Shewchuk (1997),
+ * as in Python's `math.fsum`.
  *
  * As a job's `combine`, it passes opaque accumulators to `reduce`. Call `exactSum(values)` there to
  * get the number.

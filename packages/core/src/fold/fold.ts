@@ -51,7 +51,9 @@ export function createFold<V, A>(
   return Object.assign(call, definition, { [FOLD]: name });
 }
 
-/** Returns the name of a built-in fold, or null. A copy made by spreading may have other methods. */
+/**
+ * Returns the name of a built-in fold, or null. A copy made by spreading may have other methods.
+ */
 export function builtInFoldName(fold: FoldDefinition<unknown, unknown>): string | null {
   return typeof fold === 'function' && FOLD in fold ? String(fold[FOLD]) : null;
 }

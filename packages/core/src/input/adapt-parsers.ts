@@ -8,7 +8,9 @@ interface ParserArguments<R> {
   readonly context: FormatContext;
 }
 
-/** Returns a format whose parsers get the `emit` and `context` that `adapt` returns for their file. */
+/**
+ * Returns a format whose parsers get the `emit` and `context` that `adapt` returns for their file.
+ */
 export function adaptParsers<R>(
   format: InputFormat<R>,
   adapt: (given: ParserArguments<R>, file: string) => ParserArguments<R>,

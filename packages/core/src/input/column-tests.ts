@@ -1,12 +1,13 @@
-// The tests with which a columnar reader drops rows before it builds them (ADR 81). A test only predicts what the
-// task would do: every filter still runs, so keeping a row is always correct.
+// The tests with which a columnar reader drops rows before it builds them (ADR 81). A test only
+// predicts what the task would do: every filter still runs, so keeping a row is always correct.
 //
-// For example, with `filter((row) => row.country === 'DE')`, the test of `country` rejects the value 'FR'.
+// For example, with `filter((row) => row.country === 'DE')`, the test of `country` rejects the
+// value 'FR'.
 import type { ColumnRange } from './table-file.ts';
 
 /**
- * What a test says about the rows that have one value. `unknown` keeps them, as `accepts` does, but has cost an
- * exception, which is slow.
+ * What a test says about the rows that have one value. `unknown` keeps them, as `accepts` does, but
+ * has cost an exception, which is slow.
  */
 export type ColumnVerdict = 'accepts' | 'rejects' | 'unknown';
 
@@ -16,11 +17,17 @@ export interface ColumnTest {
   readonly judge: (value: unknown) => ColumnVerdict;
 }
 
-/** Judges many rows of one file at once, by the file's partition and by the ranges of their columns (ADR 102). */
+/**
+ * Judges many rows of one file at once, by the file's partition and by the ranges of their columns
+ * (ADR 102).
+ */
 export interface RangeTest {
   /** The columns whose ranges can matter. */
   readonly columns: readonly string[];
-  /** Returns true only if the task would drop every row of the file whose values lie within `ranges`. */
+  /**
+   * Returns true only if the task would drop every row of the file whose values lie within
+   * `ranges`.
+   */
   readonly rejectsAll: (ranges: ReadonlyMap<string, ColumnRange<unknown>>) => boolean;
   /** Counts rows that the reader has skipped, in place of `onDropped`. */
   readonly onSkipped: (rows: number) => void;
@@ -28,11 +35,13 @@ export interface RangeTest {
 
 export interface ColumnTests {
   /**
-   * The receiver of the rows that the tests are about. A reader must ignore the tests if it emits to any other
-   * function, because a format that wraps the reader may change its rows.
+   * The receiver of the rows that the tests are about. A reader must ignore the tests if it emits
+   * to any other function, because a format that wraps the reader may change its rows.
    */
   readonly emit: unknown;
-  /** Returns the tests. It calls the user's filters, so only a reader that uses tests asks for them. */
+  /**
+   * Returns the tests. It calls the user's filters, so only a reader that uses tests asks for them.
+   */
   readonly list: () => readonly ColumnTest[];
   /** Counts rows that the reader has dropped, since they are still input. */
   readonly onDropped: (rows: number) => void;

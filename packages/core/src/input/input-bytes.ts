@@ -11,6 +11,9 @@ export interface InputBytes {
   readonly bytes: Uint8Array;
   /** The size on disk in bytes, if the file is compressed. Map tasks are ordered by that size. */
   readonly compressedSize?: number;
-  /** If the job has several inputs, the index of this file's. An input with a `source` has one empty file. */
+  /**
+   * If the job has several inputs, the index of this file's. An input with a `source` has one empty
+   * file.
+   */
   readonly input?: number | undefined;
 }

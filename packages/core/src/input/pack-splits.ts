@@ -7,7 +7,9 @@ import type { FileRange, InputFile, Split } from './plan-splits.ts';
 export const OPEN_COST_BYTES: number = 1024 * 1024;
 
 export interface PackOptions {
-  /** A task takes no further file if it would then exceed this, with the cost of its earlier files. */
+  /**
+   * A task takes no further file if it would then exceed this, with the cost of its earlier files.
+   */
   readonly taskBytes: number;
   /** Keeps the tasks in the order of the input. Otherwise the longest come first. */
   readonly keepsOrder: boolean;

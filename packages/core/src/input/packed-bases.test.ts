@@ -1,4 +1,5 @@
-// Tests that the bases of input files survive JSON, and that a change to any one field of the stored form is noticed.
+// Tests that the bases of input files survive JSON, and that a change to any one field of the
+// stored form is noticed.
 import { expect, test } from 'vitest';
 import { BasePacker, canUnpack, isPackedBase, isTableColumns, unpackBase } from './packed-bases.ts';
 import type { FileBase, TableColumn, TableFile } from './table-file.ts';

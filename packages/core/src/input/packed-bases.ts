@@ -1,6 +1,7 @@
-// Serializes the bases of many input files. A file's base is either the input directory that the user has named, or
-// the file's metadata from its lake table, which includes the table's columns. JSON would repeat those columns for each
-// file, so they are listed once: all files of the first table get `columns: 0`, an index into that list.
+// Serializes the bases of many input files. A file's base is either the input directory that the
+// user has named, or the file's metadata from its lake table, which includes the table's columns.
+// JSON would repeat those columns for each file, so they are listed once: all files of the first
+// table get `columns: 0`, an index into that list.
 import type { FileBase, TableColumn, TableFile } from './table-file.ts';
 
 type Columns = readonly TableColumn[];

@@ -21,19 +21,26 @@ export function sideFileError(name: string, path: string, problem: string): Lisp
 }
 
 /**
- * Returns the suffix of a file name, such as `.csv.gz`, or '' if it has none. Hosts that copy a side
- * file keep this suffix, because a job may choose a parser by it. It is safe to use in a file name.
+ * Returns the suffix of a file name, such as `.csv.gz`, or '' if it has none. Hosts that copy a
+ * side file keep this suffix, because a job may choose a parser by it. It is safe to use in a file
+ * name.
  */
 export function sideFileSuffix(path: string): string {
   return /(\.\w{1,16}){1,3}$/.exec(path)?.[0] ?? '';
 }
 
-/** Names the side file with one part of the output of an earlier pass. The first has the `name` of that output. */
+/**
+ * Names the side file with one part of the output of an earlier pass. The first has the `name` of
+ * that output.
+ */
 export function sideFileOfPart(name: string, part: number): string {
   return part === 0 ? name : `${name}.${part}`;
 }
 
-/** Whether a side file is a part of the output of a pass that `job` reads, and not one of the user's. */
+/**
+ * Whether a side file is a part of the output of a pass that `job` reads, and not one of the
+ * user's.
+ */
 export function isSideFileOfPass({ links }: Pick<AnyJob, 'links'>, name: string): boolean {
   const ofPasses = links?.sideFiles ?? {};
   return Object.hasOwn(ofPasses, name) || Object.hasOwn(ofPasses, name.replace(/\.\d+$/, ''));

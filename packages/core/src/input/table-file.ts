@@ -1,10 +1,13 @@
-// What a task knows about a Delta Lake, Iceberg or Hive table that it reads or writes. It is plain data, so every engine can
-// ship it, and none knows a table format (ADR 86).
+// What a task knows about a Delta Lake, Iceberg or Hive table that it reads or writes. It is plain
+// data, so every engine can ship it, and none knows a table format (ADR 86).
 
 /** A column of a table, or a part of a nested one. */
 export interface TableColumn {
   readonly name: string;
-  /** A scalar type as a schema spells it, `struct`, `list`, `map`, or the table's name for a type that schemas lack. */
+  /**
+   * A scalar type as a schema spells it, `struct`, `list`, `map`, or the table's name for a type
+   * that schemas lack.
+   */
   readonly type: string;
   readonly isNullable: boolean;
   /** The column's field id, which finds it in a file that has ids. */
@@ -13,7 +16,10 @@ export interface TableColumn {
   readonly storedNames?: readonly string[] | undefined;
   /** The column's value, as text, in the files from before it was added. [default: null] */
   readonly initialValue?: string | undefined;
-  /** True if the table's Avro schema gives the column a default or an alias. It is then not null in a file that lacks it. */
+  /**
+   * True if the table's Avro schema gives the column a default or an alias. It is then not null in
+   * a file that lacks it.
+   */
   readonly mustBeStored?: boolean | undefined;
   /** The fields of a struct, the item of a list, or the key and the value of a map. */
   readonly children?: readonly TableColumn[] | undefined;
@@ -35,7 +41,10 @@ export interface TableFile {
   readonly constants: ColumnTexts;
   /** The positions of the deleted rows, from `DeletedRowsEncoder`. */
   readonly deletedRows?: string | undefined;
-  /** True if the table counts all days in the Gregorian calendar, even in a file from Hive. Iceberg does. */
+  /**
+   * True if the table counts all days in the Gregorian calendar, even in a file from Hive. Iceberg
+   * does.
+   */
   readonly ignoresFileCalendar?: boolean | undefined;
   /** For text in a Hive table: the `ROW FORMAT` of the file's partition. [default: Hive's] */
   readonly textLayout?: TextLayout | undefined;
@@ -43,7 +52,10 @@ export interface TableFile {
 
 /** How Hive spells rows as text. */
 export interface TextLayout {
-  /** The characters between columns, between the items of a list or a map, and between a key and its value. */
+  /**
+   * The characters between columns, between the items of a list or a map, and between a key and its
+   * value.
+   */
   readonly delimiters: readonly [string, string, string];
   /** The character that makes the next one ordinary, if there is one. */
   readonly escape: string | null;
@@ -55,7 +67,10 @@ export interface TextLayout {
 /** What an input file was found in: a directory that the user has named, or a table. */
 export type FileBase =
   | {
-      /** The start of the file's path, with a final `/`: `sales/` for `sales/day=1/a.csv` under `--input sales`. */
+      /**
+       * The start of the file's path, with a final `/`: `sales/` for `sales/day=1/a.csv` under
+       * `--input sales`.
+       */
       readonly directory: string;
       readonly table?: undefined;
     }
@@ -91,7 +106,9 @@ export interface TableTarget {
   readonly alphabet?: 'ascii' | 'unicode';
 }
 
-/** Returns a file's path without the directories of its base, so that it is the same on every host. */
+/**
+ * Returns a file's path without the directories of its base, so that it is the same on every host.
+ */
 export function relativePathOf(path: string, base?: FileBase): string {
   const root = base?.table?.root ?? base?.directory ?? '';
   return path.startsWith(root) ? path.slice(root.length) : path;

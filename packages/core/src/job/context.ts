@@ -7,8 +7,9 @@ export interface InputPosition {
   /** The path of the input file. */
   readonly file: string;
   /**
-   * The record's byte offset in the file, or its index in the job's `source`. In a binary format, the
-   * records of a block divide its bytes equally, so an offset is unique but may have a fraction.
+   * The record's byte offset in the file, or its index in the job's `source`. In a binary format,
+   * the records of a block divide its bytes equally, so an offset is unique but may have a
+   * fraction.
    */
   readonly offset: number;
 }
@@ -22,8 +23,8 @@ export interface Context {
   /**
    * Adds the integer `n` (default 1) to a counter. Only committed attempts count toward the total.
    *
-   * @throws `LISPING_E_COUNTER` if `n` is not an integer, or if `name` is empty, contains a comma or
-   * a line break, or starts with `lisping.`.
+   * @throws `LISPING_E_COUNTER` if `n` is not an integer, or if `name` is empty, contains a comma
+   * or a line break, or starts with `lisping.`.
    * @example
    * context.counter('skipped lines');
    */
@@ -31,8 +32,9 @@ export interface Context {
   /** Sets the task's status message, on hosts that show one. */
   status(text: string): void;
   /**
-   * Returns a pseudorandom number in [0, 1). The sequence is seeded by the job's name, its place in a pipeline and the task,
-   * so every attempt on every host gets the same numbers. Throws in a combine function.
+   * Returns a pseudorandom number in [0, 1). The sequence is seeded by the job's name, its place in
+   * a pipeline and the task, so every attempt on every host gets the same numbers. Throws in a
+   * combine function.
    */
   random(): number;
   /**
@@ -64,21 +66,31 @@ export interface Context {
   readonly scratchDirectory?: string | undefined;
   /** @internal In a map task: allows the host to skip the rest of the split. */
   readonly skipRest?: (() => void) | undefined;
-  /** @internal In a map task: returns about how many bytes of the split lie before the current record. */
+  /**
+   * @internal In a map task: returns about how many bytes of the split lie before the current
+   * record.
+   */
   readonly bytesRead?: (() => number) | undefined;
-  /** @internal In a map task of a job with a fold: returns a sink for accumulators that the job has folded itself. */
+  /**
+   * @internal In a map task of a job with a fold: returns a sink for accumulators that the job has
+   * folded itself.
+   */
   readonly totalsSink?: (() => TotalsSink | undefined) | undefined;
 }
 
 /**
- * @internal Takes accumulators that a job has folded in a table of its own, and shuffles them as they are. The job
- * then emits no values, so its table has the memory that the engine's table would have had.
+ * @internal Takes accumulators that a job has folded in a table of its own, and shuffles them as
+ * they are. The job then emits no values, so its table has the memory that the engine's table would
+ * have had.
  */
 export interface TotalsSink {
   /** The memory that the job's table may take. */
   readonly tableBytes: number;
   write(key: unknown, total: unknown): void;
-  /** Frees the memory of the written accumulators. The job calls it after it has written a full table. */
+  /**
+   * Frees the memory of the written accumulators. The job calls it after it has written a full
+   * table.
+   */
   spill(): void;
 }
 
@@ -86,6 +98,8 @@ export interface TotalsSink {
 export interface MapContext extends Context {
   /** The location of the current record. */
   readonly input: InputPosition;
-  /** @internal Returns the current file's metadata from its lake table, or else its input directory. */
+  /**
+   * @internal Returns the current file's metadata from its lake table, or else its input directory.
+   */
   readonly base?: () => FileBase | undefined;
 }

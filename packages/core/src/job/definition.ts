@@ -1,6 +1,7 @@
 // The types of the argument of `job()`. Each kind of job has its own type, selected by `combine`
-// and `reduce`, so that TypeScript infers the key and value types from the right property. Functions
-// are declared as methods, which lets users annotate their parameters with narrower types.
+// and `reduce`, so that TypeScript infers the key and value types from the right property.
+// Functions are declared as methods, which lets users annotate their parameters with narrower
+// types.
 import type { Codec } from '../codec/codec.ts';
 import type { FoldDefinition } from '../fold/fold.ts';
 import type { InputFormat } from '../input/format.ts';
@@ -20,7 +21,10 @@ interface JobProperties<R, K> {
    * more than once, so pass a collection or a function, not an iterator.
    */
   readonly source?: Iterable<R> | (() => Iterable<R>);
-  /** Called after the last task with every `[key, value]` of the output, in part order. A resumed `submit` may repeat the call. */
+  /**
+   * Called after the last task with every `[key, value]` of the output, in part order. A resumed
+   * `submit` may repeat the call.
+   */
   readonly final?: (results: Iterable<Result>) => void;
   /** The codec for keys. Keys are grouped and sorted by their encoded bytes. [default: `text()`] */
   readonly key?: Codec<K>;
@@ -36,7 +40,9 @@ interface JobProperties<R, K> {
 
 /** The properties of a job with a reduce phase. */
 interface ReduceProperties<K, V, OK, OV> {
-  /** The codec for the values passed to `reduce`. [default: `json()`; `text()` with `sortValues`] */
+  /**
+   * The codec for the values passed to `reduce`. [default: `json()`; `text()` with `sortValues`]
+   */
   readonly value?: Codec<V>;
   /**
    * The number of reduce tasks and output parts, up to 100,000. It takes precedence over
@@ -77,9 +83,9 @@ export interface ReduceJob<R, K, V, OK = unknown, OV = unknown>
   /** Called once per map task after its last record, even if the split has none. */
   mapCleanup?(emit: Emit<K, V>, context: MapContext): void;
   /**
-   * Pre-aggregates some of a key's values before the shuffle, and must emit only that key. How often
-   * it runs is unspecified, so it must be associative and commutative. The return type rejects
-   * helpers that return their result, such as `count`.
+   * Pre-aggregates some of a key's values before the shuffle, and must emit only that key. How
+   * often it runs is unspecified, so it must be associative and commutative. The return type
+   * rejects helpers that return their result, such as `count`.
    */
   combine?(key: K, values: Iterable<V>, emit: Emit<K, V>, context: Context): void | undefined;
 }
@@ -91,8 +97,8 @@ export interface SortedTextJob<R, K, OK, OV> extends ReduceJob<R, K, string, OK,
 }
 
 /**
- * A later job of a pipeline, which groups the pairs of the previous job as they are. By default, its
- * keys sort by value, and its keys and values keep their types.
+ * A later job of a pipeline, which groups the pairs of the previous job as they are. By default,
+ * its keys sort by value, and its keys and values keep their types.
  */
 export interface ReduceOnlyJob<K, V, A, OK, OV>
   extends

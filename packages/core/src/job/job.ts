@@ -17,8 +17,8 @@ import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
 declare const types: unique symbol;
 
 /**
- * A job created by `job()`, which reads records `R`, maps them to keys `K` and values `V`, and writes
- * the pairs `Out`. `Input` is the type of its `input`.
+ * A job created by `job()`, which reads records `R`, maps them to keys `K` and values `V`, and
+ * writes the pairs `Out`. `Input` is the type of its `input`.
  */
 export interface Job<
   R = unknown,

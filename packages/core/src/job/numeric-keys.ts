@@ -1,5 +1,6 @@
-// A job without `map` shuffles keys with their types, so 1 and 1n would be two keys. These functions send
-// equal keys to one reduce task, where they are adjacent, and fail the job there (ADR 58).
+// A job without `map` shuffles keys with their types, so 1 and 1n would be two keys. These
+// functions send equal keys to one reduce task, where they are adjacent, and fail the job there
+// (ADR 58).
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { hashKey, partitionOfHash } from '../bytes/hash.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
@@ -20,7 +21,9 @@ export function partitionByValue(sortValues: boolean): NonNullable<AnyJob['parti
   };
 }
 
-/** Returns a `reduce` that throws `LISPING_E_KEY` for a key that equals the previous one by value. */
+/**
+ * Returns a `reduce` that throws `LISPING_E_KEY` for a key that equals the previous one by value.
+ */
 export function rejectingEqualKeys(reduce: Reduce): Reduce {
   const previousKeys = new WeakMap<object, string>(); // by the context of each task
   const out = new ByteWriter();

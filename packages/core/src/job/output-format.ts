@@ -12,8 +12,8 @@ export interface PartFormatter {
   /** An ASCII character other than `quote`. Between quotes, it makes the next character data. */
   readonly escape?: string;
   /**
-   * Returns a record, including its final LF. `value` is undefined if none was emitted. Only a built-in
-   * binary format returns bytes, which are valid until the next call.
+   * Returns a record, including its final LF. `value` is undefined if none was emitted. Only a
+   * built-in binary format returns bytes, which are valid until the next call.
    */
   format(key: unknown, value: unknown): string | Uint8Array;
   /** @internal Present if the formatter holds records back. */
@@ -23,13 +23,16 @@ export interface PartFormatter {
     /** Writes them now, and releases that memory. */
     flush(): Uint8Array;
   };
-  /** @internal Returns what follows the last record. It is not called for a part without records. */
+  /**
+   * @internal Returns what follows the last record. It is not called for a part without records.
+   */
   footer?(): string | Uint8Array;
 }
 
 /**
- * What the files of an output hold, as plain data, so that a load can be compared with its table. `columns`
- * is null if only the rows show them. `text` stands for any format that Lisping knows nothing about.
+ * What the files of an output hold, as plain data, so that a load can be compared with its table.
+ * `columns` is null if only the rows show them. `text` stands for any format that Lisping knows
+ * nothing about.
  */
 export type FileSchema =
   | { readonly format: 'text' }
@@ -61,11 +64,13 @@ export type FileSchema =
  * const format: OutputFormat = csv({ columns: ['word', 'count'], header: true });
  */
 export interface OutputFormat<R = unknown> {
-  /** Carries the type of the rows that a dataset can write with it. It does not exist at run time. */
+  /**
+   * Carries the type of the rows that a dataset can write with it. It does not exist at run time.
+   */
   readonly accepts?: (row: R) => void;
   /**
-   * Called once per part, and once by `job()` to report options that do not apply to output. A task passes `warn`,
-   * which counts a warning.
+   * Called once per part, and once by `job()` to report options that do not apply to output. A task
+   * passes `warn`, which counts a warning.
    */
   openOutput(warn?: FormatContext['warn']): PartFormatter;
   /** @internal The name of a built-in format. */
@@ -107,7 +112,10 @@ export function describeNonOutput(value: unknown): string {
   return isInputFormat ? `${name}(), which can only be read` : describeValue(value);
 }
 
-/** Carries the columns of a format's schema, so that writing a row with another column is a type error. */
+/**
+ * Carries the columns of a format's schema, so that writing a row with another column is a type
+ * error.
+ */
 export interface ColumnsOfSchema<Name> {
   /** It does not exist at run time. */
   readonly isInSchema?: (column: Name) => void;

@@ -37,18 +37,20 @@ type Chain<Jobs extends readonly unknown[]> = {
 };
 
 /**
- * Chains jobs so that each reads the output of the previous one. Only the last job's output is kept.
+ * Chains jobs so that each reads the output of the previous one. Only the last job's output is
+ * kept.
  *
- * A later job without `input` receives each `[key, value]` that the previous job emitted, and may omit
- * `map`. Strings, numbers, bigints, Decimals, booleans, Dates, null, arrays and plain objects keep
- * their types.
- * Annotate the `emit` of `reduce`, and TypeScript checks that the next job takes these pairs.
+ * A later job without `input` receives each `[key, value]` that the previous job emitted, and may
+ * omit `map`. Strings, numbers, bigints, Decimals, booleans, Dates, null, arrays and plain objects
+ * keep their types. Annotate the `emit` of `reduce`, and TypeScript checks that the next job takes
+ * these pairs.
  *
  * A later job with `input` parses the previous job's parts as text. With `keyValue()`, `lines()` or
  * `bytes()`, tabs, line breaks and backslashes in a key or value arrive unchanged.
  *
- * @throws `LISPING_E_JOB_SHAPE` if the list is empty or contains a non-job, if any job but the first
- * has a `source` or an `encoding` other than UTF-8, or if its `input` does not fit the `output` before it.
+ * @throws `LISPING_E_JOB_SHAPE` if the list is empty or contains a non-job, if any job but the
+ * first has a `source` or an `encoding` other than UTF-8, or if its `input` does not fit the
+ * `output` before it.
  * @example
  * const count = job({
  *   map(line, emit) { for (const word of line.split(' ')) emit(word, 1); },
@@ -170,7 +172,9 @@ const PAIRS: OutputFormat = {
   },
 };
 
-/** Connects two jobs through encoded `[key, value]` rows, and returns the adapted writer and reader. */
+/**
+ * Connects two jobs through encoded `[key, value]` rows, and returns the adapted writer and reader.
+ */
 function asPairs(writer: AnyJob, reader: AnyJob): AnyJob[] {
   // Each record is a pair that `PAIRS` has written.
   const identity: AnyJob['map'] = (pair, emit) => emit((pair as Result)[0], (pair as Result)[1]);

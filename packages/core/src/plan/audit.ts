@@ -1,5 +1,5 @@
-// The interface through which `lisping check` observes the user's functions in a dataset program. The program only
-// passes each call to an auditor, which applies the rules (ADR 72).
+// The interface through which `lisping check` observes the user's functions in a dataset program.
+// The program only passes each call to an auditor, which applies the rules (ADR 72).
 
 /** The arguments of one call of a user's function. */
 export interface Invocation {
@@ -21,27 +21,27 @@ export interface UserFunction {
   readonly source: string;
   readonly unit: 'row' | 'group';
   /**
-   * Makes an extra call of the function, whose result the run does not use. `onResult` receives the result, or each row
-   * that the function yields.
+   * Makes an extra call of the function, whose result the run does not use. `onResult` receives the
+   * result, or each row that the function yields.
    */
   readonly probe: (invocation: Invocation, onResult: (result: unknown) => void) => void;
 }
 
 /**
- * Observes the calls of the user's functions. A function's `id` is its index in `AuditedProgram.functions`, which is
- * the same in every instance of a program.
+ * Observes the calls of the user's functions. A function's `id` is its index in
+ * `AuditedProgram.functions`, which is the same in every instance of a program.
  */
 export interface Auditor {
   /** Wraps `call`, the real call of a user's function, and returns its result. */
   watch<T>(id: number, invocation: Invocation, call: () => T): T;
   /**
-   * Runs `call` as the user's code, for a function that takes no row and so has no probe, such as the `merge` of a
-   * fold. `site` is the stack trace of the method's call.
+   * Runs `call` as the user's code, for a function that takes no row and so has no probe, such as
+   * the `merge` of a fold. `site` is the stack trace of the method's call.
    */
   asUserCode<T>(site: string, call: () => T): T;
   /**
-   * Runs `work` as Lisping's code, although a watched function is on the stack. It wraps the reading of each row of a
-   * group, and the processing of each row that the function yields.
+   * Runs `work` as Lisping's code, although a watched function is on the stack. It wraps the
+   * reading of each row of a group, and the processing of each row that the function yields.
    */
   outside<T>(work: () => T): T;
   /** Receives each row that is grouped by a user-defined key, with the encoded key. */

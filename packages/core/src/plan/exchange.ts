@@ -1,6 +1,7 @@
-// The data that the driver and its tasks exchange, and its encoding (ADR 80). The driver sends instructions as
-// parameters of a pass. A task replies with counters, because on Hadoop only counters are committed exactly once. The
-// names of these parameters and counters start with `lisping.`, a prefix that the user's must not have.
+// The data that the driver and its tasks exchange, and its encoding (ADR 80). The driver sends
+// instructions as parameters of a pass. A task replies with counters, because on Hadoop only
+// counters are committed exactly once. The names of these parameters and counters start with
+// `lisping.`, a prefix that the user's must not have.
 import {
   isAboutWholeRun,
   isWarningKind,
@@ -29,24 +30,35 @@ export function isReservedName(name: string): boolean {
 
 /** What the driver tells the tasks of a dataset's pass. */
 export interface TaskInstructions {
-  /** The serialized analysis of the user's functions, so that all tasks prune alike. Absent if the optimizer is off. */
+  /**
+   * The serialized analysis of the user's functions, so that all tasks prune alike. Absent if the
+   * optimizer is off.
+   */
   readonly analysis?: string | undefined;
   /**
-   * For an `--update` that rewrites only the changed files: the name of the input that is the updated table. The
-   * program then gets passes that search for those files.
+   * For an `--update` that rewrites only the changed files: the name of the input that is the
+   * updated table. The program then gets passes that search for those files.
    */
   readonly searchedInput?: string | undefined;
-  /** For a trial, the pass that tries to store one side of a join for a broadcast: the size at which a task stops. */
+  /**
+   * For a trial, the pass that tries to store one side of a join for a broadcast: the size at which
+   * a task stops.
+   */
   readonly quota?: TrialQuota | undefined;
   /** For the pass that samples the keys of a sort: the size of the sample. */
   readonly sampleSize?: SampleSize | undefined;
   /** For a pass that writes to a Delta Lake or Iceberg table: the layout of the table's files. */
   readonly target?: TableTarget | undefined;
-  /** The positions of the pass's inputs whose files the run replaces. See `FormatContext.isRewrite`. */
+  /**
+   * The positions of the pass's inputs whose files the run replaces. See `FormatContext.isRewrite`.
+   */
   readonly rewrittenInputs?: readonly number[] | undefined;
   /** True for a pass that writes the output of an `--update`. */
   readonly isUpdate?: boolean | undefined;
-  /** True if the pass may lack rows that it would have in a real run, so that no expectation or lookup may fail. */
+  /**
+   * True if the pass may lack rows that it would have in a real run, so that no expectation or
+   * lookup may fail.
+   */
   readonly lacksRows?: boolean | undefined;
 }
 
@@ -141,15 +153,24 @@ const PUBLIC_COUNTERS = {
 
 /** The built-in counters that only the driver reads. */
 const PRIVATE_COUNTERS = {
-  /** The records that a dataset has read from the run's input. An input that is read several times counts once. */
+  /**
+   * The records that a dataset has read from the run's input. An input that is read several times
+   * counts once.
+   */
   inputRecords: 'lisping.input_records',
-  /** Those of `inputRecords` that were only counted, because of their partition or the statistics of their row group. */
+  /**
+   * Those of `inputRecords` that were only counted, because of their partition or the statistics of
+   * their row group.
+   */
   skippedRecords: 'lisping.skipped_records',
   /** The memory that the output rows of the pass would take in a broadcast table. */
   tableBytes: 'lisping.table_bytes',
   /** The tasks of a trial that have stopped at their quota. */
   stoppedTasks: 'lisping.stopped_tasks',
-  /** The tasks of a trial that have given up before their quota, because they collected rows too fast. */
+  /**
+   * The tasks of a trial that have given up before their quota, because they collected rows too
+   * fast.
+   */
   earlyTasks: 'lisping.early_tasks',
   /** The rows that the expectations have tested, if one of them has a `maxFailed`. */
   testedRows: 'lisping.tested_rows',
@@ -175,7 +196,10 @@ export function statisticsOf(counters: Counters): PassStatistics {
   return Object.fromEntries(reported.map(([statistic, name]) => [statistic, counters[name]]));
 }
 
-/** Returns the number of records that a pass has written: its reduce output, or if it is map-only its map output. */
+/**
+ * Returns the number of records that a pass has written: its reduce output, or if it is map-only
+ * its map output.
+ */
 export function recordsWritten(counters: Counters): number {
   const { reduceOutputRecords, mapOutputRecords } = statisticsOf(counters);
   return reduceOutputRecords ?? mapOutputRecords ?? 0;
@@ -184,8 +208,9 @@ export function recordsWritten(counters: Counters): number {
 const FAILED_ROWS_PREFIX = 'lisping.failed_rows.';
 
 /**
- * Returns the name of the counter for the failures that an `expect()` has tolerated, given its position among the counted
- * operators of its pass. It is not one of the row counters, because Hadoop has room for those of only a few operators.
+ * Returns the name of the counter for the failures that an `expect()` has tolerated, given its
+ * position among the counted operators of its pass. It is not one of the row counters, because
+ * Hadoop has room for those of only a few operators.
  */
 export function failedRowsCounterOf(position: number): string {
   return `${FAILED_ROWS_PREFIX}${position}`;
@@ -194,8 +219,9 @@ export function failedRowsCounterOf(position: number): string {
 // From a task to the driver: the parameters and side files that the task has read
 
 /**
- * The prefixes of the counters that report which names a task has read. The rest of the counter's name is a hexadecimal
- * bit mask over the sorted names, so a task needs only one counter per prefix.
+ * The prefixes of the counters that report which names a task has read. The rest of the counter's
+ * name is a hexadecimal bit mask over the sorted names, so a task needs only one counter per
+ * prefix.
  */
 const MASK_PREFIXES = {
   parameters: 'lisping.parameters_read.',
@@ -248,7 +274,10 @@ export function unreadNames(
 
 // From a task to the driver: warnings
 
-/** The prefix of a counter that carries a warning. The kind, a space, and the first occurrence as JSON follow. */
+/**
+ * The prefix of a counter that carries a warning. The kind, a space, and the first occurrence as
+ * JSON follow.
+ */
 const WARNING_PREFIX = 'lisping.warning.';
 const WARNING_LENGTH_MAX = 1_000;
 
@@ -277,7 +306,8 @@ export function warningsIn(counters: Counters): Warning[] {
     const { code, summary, hint: usualHint } = warningEntry(kind);
     const sample = name.slice(WARNING_PREFIX.length + kind.length + 1);
     const [message, hint = usualHint] = parseSample(sample);
-    // Each task repeats a warning about the whole run, and the number of tasks means nothing to the user.
+    // Each task repeats a warning about the whole run, and the number of tasks means nothing to the
+    // user.
     const count = isAboutWholeRun(code) ? 1 : total;
     if (message === undefined) return [{ code, message: summary, hint, count, isSummary: true }];
     return [{ code, message, hint, count }];
@@ -285,8 +315,8 @@ export function warningsIn(counters: Counters): Warning[] {
 }
 
 /**
- * Parses the message and hint in the name of a warning's counter. Returns an empty array if the JSON is missing or
- * malformed, as when it was dropped in transit or comes from a faulty peer.
+ * Parses the message and hint in the name of a warning's counter. Returns an empty array if the
+ * JSON is missing or malformed, as when it was dropped in transit or comes from a faulty peer.
  */
 function parseSample(sample: string): string[] {
   try {

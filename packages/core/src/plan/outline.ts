@@ -12,7 +12,10 @@ import { mainPassesOf, passAt, type CompiledProgram, type PartitionFilter } from
 
 /** What the driver needs to know about a program. */
 export interface ProgramOutline extends Pick<CompiledProgram, 'kind' | 'facts'> {
-  /** The main passes, in order. An auxiliary pass is nested in the outline of the main pass that it serves. */
+  /**
+   * The main passes, in order. An auxiliary pass is nested in the outline of the main pass that it
+   * serves.
+   */
   readonly passes: readonly PassOutline[];
 }
 
@@ -32,7 +35,10 @@ export interface PassOutline
     readonly hasPartitioner: boolean;
     readonly sortsValues: boolean;
   };
-  /** The format of the files that the pass writes. If its parts are archives, the format of the archived files. */
+  /**
+   * The format of the files that the pass writes. If its parts are archives, the format of the
+   * archived files.
+   */
   readonly fileFormat: FileFormatOutline;
   readonly fileSchema: FileSchema;
   readonly hasReduce: boolean;
@@ -43,7 +49,10 @@ export interface PassOutline
   readonly header: string;
 }
 
-/** Describes an output file. `header`, `quote` and `escape` are as in `PartFormatter`, the rest as in `OutputFormat`. */
+/**
+ * Describes an output file. `header`, `quote` and `escape` are as in `PartFormatter`, the rest as
+ * in `OutputFormat`.
+ */
 export type FileFormatOutline =
   | {
       readonly kind: 'text';
@@ -58,11 +67,13 @@ export interface InputOutline {
   readonly origin: Origin | null;
   readonly alternative?: InputAlternative | undefined;
   /**
-   * How a file can be split: not at all (`none`), at any offset (`bytes`), by the input format's `planSplits`
-   * (`format`), or by its `csv.scanSplits` or else tentatively at any offset (`scan`).
+   * How a file can be split: not at all (`none`), at any offset (`bytes`), by the input format's
+   * `planSplits` (`format`), or by its `csv.scanSplits` or else tentatively at any offset (`scan`).
    */
   readonly splitting: 'none' | 'bytes' | 'format' | 'scan';
-  /** The reasons why a CSV file cannot be split at an arbitrary offset. Present only for `csv()`. */
+  /**
+   * The reasons why a CSV file cannot be split at an arbitrary offset. Present only for `csv()`.
+   */
   readonly csvObstacles?: readonly SplitObstacle[] | undefined;
   /** The options on which the scan of a CSV file depends. */
   readonly csvDialect?: string | undefined;
@@ -72,7 +83,9 @@ export interface InputOutline {
   readonly hasPartitions?: boolean;
   /** Present if the program has a `PartitionFilter` for this input. */
   readonly partitionFilter?: Pick<PartitionFilter, 'comparedColumns'> | undefined;
-  /** True if the format can parse lines that another reader, such as Hadoop's, has already split. */
+  /**
+   * True if the format can parse lines that another reader, such as Hadoop's, has already split.
+   */
   readonly acceptsLines?: boolean;
   /** True if the format parses text into columns, as CSV and JSON Lines do. */
   readonly parsesColumns?: boolean;
@@ -142,7 +155,8 @@ export function outlinePass(
       compressionRatio: input?.compressionRatio,
       hasPartitions: kind === 'dataset' || Boolean(input?.table?.select),
       partitionFilter: filter && { comparedColumns: filter.comparedColumns },
-      acceptsLines: input === null || input.openNumbered !== undefined, // true of the default formats
+      // True of the default formats.
+      acceptsLines: input === null || input.openNumbered !== undefined,
       hasHeader: input?.headerLength !== undefined,
       hiveColumns: input?.hiveColumns,
       parsesColumns: input !== null && ['csv', 'json', 'jsonLines'].includes(input.name),

@@ -1,11 +1,14 @@
 // What the driver and a dataset program tell each other about the parts of an output (ADR 71).
 
 /**
- * The auxiliary passes that replace an output pass if the output needs one more shuffle to get the right number of
- * parts. `Pass` is the index of a pass, or its outline.
+ * The auxiliary passes that replace an output pass if the output needs one more shuffle to get the
+ * right number of parts. `Pass` is the index of a pass, or its outline.
  */
 export interface FinalShuffle<Pass = number> {
-  /** Does the work of the replaced pass, and stores the rows. Null if the map tasks of `write` do that work. */
+  /**
+   * Does the work of the replaced pass, and stores the rows. Null if the map tasks of `write` do
+   * that work.
+   */
   readonly store: Pass | null;
   /** Shuffles the rows into any number of parts. */
   readonly write: Pass;

@@ -3,8 +3,8 @@ import type { AdaptiveJoin, InputAlternative, JoinSide } from './adaptive-join.t
 import type { FinalShuffle } from './output-parts.ts';
 
 /**
- * The role of a pass. Only a `main` pass is numbered in progress reports and summaries. The others are auxiliary: each
- * serves one main pass, and the driver decides whether it runs.
+ * The role of a pass. Only a `main` pass is numbered in progress reports and summaries. The others
+ * are auxiliary: each serves one main pass, and the driver decides whether it runs.
  *
  * - `trial` tries to store one side of a join, for a broadcast or a filter.
  * - `merge` merges the many parts of such a side for a broadcast.
@@ -18,8 +18,8 @@ export type PassRole =
   'main' | 'trial' | 'merge' | 'filter' | 'sample' | 'stand-in' | 'store' | 'final-shuffle';
 
 /**
- * Returns true if a pass is a main pass, or does its work. The other roles only prepare that work, or repartition its
- * result.
+ * Returns true if a pass is a main pass, or does its work. The other roles only prepare that work,
+ * or repartition its result.
  */
 export function doesMainWork({ role }: { readonly role: PassRole }): boolean {
   return role === 'main' || role === 'stand-in' || role === 'store';
@@ -30,19 +30,32 @@ export interface PassLinks {
   /** The position among the passes of the program. Auxiliary passes come after all main passes. */
   readonly index: number;
   readonly role: PassRole;
-  /** The index of the main pass that an auxiliary pass serves. A main pass has its own index here. */
+  /**
+   * The index of the main pass that an auxiliary pass serves. A main pass has its own index here.
+   */
   readonly mainIndex: number;
   /** The origin of each input. */
   readonly origins: readonly Origin[];
-  /** For each input, the join choices under which it is read. Absent if all inputs are always read. */
+  /**
+   * For each input, the join choices under which it is read. Absent if all inputs are always read.
+   */
   readonly alternatives?: readonly InputAlternative[] | undefined;
   /** Present if the shuffle is a join that the driver may replace by a broadcast. */
   readonly join?: AdaptiveJoin | undefined;
-  /** Present if the pass writes an output that may need one more shuffle to get the right number of parts. */
+  /**
+   * Present if the pass writes an output that may need one more shuffle to get the right number of
+   * parts.
+   */
   readonly finalShuffle?: FinalShuffle | undefined;
-  /** For a sort: the index of the pass that samples its keys. That pass runs only if the output has several parts. */
+  /**
+   * For a sort: the index of the pass that samples its keys. That pass runs only if the output has
+   * several parts.
+   */
   readonly sample?: number | undefined;
-  /** The indexes of the passes whose output this pass reads as side files, by name. See `sideFileOfPart`. */
+  /**
+   * The indexes of the passes whose output this pass reads as side files, by name. See
+   * `sideFileOfPart`.
+   */
   readonly sideFiles: Readonly<Record<string, number>>;
   readonly destination: PassDestination;
   /** The columns whose `column=value` directories divide the output, outermost first. */
@@ -57,12 +70,20 @@ export interface PassLinks {
 export type PassDestination =
   /** Later passes read the parts. */
   | { readonly kind: 'intermediate' }
-  /** The driver reads the parts. They list the files in which an `--update` changes rows, by their paths in the table. */
+  /**
+   * The driver reads the parts. They list the files in which an `--update` changes rows, by their
+   * paths in the table.
+   */
   | { readonly kind: 'search' }
-  /** The parts are committed to `directory`, which is relative to the run's output: '' is the root. */
+  /**
+   * The parts are committed to `directory`, which is relative to the run's output: '' is the root.
+   */
   | { readonly kind: 'output'; readonly directory: string };
 
-/** Where a pass gets one of its inputs: from the run's input with this name, or from an earlier pass. */
+/**
+ * Where a pass gets one of its inputs: from the run's input with this name, or from an earlier
+ * pass.
+ */
 export type Origin =
   | {
       readonly input: string;
@@ -73,19 +94,25 @@ export type Origin =
   | {
       readonly pass: number;
       /**
-       * For a loop variable: the loop's `next` pass. From the second round on, the input is the output of `next` in the
-       * previous round, instead of the output of `pass`.
+       * For a loop variable: the loop's `next` pass. From the second round on, the input is the
+       * output of `next` in the previous round, instead of the output of `pass`.
        */
       readonly carried?: number;
       readonly input?: undefined;
     };
 
-/** A loop, which repeats the passes from index `first` through the pass that lists the loop in its `loops`. */
+/**
+ * A loop, which repeats the passes from index `first` through the pass that lists the loop in its
+ * `loops`.
+ */
 export interface PassLoop {
   readonly first: number;
   /** The pass whose output the next round receives. */
   readonly next: number;
-  /** The pass whose empty output means that the loop has converged. If null, the loop runs all `rounds`. */
+  /**
+   * The pass whose empty output means that the loop has converged. If null, the loop runs all
+   * `rounds`.
+   */
   readonly changes: number | null;
   readonly rounds: number;
   /** The stack trace of the call that defined the loop. */
@@ -100,7 +127,10 @@ export interface OperatorRef {
   readonly site: string;
   /** The index of the pass whose output the operator holds in memory. */
   readonly side?: number | undefined;
-  /** For a `read` that supports column pruning: the call that prevents pruning by using all columns, if any. */
+  /**
+   * For a `read` that supports column pruning: the call that prevents pruning by using all columns,
+   * if any.
+   */
   readonly needsAllColumns?: Pick<OperatorRef, 'text' | 'site'> | undefined;
 }
 
@@ -135,19 +165,27 @@ export interface PassChains {
 /** The operators that a pass was compiled from. */
 export interface PassOperators {
   /**
-   * The map-side operators of each input. The list is empty for an input that is read only if a join is broadcast. The
-   * synthetic input that seeds a global aggregate has no list.
+   * The map-side operators of each input. The list is empty for an input that is read only if a
+   * join is broadcast. The synthetic input that seeds a global aggregate has no list.
    */
   readonly inputs: readonly (readonly OperatorRef[])[];
   /** The reduce-side operators, starting with the shuffle. Empty if the pass is map-only. */
   readonly reduce: readonly OperatorRef[];
-  /** The indexes in `ProgramFacts.operators` of the operators whose rows the pass counts, by their positions. */
+  /**
+   * The indexes in `ProgramFacts.operators` of the operators whose rows the pass counts, by their
+   * positions.
+   */
   readonly counted: readonly number[];
-  /** The steps under every join strategy, from which the summary of a run lists those that have run. */
+  /**
+   * The steps under every join strategy, from which the summary of a run lists those that have run.
+   */
   readonly chains: PassChains;
   /** The broadcast joins among the counted operators. */
   readonly broadcasts: readonly CountedBroadcast[];
-  /** True if the shuffle groups rows by a user-defined key, as `aggregate`, `distinct` and `flatMapGroups` do. */
+  /**
+   * True if the shuffle groups rows by a user-defined key, as `aggregate`, `distinct` and
+   * `flatMapGroups` do.
+   */
   readonly groupsByKey: boolean;
   /** The name of the output format, or null if the pass is intermediate. */
   readonly format: string | null;

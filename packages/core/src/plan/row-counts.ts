@@ -1,5 +1,5 @@
-// The rows into and out of the operators of a dataset (ADR 88). A task reports them as counters, which name an operator by
-// its position among the counted operators of its pass.
+// The rows into and out of the operators of a dataset (ADR 88). A task reports them as counters,
+// which name an operator by its position among the counted operators of its pass.
 //
 // For example, `lisping.rows.2.out` counts the rows that leave the third counted operator.
 import type { SourceRef } from '../errors/lisping-error.ts';
@@ -13,7 +13,10 @@ export interface ProgramOperator {
   readonly site: string;
   /** The place of that call. Present once the host of a job file has looked it up. */
   readonly where?: SourceRef | undefined;
-  /** For a join: the names of the datasets whose unmatched rows matter. That is always the first, and may be the second. */
+  /**
+   * For a join: the names of the datasets whose unmatched rows matter. That is always the first,
+   * and may be the second.
+   */
   readonly sides?: readonly string[];
   /** True if a `maxRejected` limits its rejected rows. */
   readonly hasLimit?: boolean;
@@ -27,13 +30,19 @@ export class RowCounts {
   rejected = 0;
   /** The rows of the first dataset of a join that have a match. */
   matched = 0;
-  /** 1 if the task has built a broadcast table of the first dataset. The sum over a pass says how often its rows were counted. */
+  /**
+   * 1 if the task has built a broadcast table of the first dataset. The sum over a pass says how
+   * often its rows were counted.
+   */
   builds = 0;
   /** The next three counts are the same for the second dataset of a join. */
   secondIn = 0;
   secondMatched = 0;
   secondBuilds = 0;
-  /** The rows that a reader of Parquet or ORC has dropped for several operators at once, one of which is this. The other counts lack them. */
+  /**
+   * The rows that a reader of Parquet or ORC has dropped for several operators at once, one of
+   * which is this. The other counts lack them.
+   */
   droppedEarly = 0;
 }
 
@@ -64,8 +73,9 @@ export function rowCountsIn(counters: Counters, position: number): RowCounts | n
 }
 
 /**
- * Fits a task's row counters into Hadoop's limit on counters. It keeps at most `room` of them, and only those of the first
- * `operatorsMax` operators. If it leaves out any, one more counter names the first operator whose counts are lost.
+ * Fits a task's row counters into Hadoop's limit on counters. It keeps at most `room` of them, and
+ * only those of the first `operatorsMax` operators. If it leaves out any, one more counter names
+ * the first operator whose counts are lost.
  */
 export function limitRowCounters(counters: Counters, room: number, operatorsMax: number): Counters {
   const positionOf = (name: string): number => Number.parseInt(name.slice(PREFIX.length), 10);

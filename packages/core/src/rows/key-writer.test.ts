@@ -50,7 +50,9 @@ const { key } = fc.letrec((tie) => ({
   ),
 }));
 
-/** Integers around a power of two, where doubles become sparse or end, as bigints and as numbers. */
+/**
+ * Integers around a power of two, where doubles become sparse or end, as bigints and as numbers.
+ */
 const neighbors = fc
   .tuple(fc.constantFrom(0n, 53n, 54n, 64n, 1023n, 1024n), fc.constantFrom(1n, -1n))
   .chain(([exponent, sign]) => {

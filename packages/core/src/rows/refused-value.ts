@@ -1,5 +1,6 @@
-// Names the place of a value that a row or a key cannot hold, such as `agent.vendor`. The encoders do not track where
-// they are, which would slow down every row. Instead, the row is searched for the value after an encoder has failed.
+// Names the place of a value that a row or a key cannot hold, such as `agent.vendor`. The encoders
+// do not track where they are, which would slow down every row. Instead, the row is searched for
+// the value after an encoder has failed.
 import { projectionAt, WHOLE, type Projection } from '../codec/projection.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 
@@ -22,12 +23,17 @@ export class RefusedValueError extends InvalidValueError {
   }
 }
 
-/** Adds the path within the projected part of `root` to a `RefusedValueError`. Returns any other error unchanged. */
+/**
+ * Adds the path within the projected part of `root` to a `RefusedValueError`. Returns any other
+ * error unchanged.
+ */
 export function withPath(error: unknown, root: unknown, projection: Projection = WHOLE): unknown {
   return error instanceof RefusedValueError ? error.within(root, projection) : error;
 }
 
-/** Returns how to replace a value that neither a row nor a key can hold, if there is one usual way. */
+/**
+ * Returns how to replace a value that neither a row nor a key can hold, if there is one usual way.
+ */
 export function remedyFor(value: unknown): string | undefined {
   if (value === undefined)
     return 'Use null for a missing value: add `?? null` where it is computed. If it should not be missing, check the spelling of the name that it is read from.';

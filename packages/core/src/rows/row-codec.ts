@@ -9,8 +9,8 @@ import { RowWriter, type RowWriterOptions } from './row-writer.ts';
 import { ShapeCodec } from './shapes.ts';
 
 /**
- * Encodes and decodes rows. The distinct names in `columns` take almost no space. The bytes of a row depend on that
- * list, so all tasks of a program must have the same one.
+ * Encodes and decodes rows. The distinct names in `columns` take almost no space. The bytes of a
+ * row depend on that list, so all tasks of a program must have the same one.
  *
  * @example
  * const codec = new RowCodec(['id', 'price']);
@@ -41,7 +41,10 @@ export class RowCodec {
     return new RowReader(this.#shapes, this.#accelerators);
   }
 
-  /** Creates a reader for rows in any order. It does not decode the text of the following rows in advance. */
+  /**
+   * Creates a reader for rows in any order. It does not decode the text of the following rows in
+   * advance.
+   */
   createRandomReader(): RowReader {
     const { decodeLatin1: _, ...accelerators } = this.#accelerators;
     return new RowReader(this.#shapes, accelerators);
@@ -52,7 +55,10 @@ export class RowCodec {
     return this.#reader.read(block, start, keyString);
   }
 
-  /** Returns an encoded row as a line without its line break. @throws `LISPING_E_VALUE` for an invalid row. */
+  /**
+   * Returns an encoded row as a line without its line break. @throws `LISPING_E_VALUE` for an
+   * invalid row.
+   */
   toText(row: unknown): string {
     const { decode = decodeUtf8 } = this.#accelerators;
     const out = this.#scratch;
@@ -75,7 +81,9 @@ export class RowCodec {
     return this.#reader.read({ bytes, view, text: latin1, textStart: 0 }, 0);
   }
 
-  /** Returns the codec for the values of a shuffle. `restate` replaces the error for an invalid row. */
+  /**
+   * Returns the codec for the values of a shuffle. `restate` replaces the error for an invalid row.
+   */
   forValues(restate: (error: unknown) => unknown = (error) => error): BuiltInCodec<unknown> {
     const writer = this.createWriter();
     const write = (out: ByteWriter, row: unknown): void => {

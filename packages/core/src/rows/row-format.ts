@@ -1,6 +1,6 @@
-// The encoding of rows in shuffles, between passes and in broadcasts (ADR 79). It is UTF-8 without a byte
-// below 0x10, so a row is a line that needs no escaping on any host. A value is a tag and its content. A
-// digit is a character from 0x40 to 0x7f, and holds 6 bits.
+// The encoding of rows in shuffles, between passes and in broadcasts (ADR 79). It is UTF-8 without
+// a byte below 0x10, so a row is a line that needs no escaping on any host. A value is a tag and
+// its content. A digit is a character from 0x40 to 0x7f, and holds 6 bits.
 //
 //   ! " #  null, false, true            (  an array: its items, and END
 //   $      0 to 2^18: 3 digits          )  an object: its values, END, and its shape (shapes.ts)
@@ -9,11 +9,11 @@
 //   '      a string (strings.ts)        ,  a bigint: an integer
 //   /      the string of the row's key  -  bytes: their count as a number, and 4 digits for every 3
 //
-// An integer is a number if it is safe. Otherwise it is `.`, its lowest 42 bits as a number, and the integer
-// of its other bits.
+// An integer is a number if it is safe. Otherwise it is `.`, its lowest 42 bits as a number, and
+// the integer of its other bits.
 //
-// The bytes of a row depend only on the row and on the program, never on what a task has written before.
-// That lets them break ties alike on every host.
+// The bytes of a row depend only on the row and on the program, never on what a task has written
+// before. That lets them break ties alike on every host.
 import type { Decoder } from '../bytes/utf8-decode.ts';
 import type { Encoder } from '../bytes/utf8-encode.ts';
 

@@ -1,9 +1,10 @@
-// The shape of an object is the list of its property names. It is encoded as its items and END. An item is
-// a name as a string, or a run of consecutive columns of the program's schemas as one small number. So the
-// shape of a table's row takes a few bytes, and no dictionary has to travel with the rows.
+// The shape of an object is the list of its property names. It is encoded as its items and END. An
+// item is a name as a string, or a run of consecutive columns of the program's schemas as one small
+// number. So the shape of a table's row takes a few bytes, and no dictionary has to travel with the
+// rows.
 //
-// For example, with the columns `id`, `day` and `price`, the shape of `{ day, price, note }` has two items: the run of
-// 2 columns from column 1, and the string 'note'.
+// For example, with the columns `id`, `day` and `price`, the shape of `{ day, price, note }` has
+// two items: the run of 2 columns from column 1, and the string 'note'.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import type { Block } from '../codec/codec.ts';
@@ -16,7 +17,10 @@ import { unescapeString, writeEscapedString } from './strings.ts';
 const RUN_LIMIT = 64;
 /** Further columns are written by name, since a run must be a small number. */
 const NUMBERED_COLUMNS_MAX = SMALL_LIMIT / RUN_LIMIT;
-/** Bounds the shapes that a reader or a writer remembers. Objects that are used as maps have any number. */
+/**
+ * Bounds the shapes that a reader or a writer remembers. Objects that are used as maps have any
+ * number.
+ */
 export const SHAPES_MAX = 4096;
 const RECENT_SHAPES = 256;
 /** Generating code for a shape takes as long as building this many objects without it. */

@@ -1,12 +1,14 @@
-// The encoding of a string in a row or a key: `'`, its UTF-8, and END. Such bytes sort in the order of the
-// code points. A character up to ESCAPE becomes ESCAPE and a printable character. A lone surrogate, which UTF-8
-// cannot hold, becomes ESCAPE, `~` and four hexadecimal digits.
+// The encoding of a string in a row or a key: `'`, its UTF-8, and END. Such bytes sort in the order
+// of the code points. A character up to ESCAPE becomes ESCAPE and a printable character. A lone
+// surrogate, which UTF-8 cannot hold, becomes ESCAPE, `~` and four hexadecimal digits.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
 import { writeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
 import { DIGIT_ZERO, END, STRING } from './row-format.ts';
 
 const ESCAPE = '\x11';
-/** 0x12 is the smallest byte that needs no escape. It is repeated here, to test four bytes at once. */
+/**
+ * 0x12 is the smallest byte that needs no escape. It is repeated here, to test four bytes at once.
+ */
 const PLAIN_MIN = 0x1212_1212;
 const HIGH_BITS = 0x8080_8080;
 /** For shorter strings, a call into native code costs more than it saves. */
@@ -18,7 +20,10 @@ const NEEDS_ESCAPE = /[\0-\x11\p{Surrogate}]/gu;
 const ESCAPED = /\x11(?:~([\da-f]{4})|.)/g;
 /* oxlint-enable no-control-regex */
 
-/** Appends a string if it is ASCII that needs no escape. Otherwise, appends nothing and returns false. */
+/**
+ * Appends a string if it is ASCII that needs no escape. Otherwise, appends nothing and returns
+ * false.
+ */
 export function writePlainString(out: ByteWriter, text: string, encode?: Encoder): boolean {
   const { length } = text;
   out.reserve(3 * length + 2);
@@ -28,7 +33,8 @@ export function writePlainString(out: ByteWriter, text: string, encode?: Encoder
     let seen = 0;
     for (let at = 0; at < length; at++) {
       const unit = text.charCodeAt(at);
-      // A unit beyond ASCII has a bit above the lowest seven. So has the difference if it is negative.
+      // A unit beyond ASCII has a bit above the lowest seven. So has the difference if it is
+      // negative.
       seen |= unit | (unit - (PLAIN_MIN & 0xff));
       bytes[start + at] = unit;
     }
@@ -80,8 +86,9 @@ function isPlain(view: DataView, start: number, end: number): boolean {
 }
 
 /**
- * Tests four bytes at once. Returns 0 if all are ASCII and need no escape. Otherwise the lowest set bit marks the first
- * other byte: a non-ASCII byte has its high bit set already, and the subtraction sets it in one that is too small.
+ * Tests four bytes at once. Returns 0 if all are ASCII and need no escape. Otherwise the lowest set
+ * bit marks the first other byte: a non-ASCII byte has its high bit set already, and the
+ * subtraction sets it in one that is too small.
  */
 function specialBits(word: number): number {
   return ((word - PLAIN_MIN) | word) & HIGH_BITS;

@@ -1,5 +1,6 @@
-// The counters of one attempt. They count toward the job only if the attempt is committed.
-// A sum keeps only the first description of each kind of warning, so its size does not grow with the number of tasks.
+// The counters of one attempt. They count toward the job only if the attempt is committed. A sum
+// keeps only the first description of each kind of warning, so its size does not grow with the
+// number of tasks.
 import type { DescribeWarning, WarningKind } from '../errors/warnings.ts';
 import {
   counterOf,

@@ -221,7 +221,8 @@ test('a reduce task merges only its surplus segments on disk', () => {
     ).spilled;
   expect(spilled(128)).toBe(0);
   const framing = 10; // the header, the flag, and the padding of `spillCodec`
-  expect(spilled(130)).toBe(framing + 3 * (totalLength(segment!.runs) - framing)); // one block header
+  // One block header.
+  expect(spilled(130)).toBe(framing + 3 * (totalLength(segment!.runs) - framing));
 });
 
 test('a large group streams through combine and reduce', () => {

@@ -33,7 +33,10 @@ export function rejectArrayUse(prototype: object, what: string, name: string): v
   Object.setPrototypeOf(prototype, last);
 }
 
-/** Also rejects `Object.keys` and `{ ...values }`. A proxy is slow, so only a task's first key gets one. */
+/**
+ * Also rejects `Object.keys` and `{ ...values }`. A proxy is slow, so only a task's first key gets
+ * one.
+ */
 export function rejectEnumeration<T extends object>(values: T): T {
   return new Proxy(values, {
     ownKeys() {

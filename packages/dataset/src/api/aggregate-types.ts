@@ -20,15 +20,24 @@ export interface Aggregator<R> {
 }
 
 export type Aggregates = Record<string, Aggregator<unknown>>;
-/** The columns that a group's key gives to its row. A key of the type `Key` may be an object, and then gives no `key`. */
+/**
+ * The columns that a group's key gives to its row. A key of the type `Key` may be an object, and
+ * then gives no `key`.
+ */
 export type KeyColumns<K> = [K] extends [Scalar | readonly Key[]]
   ? { key: K }
   : [Key] extends [K]
     ? { key: Scalar | readonly Key[] | undefined }
     : K;
-/** Rejects an aggregate that has the name of a key column. The string appears in the compiler's error. */
+/**
+ * Rejects an aggregate that has the name of a key column. The string appears in the compiler's
+ * error.
+ */
 export type Unused<K> = { [N in keyof K]?: 'This name is already a column of the key' };
-/** A row of the result of `aggregate()`: the key columns `K`, and the value of each aggregate in `A`. */
+/**
+ * A row of the result of `aggregate()`: the key columns `K`, and the value of each aggregate in
+ * `A`.
+ */
 export type Results<K, A> = {
   [N in keyof K | keyof A]: N extends keyof K
     ? K[N]
@@ -38,12 +47,16 @@ export type Results<K, A> = {
 } & {};
 
 /**
- * The type of a sum of `V`. Null becomes 0, the sum of no values. If `decimal(0)` is passed as `Zero`, it is Decimal.
+ * The type of a sum of `V`. Null becomes 0, the sum of no values. If `decimal(0)` is passed as
+ * `Zero`, it is Decimal.
  */
 export type SumOf<V, Zero> = [Zero] extends [never] ? Total<V> : Decimal;
 type Total<V> = V extends null | 0 ? 0 : V extends number ? number : V extends bigint ? bigint : V;
 
-/** A number or null. The name of a column of Decimals or bigints is listed in the error, followed by the `Remedy`. */
+/**
+ * A number or null. The name of a column of Decimals or bigints is listed in the error, followed by
+ * the `Remedy`.
+ */
 type NumberValue<T, Remedy extends string> = Listed<
   Value<T, number | null> | `${Column<T, bigint | Decimal | null>} ${Remedy}`
 >;
@@ -68,11 +81,13 @@ export interface Aggregators<T, Empty> {
    */
   count(where?: (row: T) => boolean): Aggregator<number>;
   /**
-   * The exact sum, in the type of the values, or the number 0 if there are none. A sum of fractional
-   * numbers is rounded once. A sum of safe integers that would be rounded fails the run with `LISPING_E_SUM`. NaN and
-   * infinities fail it with `LISPING_E_VALUE`. Safe integers may be mixed with bigints and Decimals.
+   * The exact sum, in the type of the values, or the number 0 if there are none. A sum of
+   * fractional numbers is rounded once. A sum of safe integers that would be rounded fails the run
+   * with `LISPING_E_SUM`. NaN and infinities fail it with `LISPING_E_VALUE`. Safe integers may be
+   * mixed with bigints and Decimals.
    *
-   * For Decimals, pass `decimal(0)` as `zero`. The sum is then always a Decimal, also if there are no values.
+   * For Decimals, pass `decimal(0)` as `zero`. The sum is then always a Decimal, also if there are
+   * no values.
    *
    * @example
    * fromRows([{ x: decimal('0.1') }, { x: decimal('0.2') }]).aggregate((a) => ({ total: a.sum('x', decimal(0)) }));
@@ -83,8 +98,8 @@ export interface Aggregators<T, Empty> {
     zero?: Zero,
   ): Aggregator<SumOf<TypeOf<T, V> | Empty, Zero>>;
   /**
-   * With `places`, it is the exact sum of Decimals, bigints or safe integers, divided by their count and rounded to `places` digits as by
-   * `dividedBy`. It is null if there are none.
+   * With `places`, it is the exact sum of Decimals, bigints or safe integers, divided by their
+   * count and rounded to `places` digits as by `dividedBy`. It is null if there are none.
    *
    * @example
    * fromRows([{ x: 1 }, { x: 2 }, { x: 2 }]).aggregate((a) => ({ mean: a.mean('x', 2) }));
@@ -110,8 +125,8 @@ export interface Aggregators<T, Empty> {
     value: V,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
   /**
-   * The standard deviation of a sample, or null for fewer than two values. It is computed exactly and then rounded, so it
-   * stays accurate for large values that differ little.
+   * The standard deviation of a sample, or null for fewer than two values. It is computed exactly
+   * and then rounded, so it stays accurate for large values that differ little.
    *
    * @example
    * fromRows([{ x: 2 }, { x: 5 }, { x: 8 }]).aggregate((a) => ({ spread: a.stddev('x') }));
@@ -119,8 +134,8 @@ export interface Aggregators<T, Empty> {
    */
   stddev<V extends Value<T, Numeric | null>>(value: V): Aggregator<number | null>;
   /**
-   * The values as an array, sorted as keys are, with duplicates. Those of one group must fit in memory, or the run fails with
-   * `LISPING_E_GROUP_MEMORY`. For whole rows, use `first`.
+   * The values as an array, sorted as keys are, with duplicates. Those of one group must fit in
+   * memory, or the run fails with `LISPING_E_GROUP_MEMORY`. For whole rows, use `first`.
    *
    * @example
    * fromRows([{ x: 8 }, { x: 5 }, { x: null }, { x: 5 }]).aggregate((a) => ({ all: a.collect('x') }));
@@ -144,8 +159,8 @@ export interface Aggregators<T, Empty> {
    */
   max<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /**
-   * The number of distinct values, which are equal as keys are. Those of one group must fit in memory, or the run
-   * fails with `LISPING_E_GROUP_MEMORY`.
+   * The number of distinct values, which are equal as keys are. Those of one group must fit in
+   * memory, or the run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
    * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ n: a.countDistinct('x') }));
@@ -153,8 +168,8 @@ export interface Aggregators<T, Empty> {
    */
   countDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
   /**
-   * An estimate of `countDistinct` from a HyperLogLog sketch of at most 16 KiB. The standard error is 0.8%, so
-   * 99 of 100 results are within 2.1%. Up to 1,024 distinct values are counted exactly.
+   * An estimate of `countDistinct` from a HyperLogLog sketch of at most 16 KiB. The standard error
+   * is 0.8%, so 99 of 100 results are within 2.1%. Up to 1,024 distinct values are counted exactly.
    *
    * @example
    * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }]).aggregate((a) => ({ n: a.approxCountDistinct('x') }));
@@ -162,9 +177,9 @@ export interface Aggregators<T, Empty> {
    */
   approxCountDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
   /**
-   * The value below which the share `q` of the numbers lie, or null if there are none. 0.5 gives the median. Between
-   * two values it interpolates, as `quantile_cont` does in DuckDB. The numbers of one group must fit in memory, or
-   * the run fails with `LISPING_E_GROUP_MEMORY`.
+   * The value below which the share `q` of the numbers lie, or null if there are none. 0.5 gives
+   * the median. Between two values it interpolates, as `quantile_cont` does in DuckDB. The numbers
+   * of one group must fit in memory, or the run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
    * fromRows([{ x: 1 }, { x: 2 }, { x: 3 }, { x: 90 }]).aggregate((a) => ({ median: a.quantile('x', 0.5) }));
@@ -175,8 +190,8 @@ export interface Aggregators<T, Empty> {
     q: number,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
   /**
-   * An estimate of `quantile` from a DDSketch. Each of the two values between which it interpolates is within 0.8%
-   * of the true one. The smallest and the largest value are exact.
+   * An estimate of `quantile` from a DDSketch. Each of the two values between which it interpolates
+   * is within 0.8% of the true one. The smallest and the largest value are exact.
    *
    * @example
    * fromRows([{ x: 1 }, { x: 50 }, { x: 90 }]).aggregate((a) => ({ median: a.approxQuantile('x', 0.5) }));
@@ -195,8 +210,9 @@ export interface Aggregators<T, Empty> {
    */
   first<O extends Order<T>>(n: number, ...order: O): Aggregator<T[]>;
   /**
-   * A fold of your own, such as a sketch. Its accumulator must be a valid row. `add` and `merge` may modify their
-   * first argument. The order and grouping of rows must not matter, which `lisping check` tests.
+   * A fold of your own, such as a sketch. Its accumulator must be a valid row. `add` and `merge`
+   * may modify their first argument. The order and grouping of rows must not matter, which
+   * `lisping check` tests.
    *
    * @example
    * fromRows(['to', 'question']).aggregate((a) => ({

@@ -15,15 +15,23 @@ export interface JobContext {
   parameter(this: void, name: string, fallback?: string): string;
 }
 
-/** The last argument of the function of `map`, `updateWhere`, `deleteWhere`, `tryMap`, `flatMap`, `filter` and `flatMapGroups`. A side file needs it too. */
+/**
+ * The last argument of the function of `map`, `updateWhere`, `deleteWhere`, `tryMap`, `flatMap`,
+ * `filter` and `flatMapGroups`. A side file needs it too.
+ */
 export interface RowContext extends JobContext {
-  /** Adds the integer `n` (default 1) to a counter. A row counts once, even if it is computed twice. */
+  /**
+   * Adds the integer `n` (default 1) to a counter. A row counts once, even if it is computed twice.
+   */
   counter(this: void, name: string, n?: number): void;
   /**
-   * The row's position. It is valid only after a `read`, through `map`, `updateWhere`, `deleteWhere`, `filter`, `dropNulls`, `flatMap`, `sample`, `select`, `drop` and the expectations.
+   * The row's position. It is valid only after a `read`, through `map`, `updateWhere`,
+   * `deleteWhere`, `filter`, `dropNulls`, `flatMap`, `sample`, `select`, `drop` and the
+   * expectations.
    *
-   * `offset` grows from each record of a file to the next, whatever the splits and filters. In a text file, it counts the bytes before
-   * the record, after decompression. In a binary format, the records of a block divide its bytes equally, so it may have a fraction.
+   * `offset` grows from each record of a file to the next, whatever the splits and filters. In a
+   * text file, it counts the bytes before the record, after decompression. In a binary format, the
+   * records of a block divide its bytes equally, so it may have a fraction.
    */
   readonly input: { readonly file: string; readonly offset: number };
 }

@@ -5,9 +5,9 @@ export type Numeric = number | bigint | Decimal;
 export type Scalar = string | Numeric | boolean | Date | null;
 
 /**
- * Keys compare by value: numbers, bigints and Decimals by their exact values, so 1 equals 1n, strings by
- * their UTF-8 bytes, arrays by element, and null first. Plain objects are equal if their fields are, in any
- * order, and cannot be sorted. Other types never equal each other, so 1 is not
+ * Keys compare by value: numbers, bigints and Decimals by their exact values, so 1 equals 1n,
+ * strings by their UTF-8 bytes, arrays by element, and null first. Plain objects are equal if their
+ * fields are, in any order, and cannot be sorted. Other types never equal each other, so 1 is not
  * '1'. NaN, an invalid Date and undefined are errors.
  */
 export type Key = Scalar | readonly [] | readonly Key[] | { readonly [field: string]: Key };
@@ -20,23 +20,27 @@ export type Listed<Union> = [Union][0];
 /**
  * The names of the columns that hold a `V`. Only objects have columns: the pairs of a join do not.
  *
- * In a generic function, TypeScript defers a conditional type. It does evaluate a distributive one with the
- * constraint of its parameter if that is the operand of `keyof` or of an index. So these types have that form.
+ * In a generic function, TypeScript defers a conditional type. It does evaluate a distributive one
+ * with the constraint of its parameter if that is the operand of `keyof` or of an index. So these
+ * types have that form.
  */
 export type Column<T, V = Key> = Listed<keyof ColumnsOf<T, V> & string>;
 type ColumnsOf<T, V> = T extends Scalar | readonly unknown[]
   ? {}
   : { [C in keyof T & string as NameOf<C, T[C], V> | GenericNameOf<C, T[C], V>]: unknown };
 /**
- * The name `C` if its column holds a `V`. For a column that may also be undefined, it is a sentence instead, which the
- * compiler shows among the valid names when it rejects `C`.
+ * The name `C` if its column holds a `V`. For a column that may also be undefined, it is a sentence
+ * instead, which the compiler shows among the valid names when it rejects `C`.
  */
 type NameOf<C extends string, Actual, V> = [Actual] extends [V]
   ? C
   : [Actual] extends [V | undefined]
     ? `${C} may be undefined: use ?? null`
     : never;
-/** Like `NameOf`, but it also resolves for a column whose own type is generic, as in `{ id: T['id'] }`. */
+/**
+ * Like `NameOf`, but it also resolves for a column whose own type is generic, as in
+ * `{ id: T['id'] }`.
+ */
 type GenericNameOf<C extends string, Actual, V> = C &
   keyof (Actual extends V ? Record<C, unknown> : {});
 
@@ -47,14 +51,19 @@ export type TypeOf<T, S> = S extends string
   : S extends (row: never) => infer V
     ? V
     : { [I in keyof S]: T[S[I] & keyof T] };
-/** The other side of a join must give a key of the same shape as `K` gives for `T`. Any part may be null. */
+/**
+ * The other side of a join must give a key of the same shape as `K` gives for `T`. Any part may be
+ * null.
+ */
 export type OtherKey<U, T, K> = (T extends unknown
   ? { key: SameKey<U, TypeOf<T, K>> }
   : never)['key'];
 type SameKey<U, K> = [K] extends [Scalar]
   ? Column<U, Like<K>> | ((row: U) => Like<K>)
   : Value<U, Like<K>> | SameColumns<U, K> | ArrayColumn<U, K>;
-/** The columns that hold an array with the items of `K`, and whose length TypeScript does not know. */
+/**
+ * The columns that hold an array with the items of `K`, and whose length TypeScript does not know.
+ */
 type ArrayColumn<U, K> = K extends readonly (infer Item)[]
   ? OfAnyLength<U, Column<U, readonly (Widen<Item> | null)[] | null>>
   : never;

@@ -13,9 +13,10 @@ type Added<U, C> = C extends readonly string[]
   : { -readonly [N in keyof C]: U[C[N] & keyof U] };
 
 /**
- * Checks that the rows `T` do not already have the columns that `C` adds. It is `unknown` if they do not, and otherwise
- * a sentence that appears in the compiler's error. After a misspelled column, TypeScript infers the whole constraint
- * for `C`. The check is then skipped, so that the error is about the spelling.
+ * Checks that the rows `T` do not already have the columns that `C` adds. It is `unknown` if they
+ * do not, and otherwise a sentence that appears in the compiler's error. After a misspelled column,
+ * TypeScript infers the whole constraint for `C`. The check is then skipped, so that the error is
+ * about the spelling.
  */
 export type FreeNames<T, U, C> = (T extends readonly unknown[]
   ? { verdict: 'The row must be an object: map() the pairs of a join first' }
@@ -25,7 +26,10 @@ export type FreeNames<T, U, C> = (T extends readonly unknown[]
         : Verdict<keyof T & keyof Added<U, C> & string, T, C>;
     })['verdict'];
 
-/** The error text for the `Taken` names, or `unknown`. A row with an index signature is checked only at run time. */
+/**
+ * The error text for the `Taken` names, or `unknown`. A row with an index signature is checked only
+ * at run time.
+ */
 type Verdict<Taken extends string, T, C> = [Taken] extends [never]
   ? unknown
   : string extends keyof T
@@ -50,7 +54,10 @@ export interface AsOfColumns<T, U, At> {
   at: At;
   /** The first time at which a match is valid. */
   from: Listed<Column<U, Comparable<T[At & keyof T]> | null> | SameTypeHint<At>>;
-  /** The first time at which a match is no longer valid. [default: it is valid until the next `from` of its key] */
+  /**
+   * The first time at which a match is no longer valid. [default: it is valid until the next `from`
+   * of its key]
+   */
   until?: Listed<Column<U, Comparable<T[At & keyof T]> | null> | SameTypeHint<At>>;
 }
 

@@ -1,4 +1,5 @@
-// Builds the nodes that check rows against an expectation, and that separate the rejected rows from the others.
+// Builds the nodes that check rows against an expectation, and that separate the rejected rows from
+// the others.
 import type { MethodCall } from '../logical/call.ts';
 import type { Expectation } from '../logical/expressions.ts';
 import type { Node } from '../logical/nodes.ts';
@@ -10,8 +11,8 @@ export function rejectionLimitOf(call: MethodCall, options: unknown): number | u
 }
 
 /**
- * Returns the two results of a `tryMap` or a `tryRead`. `outcomes` has a result or a rejection for each input row, and
- * `limit` is the option `maxRejected`.
+ * Returns the two results of a `tryMap` or a `tryRead`. `outcomes` has a result or a rejection for
+ * each input row, and `limit` is the option `maxRejected`.
  */
 export function separate(
   outcomes: Node,

@@ -1,4 +1,5 @@
-// Type tests: the compiler rejects a result that cannot be a row, and accepts every result that can.
+// Type tests: the compiler rejects a result that cannot be a row, and accepts every result that
+// can.
 import type { Decimal } from '@lisping/core';
 import { expectTypeOf } from 'vitest';
 import { DELETE, fromRows, type Dataset, type Key } from '../index.ts';

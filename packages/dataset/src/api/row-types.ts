@@ -1,17 +1,18 @@
-// Lets the compiler reject a result that cannot be a row. For `{ agent: { vendor: string | undefined } }`, the error
-// says "row.agent.vendor may be undefined: use ?? null". A type that leaves the answer open is accepted, and the run
-// checks the values.
+// Lets the compiler reject a result that cannot be a row. For
+// `{ agent: { vendor: string | undefined } }`, the error says "row.agent.vendor may be undefined:
+// use ?? null". A type that leaves the answer open is accepted, and the run checks the values.
 import type { Scalar } from './key-types.ts';
 
 /**
- * `unknown` if `U` can be a row, and otherwise a type that nothing has, whose text names the problem. A problem that the
- * type of the `Input` already has is ignored, since a function such as `(row) => ({ ...row })` does not cause it.
+ * `unknown` if `U` can be a row, and otherwise a type that nothing has, whose text names the
+ * problem. A problem that the type of the `Input` already has is ignored, since a function such as
+ * `(row) => ({ ...row })` does not cause it.
  */
 export type ValidRow<U, Input = never> = NoInfer<Verdict<NewProblems<U, Input>>>;
 
 /**
- * Like `ValidRow`, for a result that may never be stored. It accepts an instance of a class inside the row, as in
- * `{ words: new Set() }`, which the next step can consume.
+ * Like `ValidRow`, for a result that may never be stored. It accepts an instance of a class inside
+ * the row, as in `{ words: new Set() }`, which the next step can consume.
  */
 export type ValidIntermediateRow<U, Input> = NoInfer<
   Verdict<Exclude<NewProblems<U, Input>, NestedInstance>>
@@ -21,20 +22,24 @@ type NestedInstance = `${'.' | '[]'}${string}${IsCollection | HasMethods}`;
 type IsCollection = ' is a Set or a Map: use [...value]';
 type HasMethods = ' has methods: use a plain object with only data';
 
-/** Searches the type of the input only if the result has a problem, which saves the compiler's time. */
+/**
+ * Searches the type of the input only if the result has a problem, which saves the compiler's time.
+ */
 type NewProblems<U, Input> = [Problems<U>] extends [never]
   ? never
   : Exclude<Problems<U>, Problems<Input>>;
 
 /**
- * In a generic function the condition stays unresolved, and nothing is assignable to such a type. A property of it,
- * however, accepts what either branch accepts, which here is everything.
+ * In a generic function the condition stays unresolved, and nothing is assignable to such a type. A
+ * property of it, however, accepts what either branch accepts, which here is everything.
  */
 type Verdict<Found> = ([Found] extends [never]
   ? { verdict: unknown }
   : { verdict: InvalidRow<`row${Found & string}`> })['verdict'];
 
-/** Shows a message. A bare string would vanish from the error, since `number & 'text'` is `never`. */
+/**
+ * Shows a message. A bare string would vanish from the error, since `number & 'text'` is `never`.
+ */
 interface InvalidRow<Message> {
   readonly invalidRow: Message;
 }
@@ -43,7 +48,10 @@ interface InvalidRow<Message> {
 type DepthMax = 5;
 type Callable = (...args: never) => unknown;
 
-/** The union of the problems of a value, each after its path. `Depth` has one item for each enclosing level. */
+/**
+ * The union of the problems of a value, each after its path. `Depth` has one item for each
+ * enclosing level.
+ */
 type Problems<V, Depth extends 0[] = []> = Depth['length'] extends DepthMax
   ? never
   : unknown extends V
@@ -67,14 +75,16 @@ type ObjectProblems<V, Depth extends 0[]> = V extends readonly unknown[]
         : HasMethods;
 
 /**
- * The type of an array's items. `V[number]` includes `undefined` both for `[1, undefined]`, which holds that value, and
- * for `[1, 2?]`, whose item is just absent. `Required` leaves the first tuple as it is, which tells them apart.
+ * The type of an array's items. `V[number]` includes `undefined` both for `[1, undefined]`, which
+ * holds that value, and for `[1, 2?]`, whose item is just absent. `Required` leaves the first tuple
+ * as it is, which tells them apart.
  */
 type Item<V extends readonly unknown[]> = V extends Required<V> ? V[number] : OptionalItem<V>;
 
 /**
- * The items of an array that `Required` changes. A plain array such as `(1 | undefined)[]` really holds `undefined`, and
- * is recognized by accepting any array of its items. Anything else is a tuple with optional items.
+ * The items of an array that `Required` changes. A plain array such as `(1 | undefined)[]` really
+ * holds `undefined`, and is recognized by accepting any array of its items. Anything else is a
+ * tuple with optional items.
  */
 type OptionalItem<V extends readonly unknown[]> = V[number][] extends V
   ? V[number]
@@ -88,8 +98,8 @@ type Property<V, N extends keyof V> =
   {} extends Pick<V, N> ? Exclude<V[N], undefined | Callable> : V[N];
 
 /**
- * The names of the properties that are functions. `any` and `never` also extend `Callable`. Unlike a function they
- * extend `null` too, so the first condition excludes them.
+ * The names of the properties that are functions. `any` and `never` also extend `Callable`. Unlike
+ * a function they extend `null` too, so the first condition excludes them.
  */
 type MethodNames<V, N = Names<V>> = N extends keyof V
   ? [Property<V, N>] extends [null]

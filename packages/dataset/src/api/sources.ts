@@ -22,11 +22,13 @@ import type { ValidRow } from './row-types.ts';
 import type { Dataset as TypedDataset, RejectionOptions, Separated } from './types.ts';
 
 /**
- * The rows of the input called `name`, which `--input name=PATH` binds. A program may read it more than
- * once, also with other formats. Directories called `column=value` below the path are read too.
+ * The rows of the input called `name`, which `--input name=PATH` binds. A program may read it more
+ * than once, also with other formats. Directories called `column=value` below the path are read
+ * too.
  *
  * @throws `LISPING_E_JOB_SHAPE` unless the name consists of letters, digits, `_` and `-`.
- * `LISPING_E_FORMAT` for Parquet, ORC or Avro without a schema, and for CSV with a schema but no `header`.
+ * `LISPING_E_FORMAT` for Parquet, ORC or Avro without a schema, and for CSV with a schema but no
+ * `header`.
  * @example
  * const sales = read('sales', csv({ header: true, schema: { shop: 'string', amount: 'number' } }));
  */
@@ -35,11 +37,13 @@ export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
 }
 
 /**
- * Like `read`, but a record that cannot be parsed or does not fit the schema goes to `rejected`. A file
- * that cannot be read at all, or whose header lacks a required column, still fails the run. Each result
- * that is used reads the input, with all columns of the schema. With `maxRejected`, one more pass reads it first.
+ * Like `read`, but a record that cannot be parsed or does not fit the schema goes to `rejected`. A
+ * file that cannot be read at all, or whose header lacks a required column, still fails the run.
+ * Each result that is used reads the input, with all columns of the schema. With `maxRejected`, one
+ * more pass reads it first.
  *
- * @throws The same as `read`. The run fails with `LISPING_E_EXPECTATION` if more than `maxRejected` is rejected.
+ * @throws The same as `read`. The run fails with `LISPING_E_EXPECTATION` if more than `maxRejected`
+ * is rejected.
  * @example
  * const { rows, rejected } = tryRead('events', jsonLines({ schema: { id: 'int' } }));
  * export default outputs({ events: rows, rejected });

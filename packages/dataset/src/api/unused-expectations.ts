@@ -1,5 +1,6 @@
-// Finds the expectations whose results the program has dropped, as in the statement `sales.expect(…);`. No output
-// leads to such an expectation, so each call is noted in the `declarations()` of the job file that is being evaluated.
+// Finds the expectations whose results the program has dropped, as in the statement
+// `sales.expect(…);`. No output leads to such an expectation, so each call is noted in the
+// `declarations()` of the job file that is being evaluated.
 import { createWarning, declarations, type Warning } from '@lisping/core';
 import { describeExpectation } from '../logical/describe.ts';
 import type { Expectation } from '../logical/expressions.ts';
@@ -24,8 +25,8 @@ export function markExpectationsUsed(plan: Plan): void {
 }
 
 /**
- * Warns of each unused expectation that shares a source with `plan`. One that shares none belongs to another program, as
- * in a module of tables that several programs import.
+ * Warns of each unused expectation that shares a source with `plan`. One that shares none belongs
+ * to another program, as in a module of tables that several programs import.
  */
 export function unusedExpectationWarnings(plan: Plan): Warning[] {
   const read = sourcesOf(plan);
@@ -40,7 +41,10 @@ export function unusedExpectationWarnings(plan: Plan): Warning[] {
     );
 }
 
-/** Identifies where the rows come from: the name of each input, and the call site of each `fromRows()`. */
+/**
+ * Identifies where the rows come from: the name of each input, and the call site of each
+ * `fromRows()`.
+ */
 function sourcesOf(roots: readonly Node[]): string[] {
   return nodesOf(roots).flatMap((node) => {
     if (node.kind === 'read') return [node.name];

@@ -15,8 +15,9 @@ export interface WindowColumn<R> {
 
 export type WindowColumns = Record<string, WindowColumn<unknown>>;
 /**
- * Rejects a window column whose name the row already has. The strings appear in the compiler's error. The conditional
- * type is indexed by `names`, because TypeScript would not evaluate a bare one in a generic function.
+ * Rejects a window column whose name the row already has. The strings appear in the compiler's
+ * error. The conditional type is indexed by `names`, because TypeScript would not evaluate a bare
+ * one in a generic function.
  */
 export type NewNames<T> = (T extends readonly unknown[]
   ? { names: Record<string, 'The row must be an object: map() the pairs of a join first'> }
@@ -26,8 +27,9 @@ export type WindowResults<W> = {
 } & {};
 
 /**
- * What `window()` can add to each row of a sorted group. A `value` is the name of a column or a function of
- * the row. Rows that `sortBy` does not tell apart are in the order of their encoded bytes.
+ * What `window()` can add to each row of a sorted group. A `value` is the name of a column or a
+ * function of the row. Rows that `sortBy` does not tell apart are in the order of their encoded
+ * bytes.
  *
  * @example
  * orders.groupBy('customer').sortBy('day').window((w) => ({ n: w.rowNumber(), spent: w.sum('total') }));
@@ -67,7 +69,8 @@ export interface WindowFunctions<T> {
    */
   denseRank(): WindowColumn<number>;
   /**
-   * The value of the row that is `offset` rows earlier, or null if there is none. The default `offset` is 1.
+   * The value of the row that is `offset` rows earlier, or null if there is none. The default
+   * `offset` is 1.
    *
    * @example
    * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 8 }, { shop: 2, amount: 6 }]);
@@ -81,7 +84,8 @@ export interface WindowFunctions<T> {
     offset?: number,
   ): WindowColumn<TypeOf<T, V> | null>;
   /**
-   * The value of the row that is `offset` rows later, or null if there is none. The default `offset` is 1.
+   * The value of the row that is `offset` rows later, or null if there is none. The default
+   * `offset` is 1.
    *
    * @example
    * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 8 }, { shop: 2, amount: 6 }]);
@@ -95,8 +99,9 @@ export interface WindowFunctions<T> {
     offset?: number,
   ): WindowColumn<TypeOf<T, V> | null>;
   /**
-   * The sum over the rows up to and including this one, as exact as that of `aggregate`. Later rows with the same
-   * sort key are left out, as with `ROWS UNBOUNDED PRECEDING` in SQL. With `decimal(0)` as `zero`, it is always a Decimal.
+   * The sum over the rows up to and including this one, as exact as that of `aggregate`. Later rows
+   * with the same sort key are left out, as with `ROWS UNBOUNDED PRECEDING` in SQL. With
+   * `decimal(0)` as `zero`, it is always a Decimal.
    *
    * @example
    * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 5 }, { shop: 1, amount: 8 }]);

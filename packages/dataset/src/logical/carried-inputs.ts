@@ -1,15 +1,19 @@
-// Finds the inputs that a program carries to each of its outputs. The driver knows which input is the table that the
-// run writes, and decides from this whether the program may update that table, or append to it (ADR 91).
+// Finds the inputs that a program carries to each of its outputs. The driver knows which input is
+// the table that the run writes, and decides from this whether the program may update that table,
+// or append to it (ADR 91).
 //
-// For example, `orders.filter(isOpen).lookup(shops, …)` carries `orders`, and its `filter` may drop some of them. It
-// only consults `shops`.
+// For example, `orders.filter(isOpen).lookup(shops, …)` carries `orders`, and its `filter` may drop
+// some of them. It only consults `shops`.
 import type { CarriedInput, DroppingOperator } from '@lisping/core';
 import type { Node, Plan } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
 import { dropsRecords } from './properties.ts';
 import { nodesOf } from './traverse.ts';
 
-/** For each input whose rows reach a node: an operator that may drop them, or null if some path has none. */
+/**
+ * For each input whose rows reach a node: an operator that may drop them, or null if some path has
+ * none.
+ */
 type Droppers = Map<string, DroppingOperator | null>;
 
 /** `plan` is the plan as the API has built it. */
@@ -22,7 +26,8 @@ export function listCarriedInputs(plan: Plan): CarriedInput[] {
       if (effect === 'consults') continue;
       for (const [input, earlier] of droppers.get(parent) ?? []) {
         const dropper = earlier ?? (effect === 'drops' ? describe(node) : null);
-        // One path without a dropper is enough. Otherwise, errors name the dropper on the first path.
+        // One path without a dropper is enough. Otherwise, errors name the dropper on the first
+        // path.
         if (dropper === null || !own.has(input)) own.set(input, dropper);
       }
     }

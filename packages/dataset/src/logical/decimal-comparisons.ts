@@ -1,5 +1,6 @@
-// Finds the places where a program tests a Decimal with `===` or `!==`, as in `row.vat === decimal(0)`. A Decimal is an
-// object, so that test is false even for equal values, and the compiler accepts it.
+// Finds the places where a program tests a Decimal with `===` or `!==`, as in
+// `row.vat === decimal(0)`. A Decimal is an object, so that test is false even for equal values,
+// and the compiler accepts it.
 import { createWarning, type SourceAnalyzer, type Warning } from '@lisping/core';
 import type { Plan } from './nodes.ts';
 import { functionsOf } from './parent-uses.ts';

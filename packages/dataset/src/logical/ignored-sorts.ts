@@ -1,7 +1,8 @@
-// Finds the calls of `sortBy` that have no effect, in a plan as the API has built it. An order is used
-// only by an output, by `limit`, or by sorted groups.
+// Finds the calls of `sortBy` that have no effect, in a plan as the API has built it. An order is
+// used only by an output, by `limit`, or by sorted groups.
 //
-// For example, in `sales.sortBy('day').groupBy('shop').flatMapGroups(f)`, the shuffle loses the order before `f` runs.
+// For example, in `sales.sortBy('day').groupBy('shop').flatMapGroups(f)`, the shuffle loses the
+// order before `f` runs.
 import { describeNode, describeOrder } from './describe.ts';
 import type { Aggregation, Order } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
@@ -68,8 +69,9 @@ function ordersLostAt(node: Node): LostOrder[] {
 }
 
 /**
- * Returns true if a node's result may depend on row order, but the node specifies no order. The user may expect such
- * a node to follow an earlier `sortBy`, so that `sortBy` is reported even if another node uses its order.
+ * Returns true if a node's result may depend on row order, but the node specifies no order. The
+ * user may expect such a node to follow an earlier `sortBy`, so that `sortBy` is reported even if
+ * another node uses its order.
  */
 function mayDependOnOrder(node: Node): boolean {
   if (groupsOf(node) === 'streamed') return groupOrdersOf(node).length === 0;
@@ -77,7 +79,8 @@ function mayDependOnOrder(node: Node): boolean {
 }
 
 /**
- * Returns true for an aggregation that the user may expect to follow row order: a fold, or `first` without an order.
+ * Returns true for an aggregation that the user may expect to follow row order: a fold, or `first`
+ * without an order.
  */
 function lacksOrder(aggregation: Aggregation): boolean {
   if (aggregation.kind === 'first') return aggregation.order.columns.length === 0;

@@ -1,7 +1,9 @@
-// Finds the loop variables that each node depends on. A node must be computed inside the loops of those variables.
+// Finds the loop variables that each node depends on. A node must be computed inside the loops of
+// those variables.
 //
-// In `start.iterate((current) => current.union(extra.filter(f)), …)`, the loop variable is `current`. The union depends
-// on it, and runs in every round. The filter does not, and runs once before the loop.
+// In `start.iterate((current) => current.union(extra.filter(f)), …)`, the loop variable is
+// `current`. The union depends on it, and runs in every round. The filter does not, and runs once
+// before the loop.
 import { callError } from './call.ts';
 import type { Node, Plan, VariableNode } from './nodes.ts';
 import { nodesOf, parentsOf } from './traverse.ts';
@@ -25,7 +27,9 @@ export class LoopVariables {
   }
 }
 
-/** @throws `LISPING_E_JOB_SHAPE` if an output depends on a dataset that exists only within a loop. */
+/**
+ * @throws `LISPING_E_JOB_SHAPE` if an output depends on a dataset that exists only within a loop.
+ */
 export function assertNoVariableEscapes(plan: Plan): void {
   const variables = new LoopVariables(plan);
   const [escaped] = plan.flatMap((write) => [...variables.of(write)]);

@@ -1,5 +1,6 @@
-// Finds the places where a function reads a column that its row certainly lacks. The value is then undefined, so
-// `(order) => order.staus !== 'canceled'` keeps every row. The warning fails a test, so any doubtful case is omitted.
+// Finds the places where a function reads a column that its row certainly lacks. The value is then
+// undefined, so `(order) => order.staus !== 'canceled'` keeps every row. The warning fails a test,
+// so any doubtful case is omitted.
 import {
   createWarning,
   errorAt,
@@ -14,7 +15,10 @@ import type { JoinNode, Node, Plan } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
 import { nodesOf } from './traverse.ts';
 
-/** What the plan knows of a node's rows. A row may lack some of `names`, but certainly has no other column. */
+/**
+ * What the plan knows of a node's rows. A row may lack some of `names`, but certainly has no other
+ * column.
+ */
 type Shape =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'columns'; readonly names: readonly string[] }
@@ -22,7 +26,10 @@ type Shape =
 
 const UNKNOWN: Shape = { kind: 'unknown' };
 
-/** A column that a function reads. `owner` is the shape of the row, or of the side of a pair, that should have it. */
+/**
+ * A column that a function reads. `owner` is the shape of the row, or of the side of a pair, that
+ * should have it.
+ */
 interface ColumnRead {
   readonly f: object;
   readonly call: MethodCall;
@@ -57,7 +64,10 @@ function isMissing({ owner, name }: ColumnRead): boolean {
   return owner.kind === 'columns' && !owner.names.includes(name) && !(name in Object.prototype);
 }
 
-/** Derives the shape of each node from those of its parents, and returns the reads of all functions on the way. */
+/**
+ * Derives the shape of each node from those of its parents, and returns the reads of all functions
+ * on the way.
+ */
 function listReads(plan: Plan, analyzer: SourceAnalyzer): ColumnRead[] {
   const shapes = new Map<Node, Shape>();
   const reads: ColumnRead[] = [];
@@ -84,7 +94,10 @@ function listReads(plan: Plan, analyzer: SourceAnalyzer): ColumnRead[] {
   return reads;
 }
 
-/** Returns the call that got `f`. A `groupBy` and the `sortBy` of its groups have no nodes of their own. */
+/**
+ * Returns the call that got `f`. A `groupBy` and the `sortBy` of its groups have no nodes of their
+ * own.
+ */
 function callOf(node: Node, f: object): MethodCall {
   if (!('groupOrders' in node)) return node.call;
   if (node.key?.by === f) return node.key.call;
@@ -106,9 +119,10 @@ const KEEPS_SHAPE: readonly Node['kind'][] = [
 /**
  * Returns the shape of a node's rows, given those of its parents.
  *
- * A shape that omits a column would fail a correct program, whereas `UNKNOWN` only misses a typo. So a case lists columns only
- * if the plan alone decides them. Where a function of the user builds the row, as in `map`, the shape is unknown. The same
- * holds for a new kind of node, until it gets a case here.
+ * A shape that omits a column would fail a correct program, whereas `UNKNOWN` only misses a typo.
+ * So a case lists columns only if the plan alone decides them. Where a function of the user builds
+ * the row, as in `map`, the shape is unknown. The same holds for a new kind of node, until it gets
+ * a case here.
  */
 function shapeOf(node: Node, parents: readonly Shape[]): Shape {
   const [parent = UNKNOWN, other = UNKNOWN] = parents;
@@ -118,7 +132,8 @@ function shapeOf(node: Node, parents: readonly Shape[]): Shape {
   if (node.kind === 'select') return columns(node.columns);
   // A row of a union may come from any parent, so a column is missing only if all of them lack it.
   if (node.kind === 'union') return parents.reduce(eitherOf);
-  // The accepted rows of a `tryRead` or `tryMap` are passed on as they are. The rejected ones have other columns.
+  // The accepted rows of a `tryRead` or `tryMap` are passed on as they are. The rejected ones have
+  // other columns.
   if (node.kind === 'outcome' && node.keeps === 'rows') return parent;
   // A shape cannot say "anything but these", so `drop` needs a parent whose columns are known.
   if (node.kind === 'drop' && parent.kind === 'columns')

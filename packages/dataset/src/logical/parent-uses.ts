@@ -1,6 +1,8 @@
-// What each operator of a program does with the rows of its parents. `--update` and the warnings rely on this table.
+// What each operator of a program does with the rows of its parents. `--update` and the warnings
+// rely on this table.
 //
-// For example, `sales.filter(f)` may drop a row of `sales`, leaves all columns as they are, and gives each row to `f`.
+// For example, `sales.filter(f)` may drop a row of `sales`, leaves all columns as they are, and
+// gives each row to `f`.
 import type { Aggregation, Expectation, Order, RowFunction, WindowColumn } from './expressions.ts';
 import type { AttachNode, FlatMapGroupsNode, JoinNode, Node } from './nodes.ts';
 import { isGlobalAggregate, isOneToOne, isStep, streamedParent } from './properties.ts';
@@ -21,7 +23,10 @@ type Effect =
   /** The rows only decide about those of another parent, as the argument of `lookup` does. */
   | 'consults';
 
-/** Given a path in the node's rows, such as `['at']`, returns the path of that value in the parent's rows, if any. */
+/**
+ * Given a path in the node's rows, such as `['at']`, returns the path of that value in the parent's
+ * rows, if any.
+ */
 type Trace = (path: readonly string[]) => readonly string[] | null;
 
 /** A function that the user has passed to an operator. */
@@ -31,7 +36,10 @@ interface PassedFunction {
   readonly rowAt?: number;
 }
 
-/** An argument of an operator that may hold functions. A bare function gets a row as its first argument. */
+/**
+ * An argument of an operator that may hold functions. A bare function gets a row as its first
+ * argument.
+ */
 type Argument = RowFunction | PassedFunction | string | null | undefined | readonly Argument[];
 
 const ALL_COLUMNS: Trace = (path) => path;
@@ -113,7 +121,9 @@ function allExcept(columns: readonly string[]): Trace {
   return (path) => (columns.some((name) => name === path[0]) ? null : path);
 }
 
-/** Traces new columns, of which some, such as `a.max('at')`, hold a value of the parent as it is. */
+/**
+ * Traces new columns, of which some, such as `a.max('at')`, hold a value of the parent as it is.
+ */
 function withComputedColumns(
   columns: Record<string, Aggregation | WindowColumn>,
   others: Trace,
@@ -126,7 +136,9 @@ function withComputedColumns(
   };
 }
 
-/** The rows of a join are pairs, so a path starts with '0' for the left row or '1' for the other. */
+/**
+ * The rows of a join are pairs, so a path starts with '0' for the left row or '1' for the other.
+ */
 function sideOfPair(side: '0' | '1'): Trace {
   return ([first, ...rest]) => (first === side ? rest : null);
 }
@@ -194,7 +206,10 @@ function usesOfJoin({ type, left, other, keys, resolve, isDelete }: JoinNode): P
   }
 }
 
-/** Returns true for an aggregate without a key, also after steps such as `map`. It always has exactly one row. */
+/**
+ * Returns true for an aggregate without a key, also after steps such as `map`. It always has
+ * exactly one row.
+ */
 function isTotal(node: Node): boolean {
   if (node.kind === 'cache') return isTotal(node.parent);
   if (isStep(node) && isOneToOne(node)) return isTotal(streamedParent(node));

@@ -1,5 +1,5 @@
-// Lists the operators of a program, for the summary of a run (ADR 88). Optimizer rules copy and replace
-// nodes, so an operator is identified by the method call that created it.
+// Lists the operators of a program, for the summary of a run (ADR 88). Optimizer rules copy and
+// replace nodes, so an operator is identified by the method call that created it.
 import { assert, type ProgramOperator } from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';
@@ -9,8 +9,9 @@ import { groupsOf, isListed, isShuffle, isStep } from './properties.ts';
 import { nodesOf } from './traverse.ts';
 
 /**
- * Returns the operators of a plan as the API has built it, each after its parents. Those of the kind `other` come last,
- * because Hadoop has room for the counts of only the first operators of a pass.
+ * Returns the operators of a plan as the API has built it, each after its parents. Those of the
+ * kind `other` come last, because Hadoop has room for the counts of only the first operators of a
+ * pass.
  */
 export function listOperators(plan: Plan): Map<MethodCall, ProgramOperator> {
   const nodes = nodesOf(plan);
@@ -53,7 +54,10 @@ function describeOperator(node: Node): Pick<ProgramOperator, 'kind' | 'name' | '
   return groupsOf(node) === null ? null : { kind: 'grouping', name };
 }
 
-/** Returns true for an `expect()` with a `maxFailed`. A run that succeeds reports how many rows have failed it. */
+/**
+ * Returns true for an `expect()` with a `maxFailed`. A run that succeeds reports how many rows have
+ * failed it.
+ */
 export function toleratesFailures(expectation: Expectation): boolean {
   return expectation.kind === 'test' && expectation.limit > 0;
 }

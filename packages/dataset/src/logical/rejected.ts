@@ -10,9 +10,15 @@ import {
 
 /** A record that `tryRead()` could not read. */
 export type RejectedRecord = {
-  /** The path of its file, relative to the directory of the input, such as `day=2026-03-02/events.jsonl`. */
+  /**
+   * The path of its file, relative to the directory of the input, such as
+   * `day=2026-03-02/events.jsonl`.
+   */
   file: string;
-  /** Its position in the uncompressed file, in bytes. In Parquet, ORC and Avro it is only an estimate. */
+  /**
+   * Its position in the uncompressed file, in bytes. In Parquet, ORC and Avro it is only an
+   * estimate.
+   */
   offset: number;
   /** Its line, or for Parquet, ORC and Avro its values as JSON. */
   text: string;
@@ -21,7 +27,10 @@ export type RejectedRecord = {
 
 /** A row for which the function of `tryMap()` threw. */
 export type RejectedRow<T> = {
-  /** The row's file, relative to the directory of the input. It is null wherever `context.input` is not valid. */
+  /**
+   * The row's file, relative to the directory of the input. It is null wherever `context.input` is
+   * not valid.
+   */
   file: string | null;
   offset: number | null;
   row: T;
@@ -29,7 +38,10 @@ export type RejectedRow<T> = {
   reason: string;
 };
 
-/** Replaces lone surrogates with U+FFFD. An error message may contain one, and no output format can write it. */
+/**
+ * Replaces lone surrogates with U+FFFD. An error message may contain one, and no output format can
+ * write it.
+ */
 export function wellFormed(reason: string): string {
   return reason.replace(/\p{Surrogate}/gu, '\uFFFD');
 }
@@ -40,7 +52,10 @@ export function acceptedRecordsOf<R>(format: InputFormat<R>): InputFormat<R> {
   return withAllColumns(accepting);
 }
 
-/** Returns a format that gives `[row]` for each record that `format` can parse, and a `RejectedRecord` for any other. */
+/**
+ * Returns a format that gives `[row]` for each record that `format` can parse, and a
+ * `RejectedRecord` for any other.
+ */
 export function outcomesOf(format: InputFormat<unknown>): InputFormat<unknown> {
   const tagging = separating(format, (emit) => ({
     onRow: (row, offset) => emit([row], offset),
@@ -49,7 +64,10 @@ export function outcomesOf(format: InputFormat<unknown>): InputFormat<unknown> {
   return withAllColumns(tagging);
 }
 
-/** Disables column pruning for a format. A bad value in any column must reject its record, even if it is unused. */
+/**
+ * Disables column pruning for a format. A bad value in any column must reject its record, even if
+ * it is unused.
+ */
 function withAllColumns<R>(format: InputFormat<R>): InputFormat<R> {
   if (format.table === undefined) return format;
   return withOverrides(format, { table: { ...format.table, select: null, prunable: undefined } });
@@ -64,7 +82,10 @@ export function rejectedRecordsOf(format: InputFormat<unknown>): InputFormat<unk
   return withOverrides(rejecting, { table: undefined });
 }
 
-/** Wraps the result of `acceptedRecordsOf` or `outcomesOf` in a format that warns about each record that it drops. */
+/**
+ * Wraps the result of `acceptedRecordsOf` or `outcomesOf` in a format that warns about each record
+ * that it drops.
+ */
 export function warningOfRejected<R>(accepting: InputFormat<R>): InputFormat<R> {
   return adaptParsers(accepting, ({ emit, context }, file) => {
     const reject: typeof context.reject = ({ offset, reason }) =>
@@ -81,8 +102,8 @@ interface Receivers<R> {
 }
 
 /**
- * Returns a format that sends parsed rows and rejected records to separate receivers. `receiversOf` chooses which of
- * the two kinds to emit and which to drop.
+ * Returns a format that sends parsed rows and rejected records to separate receivers. `receiversOf`
+ * chooses which of the two kinds to emit and which to drop.
  */
 function separating<R>(
   format: InputFormat<R>,
@@ -101,8 +122,8 @@ function separating<R>(
     };
     return { emit: onRow, context: { ...context, reject } };
   });
-  // Disable the CSV split scan. It finds record boundaries by pairing quotes, and a malformed record may have an
-  // unpaired quote.
+  // Disable the CSV split scan. It finds record boundaries by pairing quotes, and a malformed
+  // record may have an unpaired quote.
   return format.csv
     ? withOverrides(adapted, { csv: { ...format.csv, scanSplits: null } })
     : adapted;

@@ -1,8 +1,9 @@
 // Finds out whether `--update` can keep files of its table (ADR 91).
 //
-// In `orders.deleteWhere(isVoid).write(format)`, an old row either reaches the output unchanged, or is deleted. So a file
-// without a void order would be written again as it is. The operators that lead from the read to the write in
-// this way are the *path*. A `map` ends it, since that may change any row.
+// In `orders.deleteWhere(isVoid).write(format)`, an old row either reaches the output unchanged, or
+// is deleted. So a file without a void order would be written again as it is. The operators that
+// lead from the read to the write in this way are the *path*. A `map` ends it, since that may
+// change any row.
 import { isOutputFormat, type DeclaredColumns, type UpdateFacts } from '@lisping/core';
 import type { Node, Plan, ReadNode, WriteNode } from './nodes.ts';
 import { dropsRecords } from './properties.ts';
@@ -25,7 +26,10 @@ export function findPath(node: Node, input: string): UpdatePath | null {
   return null;
 }
 
-/** Returns the parents of which a node passes each row on unchanged, unless it deletes the row or has a change for it. */
+/**
+ * Returns the parents of which a node passes each row on unchanged, unless it deletes the row or
+ * has a change for it.
+ */
 function passedParents(node: Node): readonly Node[] {
   if (node.kind === 'updateWhere' || node.kind === 'expect') return [node.parent];
   if (node.kind === 'filter' && node.isDelete) return [node.parent];
@@ -33,7 +37,10 @@ function passedParents(node: Node): readonly Node[] {
   return node.kind === 'union' ? node.parents : [];
 }
 
-/** Says for each input of a program with one output what `--update` could do, if that input were its table. */
+/**
+ * Says for each input of a program with one output what `--update` could do, if that input were its
+ * table.
+ */
 export function updateFactsOf(plan: Plan): UpdateFacts[] {
   const [write, other] = plan;
   if (write === undefined || other !== undefined) return [];

@@ -1,10 +1,11 @@
 // Generates the function that adds a row to all aggregates of its group, such as a count and a sum.
 //
-// An accumulator is usually "packed": it is a few doubles in an array that all groups share. A value that does not fit
-// that form, such as a bigint in a sum, goes to a second, "unpacked" accumulator, which is an ordinary value.
+// An accumulator is usually "packed": it is a few doubles in an array that all groups share. A
+// value that does not fit that form, such as a bigint in a sum, goes to a second, "unpacked"
+// accumulator, which is an ordinary value.
 //
-// A loop over the aggregates would call them all from one call site, where V8 can inline none. So the generated
-// function has one block for each aggregate, as in
+// A loop over the aggregates would call them all from one call site, where V8 can inline none. So
+// the generated function has one block for each aggregate, as in
 //
 //   { const at = start + 6; const value = select1(row); …; if (!isAdded) addUnpacked1(group, value); }
 import { compile } from '@lisping/formats';
@@ -22,7 +23,9 @@ interface Target {
   readonly addUnpacked: (group: number, value: unknown) => void;
 }
 
-/** With more aggregates than this, a loop is used, since V8 does not optimize a very long function. */
+/**
+ * With more aggregates than this, a loop is used, since V8 does not optimize a very long function.
+ */
 const COMPILED_AGGREGATES_MAX = 100;
 
 const NEVER_ADDS: TryAdd = () => false;

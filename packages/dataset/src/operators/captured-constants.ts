@@ -1,11 +1,15 @@
 // Gives a filter's analysis the values that only a task knows (ADR 102).
 //
-// After `const wanted = Number(parameter('id'))`, the analysis of `(row) => row.id === wanted` has only the name `wanted`.
-// The driver may have computed another value than a task, so each task reads its own from the filter's closure.
+// After `const wanted = Number(parameter('id'))`, the analysis of `(row) => row.id === wanted` has
+// only the name `wanted`. The driver may have computed another value than a task, so each task
+// reads its own from the filter's closure.
 import { hashWords, toConstant, type ComparedColumn, type ProgramHost } from '@lisping/core';
 import type { TestableFilter } from './range-test.ts';
 
-/** Returns the filter with the value of each captured constant, as far as it can be read and is a primitive. */
+/**
+ * Returns the filter with the value of each captured constant, as far as it can be read and is a
+ * primitive.
+ */
 export function resolveCapturedConstants(
   filter: TestableFilter,
   readCaptured: ProgramHost['readCaptured'],

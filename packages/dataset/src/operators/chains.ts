@@ -1,5 +1,6 @@
-// Lists the operators through which the rows of a pass flow, for its tasks to count and for the summary of a run to show.
-// Unlike `lisping explain`, the lists cover the branches of every join strategy.
+// Lists the operators through which the rows of a pass flow, for its tasks to count and for the
+// summary of a run to show. Unlike `lisping explain`, the lists cover the branches of every join
+// strategy.
 import type { ChainStep, PassChains } from '@lisping/core';
 import type { MethodCall } from '../logical/call.ts';
 import { nameOfPass } from '../logical/describe.ts';

@@ -1,6 +1,7 @@
-// Enumerates the ways in which a computation can make a series of binary choices, by running it once for each. For
-// example, to see whether a filter can accept a value between 10 and 20, probe.ts lets each of the filter's comparisons
-// choose between 10 and 20. The search is depth-first, and tries false before true.
+// Enumerates the ways in which a computation can make a series of binary choices, by running it
+// once for each. For example, to see whether a filter can accept a value between 10 and 20,
+// probe.ts lets each of the filter's comparisons choose between 10 and 20. The search is
+// depth-first, and tries false before true.
 
 /** The most choices of one run. There are at most 2 to this power runs. */
 const CHOICES_MAX = 12;
@@ -14,7 +15,10 @@ const CHOICES_MAX = 12;
 export class Choices {
   /** True if a run has made so many choices that not all their combinations are tried. */
   areTooMany = false;
-  /** The choices of the current run. Those after `#made` are still to be repeated from the previous run. */
+  /**
+   * The choices of the current run. Those after `#made` are still to be repeated from the previous
+   * run.
+   */
   readonly #path: boolean[] = [];
   #made = 0;
 
@@ -32,7 +36,10 @@ export class Choices {
     return this.pick(this.next() ? items.slice(half) : items.slice(0, half));
   }
 
-  /** Prepares the next run, by turning the last false choice to true. Returns false if there is none left. */
+  /**
+   * Prepares the next run, by turning the last false choice to true. Returns false if there is none
+   * left.
+   */
   advance(): boolean {
     const last = this.#path.lastIndexOf(false);
     this.#path.length = last + 1;

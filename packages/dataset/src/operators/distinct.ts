@@ -1,9 +1,10 @@
 // Implements `distinct()`, as a grouping whose key is the whole row.
 //
-// The rows `{ a: 1, b: 2 }` and `{ b: 2n, a: 1 }` are equal. So the key is a canonical encoding, in which properties
-// are sorted and equal numeric values have one type. A row's "form" is what that encoding loses: the order of its
-// properties and its numeric types. Among equal rows, the one with the smallest form is kept, here the first, so that
-// the result does not depend on which row arrives first.
+// The rows `{ a: 1, b: 2 }` and `{ b: 2n, a: 1 }` are equal. So the key is a canonical encoding, in
+// which properties are sorted and equal numeric values have one type. A row's "form" is what that
+// encoding loses: the order of its properties and its numeric types. Among equal rows, the one with
+// the smallest form is kept, here the first, so that the result does not depend on which row
+// arrives first.
 import { ByteWriter, isStruct, setProperty, type RowCodec } from '@lisping/core';
 import type { Aggregate } from './aggregate.ts';
 import { MIN_PACKING } from './aggregators.ts';
@@ -15,13 +16,16 @@ import type { Operator } from './operator.ts';
 import type { Shuffle } from './task.ts';
 
 /**
- * The form of a row. If all the row's values are canonical scalars, the form is the rank of its column order (see
- * `rankOf`), which avoids shuffling the row as both key and value. Otherwise the form is the encoded row. Every rank
- * compares as smaller than every encoded row.
+ * The form of a row. If all the row's values are canonical scalars, the form is the rank of its
+ * column order (see `rankOf`), which avoids shuffling the row as both key and value. Otherwise the
+ * form is the encoded row. Every rank compares as smaller than every encoded row.
  */
 type Form = number | string;
 
-/** The most columns for which a rank is computed. 18! is the largest factorial that is a safe integer. */
+/**
+ * The most columns for which a rank is computed. 18! is the largest factorial that is a safe
+ * integer.
+ */
 const RANKED_COLUMNS_MAX = 18;
 
 /** The key of a row: its canonical encoding, with the form that this loses. */
@@ -93,8 +97,9 @@ function canonical(row: unknown): unknown {
 }
 
 /**
- * Numbers an order of columns: returns the lexicographic rank of `names` among all permutations of `sorted`, from its
- * Lehmer code. For the columns a, b and c, the order a, b, c has the rank 0, then a, c, b has 1, and c, b, a has 5.
+ * Numbers an order of columns: returns the lexicographic rank of `names` among all permutations of
+ * `sorted`, from its Lehmer code. For the columns a, b and c, the order a, b, c has the rank 0,
+ * then a, c, b has 1, and c, b, a has 5.
  */
 function rankOf(names: readonly string[], sorted: readonly string[]): number {
   const remaining = [...sorted];

@@ -10,14 +10,20 @@ import {
 } from '@lisping/core';
 import { NATIVE_TEXT } from '@lisping/formats';
 
-/** Separates the fields of a shuffled value. It occurs in no encoded key or row, and sorts before all their bytes. */
+/**
+ * Separates the fields of a shuffled value. It occurs in no encoded key or row, and sorts before
+ * all their bytes.
+ */
 export const SEPARATOR = '\x0e';
 export const SEPARATOR_BYTE: number = SEPARATOR.charCodeAt(0);
 
 /** The estimated overhead of a string in an array, including the copies made as the array grows. */
 const STRING_BYTES = 80;
 
-/** Matches any UTF-16 surrogate. A string without a match has no lone surrogate, which is invalid in a key. */
+/**
+ * Matches any UTF-16 surrogate. A string without a match has no lone surrogate, which is invalid in
+ * a key.
+ */
 export const SURROGATE: RegExp = /[\ud800-\udfff]/;
 
 /** Encodes one key at a time, into a buffer that it reuses. */
@@ -37,10 +43,14 @@ export class KeyBuffer {
     return out;
   }
 
-  /** Returns a string that identifies a key, and stays valid after the next call. It does not sort like the key. */
+  /**
+   * Returns a string that identifies a key, and stays valid after the next call. It does not sort
+   * like the key.
+   */
   identify(key: unknown): string {
-    // An encoded key starts with a byte that tags its type. A string whose first character is above all tags cannot be
-    // mistaken for an encoded key, so it can stand for itself, which saves encoding it.
+    // An encoded key starts with a byte that tags its type. A string whose first character is above
+    // all tags cannot be mistaken for an encoded key, so it can stand for itself, which saves
+    // encoding it.
     const isDistinct = typeof key === 'string' && key.charCodeAt(0) > KEY_TAGS.array;
     return isDistinct && !SURROGATE.test(key) ? detach(key) : textOf(this.encode(key));
   }
@@ -66,7 +76,10 @@ export function hashOf(out: ByteWriter): number {
   return hashBytes(out.view, out.length) >>> 0;
 }
 
-/** Compares strings in UTF-8 byte order, as the shuffle does. `<` compares UTF-16, in which emoji sort too early. */
+/**
+ * Compares strings in UTF-8 byte order, as the shuffle does. `<` compares UTF-16, in which emoji
+ * sort too early.
+ */
 export function compareUtf8(a: string, b: string): number {
   let at = 0;
   while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;

@@ -1,8 +1,10 @@
-// Tests the rules that a program states about its rows, with methods such as `expect()` and `expectCount()` (ADR 87).
+// Tests the rules that a program states about its rows, with methods such as `expect()` and
+// `expectCount()` (ADR 87).
 //
-// Each row is turned into a "finding", which lists the rules that the row breaks. The "verdict" is a shuffle that adds
-// up all findings in one reduce task, and fails the run if a rule is broken too often. For example, if 3 of 100 rows
-// break a rule with `maxFailed: 0.02`, the run fails, and its error shows those rows.
+// Each row is turned into a "finding", which lists the rules that the row breaks. The "verdict" is
+// a shuffle that adds up all findings in one reduce task, and fails the run if a rule is broken too
+// often. For example, if 3 of 100 rows break a rule with `maxFailed: 0.02`, the run fails, and its
+// error shows those rows.
 import { formatCount, plural, type RowCodec } from '@lisping/core';
 import { callError } from '../logical/call.ts';
 import { toleratesFailures } from '../logical/program-operators.ts';
@@ -25,14 +27,17 @@ import type { Shuffle, Step, Task } from './task.ts';
 import { isAccepted } from './try-map.ts';
 
 /**
- * Null for a row that keeps every rule. Otherwise an example, and the indexes of the rules that the row breaks. The
- * example is the row, or for a `unique` rule the pair `[key, row]`, so that the error shows rows with equal keys
- * together.
+ * Null for a row that keeps every rule. Otherwise an example, and the indexes of the rules that the
+ * row breaks. The example is the row, or for a `unique` rule the pair `[key, row]`, so that the
+ * error shows rows with equal keys together.
  */
 type Finding = [example: unknown, broken: number[]] | null;
 
 const EXAMPLES_MAX = 5;
-/** The maximum length of all examples in an error, in characters. A cluster truncates a message at 8,000. */
+/**
+ * The maximum length of all examples in an error, in characters. A cluster truncates a message at
+ * 8,000.
+ */
 const EXAMPLES_LENGTH_MAX = 4000;
 
 /** Returns the step that replaces each row by its `Finding`. */
@@ -49,8 +54,8 @@ export function findings(createOperator: CreateOperator, { expectations }: Findi
         if (test(row, context)) continue;
         finding ??= [row, []];
         finding[1].push(index);
-        // This rule tolerates no failure, so the run will fail. Skip the later tests, which may rely on this rule and
-        // throw for a row that breaks it.
+        // This rule tolerates no failure, so the run will fail. Skip the later tests, which may
+        // rely on this rule and throw for a row that breaks it.
         if (limit === 0) break;
       }
       push(finding);
@@ -61,11 +66,14 @@ function testOf(operator: Operator, expectation: RowExpectation): Call {
   return expectation.kind === 'test' ? operator.bind(expectation.f) : isAccepted;
 }
 
-/** The index of a uniqueness rule in a finding. Such a rule never shares its verdict with another. */
+/**
+ * The index of a uniqueness rule in a finding. Such a rule never shares its verdict with another.
+ */
 const UNIQUE_RULE = 0;
 
 /**
- * Pushes a finding for each of the rows that share `key`. As in SQL, a key that is or contains null equals no other.
+ * Pushes a finding for each of the rows that share `key`. As in SQL, a key that is or contains null
+ * equals no other.
  */
 export function findDuplicates(key: unknown, rows: Iterable<unknown>, push: Push): void {
   const findingOf = (row: unknown): Finding => (hasNull(key) ? null : [[key, row], [UNIQUE_RULE]]);
@@ -78,13 +86,16 @@ export function findDuplicates(key: unknown, rows: Iterable<unknown>, push: Push
   push(size > 1 ? findingOf(head) : null);
 }
 
-/** The result of a rule. `examples` are the first of the rows that break it, in the order of their bytes. */
+/**
+ * The result of a rule. `examples` are the first of the rows that break it, in the order of their
+ * bytes.
+ */
 interface Tally {
   readonly rule: FractionExpectation;
   readonly failed: number;
   /**
-   * The lines of rejected CSV records, beyond the first line of each. A stray quote merges many rows into one record,
-   * so each such line counts as one more row that has failed.
+   * The lines of rejected CSV records, beyond the first line of each. A stray quote merges many
+   * rows into one record, so each such line counts as one more row that has failed.
    */
   readonly extraLines: number;
   readonly examples: readonly unknown[];
@@ -99,14 +110,18 @@ interface Totals {
 /** The aggregates for `failed`, `extraLines` and `examples`. */
 const AGGREGATES_PER_RULE = 3;
 
-/** Returns the shuffle that adds up the findings, and throws if a rule has failed. It produces no rows. */
+/**
+ * Returns the shuffle that adds up the findings, and throws if a rule has failed. It produces no
+ * rows.
+ */
 export function verdict(
   operator: Operator,
   codec: RowCodec,
   { expectations }: VerdictNode,
 ): Shuffle {
   const bounds = expectations.filter((each) => each.kind === 'count');
-  // No single row breaks an `expectCount()`, so the indexes in a finding refer only to the other rules.
+  // No single row breaks an `expectCount()`, so the indexes in a finding refer only to the other
+  // rules.
   const rules = expectations.filter((each) => each.kind !== 'count');
   const ofRules = rules.flatMap((rule, index) => {
     const breaks = (finding: unknown): boolean =>
@@ -127,7 +142,8 @@ export function verdict(
   return {
     ...shuffle,
     openReduce(_, task) {
-      // `check` and `sim` may run on a sample of the input, which can break a rule that the whole input keeps.
+      // `check` and `sim` may run on a sample of the input, which can break a rule that the whole
+      // input keeps.
       if (task.instructions.lacksRows === true) return () => {};
       return shuffle.openReduce((pushed) => {
         const totals = pushed as Totals; // from `finish`
@@ -153,7 +169,8 @@ function extraLinesOf(rule: FractionExpectation): Aggregate {
   return {
     select(finding) {
       if (!countsLines || finding === null) return 0;
-      const [{ text }] = finding as [RejectedRecord]; // a `maxRejected` is the only rule of its verdict
+      // A `maxRejected` is the only rule of its verdict.
+      const [{ text }] = finding as [RejectedRecord];
       return text.match(/\r\n?|\n/g)?.length ?? 0;
     },
     start: () => 0,
@@ -163,7 +180,9 @@ function extraLinesOf(rule: FractionExpectation): Aggregate {
   };
 }
 
-/** Returns the aggregate for `Tally.examples`. `breaks` says whether a finding concerns the rule. */
+/**
+ * Returns the aggregate for `Tally.examples`. `breaks` says whether a finding concerns the rule.
+ */
 function examplesOf(codec: RowCodec, breaks: (finding: unknown) => boolean): Aggregate {
   const rows: Aggregate = first(codec, EXAMPLES_MAX, NO_SORT_KEY);
   return {
@@ -214,8 +233,8 @@ function assertWithinLimit({ rule, failed, extraLines, examples }: Tally, tested
 }
 
 /**
- * Formats as many rows as fit. Rows are dropped rather than truncated, since any column may be the one that breaks the
- * rule.
+ * Formats as many rows as fit. Rows are dropped rather than truncated, since any column may be the
+ * one that breaks the rule.
  */
 function showExamples(rows: readonly unknown[]): string[] {
   const lines: string[] = [];

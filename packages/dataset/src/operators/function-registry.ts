@@ -1,5 +1,6 @@
-// Numbers the user's functions in a program, and connects each to the auditor. The auditor is the part of
-// `lisping check` that observes the calls of these functions, and tests them with extra calls, named "probes".
+// Numbers the user's functions in a program, and connects each to the auditor. The auditor is the
+// part of `lisping check` that observes the calls of these functions, and tests them with extra
+// calls, named "probes".
 import type { Auditor, Invocation, UserFunction } from '@lisping/core';
 import type { MethodCall } from '../logical/call.ts';
 
@@ -8,7 +9,10 @@ export type AnyFunction = (...args: never[]) => unknown;
 /** Describes a function to the auditor. `source` defaults to the function's own source text. */
 export type FunctionDetails = Pick<UserFunction, 'unit' | 'probe'> & { readonly source?: string };
 
-/** Runs `call`, the real call of a user's function as opposed to a probe, while the auditor observes it. */
+/**
+ * Runs `call`, the real call of a user's function as opposed to a probe, while the auditor observes
+ * it.
+ */
 export type Watch = <T>(invocation: Invocation, call: () => T) => T;
 
 export class FunctionRegistry {
@@ -21,8 +25,8 @@ export class FunctionRegistry {
   }
 
   /**
-   * Registers a function, and returns its `Watch`. A function gets one id for each method call that it was passed to,
-   * however many passes run it.
+   * Registers a function, and returns its `Watch`. A function gets one id for each method call that
+   * it was passed to, however many passes run it.
    */
   add(call: MethodCall, f: AnyFunction, details: FunctionDetails): Watch {
     const ids = this.#ids.get(call) ?? new Map<AnyFunction, number>();

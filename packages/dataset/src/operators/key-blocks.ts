@@ -1,13 +1,15 @@
 // Shuffles the groups of an aggregate in blocks of consecutive integer keys (ADR 96).
 //
-// The engine encodes, sorts and merges each pair of a shuffle, which is most of the work if groups are small, as in
-// `items.groupBy('orderId')`. So one pair carries all the groups that a map task has among 64 consecutive keys:
+// The engine encodes, sorts and merges each pair of a shuffle, which is most of the work if groups
+// are small, as in `items.groupBy('orderId')`. So one pair carries all the groups that a map task
+// has among 64 consecutive keys:
 //
 //   groups   128: 5     130: 7     200: 1     'none': 2
 //   pairs    block 2 → [0: 5, 2: 7]     block 3 → [8: 1]     'none' → [0: 2]
 //
-// A value is a list of entries. An entry is one digit for the group's place in its block, the accumulators, and a
-// separator. A key that is not an integer from 0 to 2⁵³ - 1 keeps its usual encoding, and is a block of one group.
+// A value is a list of entries. An entry is one digit for the group's place in its block, the
+// accumulators, and a separator. A key that is not an integer from 0 to 2⁵³ - 1 keeps its usual
+// encoding, and is a block of one group.
 //
 // Blocks change which reduce task gets a group, so a pass that writes an output must not use them.
 import {
@@ -38,14 +40,15 @@ type Wire = ReturnType<typeof wireOf>;
 
 const DIGIT_BITS = 6;
 /**
- * The keys per block. Keys are written in this base, so the last digit is a key's place in its block. Larger blocks
- * would gain little, and would send a few thousand consecutive keys to a single reduce task.
+ * The keys per block. Keys are written in this base, so the last digit is a key's place in its
+ * block. Larger blocks would gain little, and would send a few thousand consecutive keys to a
+ * single reduce task.
  */
 const BLOCK_KEYS = 2 ** DIGIT_BITS;
 const DIGIT_ZERO = 0x30;
 /**
- * Starts an integer key, which goes on with the digits of its block and then its place. Other keys start with an
- * array's tag.
+ * Starts an integer key, which goes on with the digits of its block and then its place. Other keys
+ * start with an array's tag.
  */
 const INTEGER_TAG = 0x22;
 
@@ -60,8 +63,9 @@ const CONCATENATION: NonNullable<Shuffle['fold']> = {
 };
 
 /**
- * Returns a shuffle with the same rows as that of `aggregate`, in another order. Returns undefined unless the key is
- * one column and all accumulators have a fixed size, so that a block of them fits in memory.
+ * Returns a shuffle with the same rows as that of `aggregate`, in another order. Returns undefined
+ * unless the key is one column and all accumulators have a fixed size, so that a block of them fits
+ * in memory.
  */
 export function aggregateInBlocks(
   operator: Operator,
@@ -108,7 +112,8 @@ export function aggregateInBlocks(
       };
       return (block: string, values: Iterable<Span>) => {
         const groups = merger.merge(block, values, finish);
-        if (groups > 1) report('reduceInputGroups', groups - 1); // the engine counts the block as one
+        // The engine counts the block as one.
+        if (groups > 1) report('reduceInputGroups', groups - 1);
       };
     },
     showKey(block) {
@@ -119,7 +124,8 @@ export function aggregateInBlocks(
 }
 
 /**
- * Returns a grouping that encodes integers by block and place. Equal keys, such as 1, 1n and decimal(1), still meet.
+ * Returns a grouping that encodes integers by block and place. Equal keys, such as 1, 1n and
+ * decimal(1), still meet.
  */
 function withIntegerKeys(plain: Grouping): Grouping {
   const out = new ByteWriter();
@@ -153,8 +159,8 @@ function firstKeyOf(block: string): number | null {
 }
 
 /**
- * Returns the map side for a task without a `TotalsSink`, as in the sequential run that tests compare with. It adds up
- * nothing itself, and emits one entry for each row.
+ * Returns the map side for a task without a `TotalsSink`, as in the sequential run that tests
+ * compare with. It adds up nothing itself, and emits one entry for each row.
  */
 function emittingEntries(grouping: Grouping, fold: TotalsFold, wire: Wire, emit: Emit): Push {
   const scratch = new ByteWriter();
@@ -232,7 +238,10 @@ class BlockMerger {
     this.#fold = fold;
   }
 
-  /** Calls `finish` for each group, in ascending order, with its integer or its encoded key. Returns their number. */
+  /**
+   * Calls `finish` for each group, in ascending order, with its integer or its encoded key. Returns
+   * their number.
+   */
   merge(
     block: string,
     values: Iterable<Span>,

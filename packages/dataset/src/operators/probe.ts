@@ -1,9 +1,10 @@
-// Finds out whether a filter rejects rows before they are read, by calling it with a row of which only some columns are
-// known. Such a call is a "probe". The driver skips partitions and files with it, and a task's reader skips rows.
+// Finds out whether a filter rejects rows before they are read, by calling it with a row of which
+// only some columns are known. Such a call is a "probe". The driver skips partitions and files with
+// it, and a task's reader skips rows.
 //
-// Take `(row) => row.shop === 'a' && row.price > 5`. In the partition `shop=b`, it returns false without accessing
-// `price`, so it would reject every row there. In `shop=a`, it accesses `price`, which aborts the call with the outcome
-// `unknown`, and the partition must be read.
+// Take `(row) => row.shop === 'a' && row.price > 5`. In the partition `shop=b`, it returns false
+// without accessing `price`, so it would reject every row there. In `shop=a`, it accesses `price`,
+// which aborts the call with the outcome `unknown`, and the partition must be read.
 import { isDate, type ColumnRange, type ProgramHost, type SkipObstacle } from '@lisping/core';
 import type { RowContext } from '../api/context-types.ts';
 import type { FilterNode } from '../logical/nodes.ts';
@@ -18,19 +19,31 @@ export type ProbedFilter = Pick<FilterNode, 'f' | 'isDelete'>;
 /** What a filter has accessed that a probe does not know. */
 export type Unknown = Pick<SkipObstacle, 'cause' | 'column'>;
 
-/** The result of probing a filter. `accepts` means that the row stays. `unknown` means that the filter accessed something that the probe does not know. */
+/**
+ * The result of probing a filter. `accepts` means that the row stays. `unknown` means that the
+ * filter accessed something that the probe does not know.
+ */
 export type Outcome = 'accepts' | 'rejects' | 'throws' | 'unknown';
 
-/** Thrown to abort a filter that accesses an unknown value. One instance is reused, because stack traces are slow. */
+/**
+ * Thrown to abort a filter that accesses an unknown value. One instance is reused, because stack
+ * traces are slow.
+ */
 const UNKNOWN = new Error('This value is not known before the row is read');
 
 /** Calls filters, and records what they access. */
 export class Probe {
   /** The filter has read a column whose value is known. */
   hasReadColumn = false;
-  /** The filter has tried to modify its row. That is not allowed, and later filters might then see other values. */
+  /**
+   * The filter has tried to modify its row. That is not allowed, and later filters might then see
+   * other values.
+   */
   hasModifiedRow = false;
-  /** The first unknown value that the last call has accessed. It is recorded because a filter may catch `UNKNOWN`. */
+  /**
+   * The first unknown value that the last call has accessed. It is recorded because a filter may
+   * catch `UNKNOWN`.
+   */
   unknown: Unknown | null = null;
   readonly #host: ProbeHost;
   readonly #context: RowContext;
@@ -71,12 +84,13 @@ export class Probe {
   }
 
   /**
-   * Returns a stand-in for an unknown value between `min` and `max`. The caller repeats the probe for every
-   * combination of choices.
+   * Returns a stand-in for an unknown value between `min` and `max`. The caller repeats the probe
+   * for every combination of choices.
    *
-   * If a comparison such as `value > 25` has some outcome within the range, it also has that outcome at one end. So
-   * each comparison gets the end that `choices` selects: for 10 to 20, both give false, and no value can pass. The text
-   * of a time can also be tested for a prefix. Any other access aborts the filter.
+   * If a comparison such as `value > 25` has some outcome within the range, it also has that
+   * outcome at one end. So each comparison gets the end that `choices` selects: for 10 to 20, both
+   * give false, and no value can pass. The text of a time can also be tested for a prefix. Any
+   * other access aborts the filter.
    */
   valueWithin(column: string, { min, max }: ColumnRange<unknown>, choices: Choices): object {
     const refuse = (): never => this.#refuse({ cause: 'column', column });
@@ -105,7 +119,10 @@ export class Probe {
     return this.standIn(column, methods);
   }
 
-  /** Returns a stand-in for any value of a column. Every access, except to one of `methods`, aborts the filter. */
+  /**
+   * Returns a stand-in for any value of a column. Every access, except to one of `methods`, aborts
+   * the filter.
+   */
   standIn(column: string, methods?: ReadonlyMap<PropertyKey, unknown>): object {
     const refuse = (): never => this.#refuse({ cause: 'column', column });
     return new Proxy(
@@ -114,7 +131,10 @@ export class Probe {
     );
   }
 
-  /** Like `rowWith`, for native code such as `structuredClone` and `util.inspect`, which bypasses a proxy. */
+  /**
+   * Like `rowWith`, for native code such as `structuredClone` and `util.inspect`, which bypasses a
+   * proxy.
+   */
   plainRowWith(known: ReadonlyMap<string, unknown>): object {
     return Object.defineProperties(Object.fromEntries(known), {
       'any other column': { get: this.#refuseRow, enumerable: true },
@@ -123,8 +143,9 @@ export class Probe {
   }
 
   /**
-   * Returns a row for filters that can observe only `columns`. The caller assigns the column `known` before each
-   * call, and an access to any other aborts the filter. Reading this row is much faster than reading a proxy.
+   * Returns a row for filters that can observe only `columns`. The caller assigns the column
+   * `known` before each call, and an access to any other aborts the filter. Reading this row is
+   * much faster than reading a proxy.
    */
   rowOfColumn(known: string | null, columns: readonly string[]): Record<string, unknown> {
     const row = {};
@@ -139,9 +160,10 @@ export class Probe {
   /* oxlint-disable no-restricted-globals, no-restricted-properties -- it guards against their use */
   call({ f, isDelete }: ProbedFilter, record: unknown): Outcome {
     this.unknown = null;
-    // A filter must be pure. But if one samples rows at random, a single false must not drop all rows with this value,
-    // so the outcome becomes `unknown`. There are two detectors. The host notices even a function that the program has
-    // saved in a variable, and this call clears its record. Replacing `Math.random` works on threads without that hook.
+    // A filter must be pure. But if one samples rows at random, a single false must not drop all
+    // rows with this value, so the outcome becomes `unknown`. There are two detectors. The host
+    // notices even a function that the program has saved in a variable, and this call clears its
+    // record. Replacing `Math.random` works on threads without that hook.
     this.#host.takeImpureSource?.();
     const original = Math.random;
     const random = (): number => {
@@ -151,7 +173,8 @@ export class Probe {
     Math.random = random;
     try {
       const result = f(record as never, this.#context as never);
-      if (result instanceof Promise) result.catch(() => {}); // a task reports the async filter as an error
+      // A task reports the async filter as an error.
+      if (result instanceof Promise) result.catch(() => {});
       return this.#unlessUnknown(outcomeOf(result, isDelete));
     } catch {
       return this.#unlessUnknown('throws');
@@ -161,7 +184,10 @@ export class Probe {
   }
   /* oxlint-enable no-restricted-globals, no-restricted-properties */
 
-  /** Returns `outcome`, or `unknown` if the call has accessed an unknown value, or an impure one such as the time. */
+  /**
+   * Returns `outcome`, or `unknown` if the call has accessed an unknown value, or an impure one
+   * such as the time.
+   */
   #unlessUnknown(outcome: Outcome): Outcome {
     const source = this.#host.takeImpureSource?.() ?? null;
     if (source !== null) this.unknown = { cause: source };

@@ -1,8 +1,10 @@
-// Finds out whether a filter rejects all rows of a partition, a table's file, a row group or a stripe (ADR 102).
+// Finds out whether a filter rejects all rows of a partition, a table's file, a row group or a
+// stripe (ADR 102).
 //
-// The filter is called with every case that it can tell apart. Take `({ id, shop }) => id === 5 && shop === 'a'`, and ids
-// from 10 to 20. `id` has one case, a stand-in for its range, since 5 lies outside. `shop` has two: 'a', and a stand-in
-// for all other values. Both calls return false, so no row can pass.
+// The filter is called with every case that it can tell apart. Take
+// `({ id, shop }) => id === 5 && shop === 'a'`, and ids from 10 to 20. `id` has one case, a
+// stand-in for its range, since 5 lies outside. `shop` has two: 'a', and a stand-in for all other
+// values. Both calls return false, so no row can pass.
 import type { ColumnRange, ComparedColumn, Constant } from '@lisping/core';
 import type { LeadingFilter } from '../logical/nodes.ts';
 import { Choices } from './choices.ts';
@@ -31,8 +33,8 @@ export function listRangedColumns(compares: readonly ComparedColumn[]): string[]
 }
 
 /**
- * Returns `rejects` if a filter rejects every row that has the `known` values, and otherwise the first other outcome.
- * The filter must use its row only to read columns.
+ * Returns `rejects` if a filter rejects every row that has the `known` values, and otherwise the
+ * first other outcome. The filter must use its row only to read columns.
  */
 export function probeRanges(
   probe: Probe,
@@ -44,7 +46,8 @@ export function probeRanges(
   for (const compared of filter.compares.filter(({ captured }) => captured.length === 0))
     cases.set(compared.column, listCases(compared, known, probe, choices));
   for (const [column, value] of known.constants) cases.set(column, [value]);
-  // A case is chosen when the filter first reads the column, so a column that it does not reach costs no calls.
+  // A case is chosen when the filter first reads the column, so a column that it does not reach
+  // costs no calls.
   const chosen = new Map<string, unknown>();
   const row = probe.rowWith({
     has: (column) => cases.has(column),

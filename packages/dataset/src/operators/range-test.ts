@@ -1,6 +1,8 @@
-// Decides whether the first filters and joins of a task drop all rows of a file or of a row group (ADR 102).
+// Decides whether the first filters and joins of a task drop all rows of a file or of a row group
+// (ADR 102).
 //
-// For example, a join whose other side has only the day 2026-03-01 drops every row of `day=2026-03-02/part-00000`.
+// For example, a join whose other side has only the day 2026-03-01 drops every row of
+// `day=2026-03-02/part-00000`.
 import type { ColumnTest } from '@lisping/core';
 import type { FilterNode } from '../logical/nodes.ts';
 import { Probe, type ProbeHost } from './probe.ts';
@@ -46,7 +48,10 @@ function rejectsRows(filter: TestableFilter, known: KnownValues, host: ProbeHost
   );
 }
 
-/** Returns true if later steps may see another value, because the filter assigns it or calls a method of a Date. */
+/**
+ * Returns true if later steps may see another value, because the filter assigns it or calls a
+ * method of a Date.
+ */
 function mayModify(
   filter: TestableFilter,
   column: string,

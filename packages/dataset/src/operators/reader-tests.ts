@@ -1,9 +1,11 @@
-// Pushes filters and joins down into the file reader before them, as tests on single columns (ADR 81).
+// Pushes filters and joins down into the file reader before them, as tests on single columns
+// (ADR 81).
 //
-// After `read(…).filter((row) => row.shop === 'a')`, the reader gets a test for `shop`. It can then drop a row by that
-// column, without decoding the others. The test calls the user's filter with a row that has only `shop`. A join
-// "offers" its own tests, which reject the keys that its other side lacks. The filters and joins still run on the
-// remaining rows, so a test that cannot decide keeps the row.
+// After `read(…).filter((row) => row.shop === 'a')`, the reader gets a test for `shop`. It can then
+// drop a row by that column, without decoding the others. The test calls the user's filter with a
+// row that has only `shop`. A join "offers" its own tests, which reject the keys that its other
+// side lacks. The filters and joins still run on the remaining rows, so a test that cannot decide
+// keeps the row.
 import {
   adaptParsers,
   copyRow,
@@ -28,13 +30,18 @@ import { listRangedColumns, type KnownValues } from './range-probe.ts';
 import { dropsAllRows, type DroppingStep, type TestableFilter } from './range-test.ts';
 import type { Task } from './task.ts';
 
-/** The number of values of each column that are judged twice, to catch a filter that keeps state. */
+/**
+ * The number of values of each column that are judged twice, to catch a filter that keeps state.
+ */
 const REPEATED_VALUES = 16;
 
 /** A step that drops rows by the values that the reader gave them. */
 type TestableStep = TestableFilter | BroadcastJoinNode | RuntimeFilterNode;
 
-/** The tests for the reader of one branch: an input of a pass, with its steps. It serves one task at a time. */
+/**
+ * The tests for the reader of one branch: an input of a pass, with its steps. It serves one task at
+ * a time.
+ */
 export class ReaderTests {
   /** The steps that a dropped row would have met, up to the last one that can drop it. */
   readonly skippedSteps: readonly FusedStep[];
@@ -43,7 +50,10 @@ export class ReaderTests {
   readonly #readCaptured: ProgramHost['readCaptured'];
   /** The tests that each join has offered in the current task. */
   readonly #offered = new Map<Node, readonly ColumnTest[]>();
-  /** The tests of the current task, or null until its reader asks. A reader outside a task gets none. */
+  /**
+   * The tests of the current task, or null until its reader asks. A reader outside a task gets
+   * none.
+   */
   #tests: readonly ColumnTest[] | null = [];
   /** The steps that judge ranges in the current task, or null until its reader asks. */
   #droppingSteps: readonly DroppingStep[] | null = [];
@@ -134,8 +144,8 @@ export class ReaderTests {
   }
 
   /**
-   * Combines the tests of all steps for one column. It asks them in the order of the steps, and stops at one that
-   * cannot decide: such a filter might change the value that the later steps see.
+   * Combines the tests of all steps for one column. It asks them in the order of the steps, and
+   * stops at one that cannot decide: such a filter might change the value that the later steps see.
    */
   #createJudge(column: string): ColumnTest['judge'] {
     const judges = this.#steps.flatMap((step) => {
@@ -158,8 +168,9 @@ export class ReaderTests {
 }
 
 /**
- * Returns the leading filters and joins whose work the reader may do early. The list ends at any step that could count
- * or replace a row, such as a `map`, since dropping rows before that step could change its effect.
+ * Returns the leading filters and joins whose work the reader may do early. The list ends at any
+ * step that could count or replace a row, such as a `map`, since dropping rows before that step
+ * could change its effect.
  */
 function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
   const testable: TestableStep[] = [];
@@ -185,7 +196,10 @@ function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
   return testable;
 }
 
-/** Returns the key columns of the side that is not broadcast, or null if a function computes the key. */
+/**
+ * Returns the key columns of the side that is not broadcast, or null if a function computes the
+ * key.
+ */
 function streamedColumnsOf(join: BroadcastJoinNode): readonly string[] | null {
   return keyColumnsOf(join, oppositeOf(buildSideOf(join)));
 }
@@ -194,7 +208,9 @@ function isTestableFilter(node: Node): node is TestableFilter {
   return node.kind === 'filter' && node.observedColumns !== undefined;
 }
 
-/** Returns the column that a filter reads first, which is the only one by which it can decide alone. */
+/**
+ * Returns the column that a filter reads first, which is the only one by which it can decide alone.
+ */
 function firstColumnOf(filter: TestableFilter): string | undefined {
   const probe = new Probe({});
   probe.call(filter, probe.rowOfColumn(null, filter.observedColumns));
@@ -212,8 +228,8 @@ function createFilterJudge(
   const judge = (value: unknown): ColumnVerdict => {
     row[column] = value;
     const outcome = probe.call(filter, row);
-    // If the filter throws, keep the row, so that the step reports the error with it. If the filter assigns the
-    // column, keep the row too, because later steps must see the new value.
+    // If the filter throws, keep the row, so that the step reports the error with it. If the filter
+    // assigns the column, keep the row too, because later steps must see the new value.
     const isDecided =
       outcome === 'rejects' || (outcome === 'accepts' && Object.is(row[column], value));
     return isDecided ? outcome : 'unknown';

@@ -1,7 +1,9 @@
-// Counts the rows into and out of the operators of one pass, and reports them at the end of each task (ADR 88).
+// Counts the rows into and out of the operators of one pass, and reports them at the end of each
+// task (ADR 88).
 //
-// Each operator counts the rows that it emits. When the task ends, it passes that number to the next operator, as the
-// number of its input. In `read → filter → flatMap`, the read reports 100 rows to the filter, and the filter 5 to the flatMap.
+// Each operator counts the rows that it emits. When the task ends, it passes that number to the
+// next operator, as the number of its input. In `read → filter → flatMap`, the read reports 100
+// rows to the filter, and the filter 5 to the flatMap.
 import {
   adaptParsers,
   counterOf,
@@ -27,7 +29,10 @@ export interface Consumer {
   readonly end: (rows: number) => void;
 }
 
-/** The row counts of a pass's operators. A job runs one task at a time, so each task resets and reuses them. */
+/**
+ * The row counts of a pass's operators. A job runs one task at a time, so each task resets and
+ * reuses them.
+ */
 export class RowCounter {
   /** The calls of the counted operators. A counter names an operator by its index in this list. */
   readonly calls: readonly MethodCall[];
@@ -55,8 +60,8 @@ export class RowCounter {
   }
 
   /**
-   * Returns the counts of a node's operator. Nothing reports them if the node is not listed, or if it repeats a step that
-   * another branch counts. A runtime filter shares the counts of its join.
+   * Returns the counts of a node's operator. Nothing reports them if the node is not listed, or if
+   * it repeats a step that another branch counts. A runtime filter shares the counts of its join.
    */
   countsOf(node: Node, isRepeated = false): RowCounts {
     const isCounted = !isRepeated && (isListed(node) || node.kind === 'runtimeFilter');
@@ -78,7 +83,8 @@ export class RowCounter {
       end(rowsIn) {
         const rowsOut = emitted?.out ?? rowsIn;
         counts[input] += rowsIn;
-        // The rows that pass a runtime filter go on to the shuffle of its join, which counts them as its input.
+        // The rows that pass a runtime filter go on to the shuffle of its join, which counts them
+        // as its input.
         if (node.kind === 'runtimeFilter') counts[input] -= rowsOut;
         else counts.out += rowsOut;
         next.end(rowsOut);
@@ -95,9 +101,10 @@ export class RowCounter {
   }
 
   /**
-   * Accounts for rows that the file reader has dropped on behalf of the `skipped` steps, and returns how many of them count
-   * as input of the first step. If only one of the steps can drop rows, all do. With several, it is unknown how far a row
-   * would have come, so the rows count as `droppedEarly` instead.
+   * Accounts for rows that the file reader has dropped on behalf of the `skipped` steps, and
+   * returns how many of them count as input of the first step. If only one of the steps can drop
+   * rows, all do. With several, it is unknown how far a row would have come, so the rows count as
+   * `droppedEarly` instead.
    */
   addDropped(skipped: readonly FusedStep[], rows: number): number {
     if (skipped.filter(({ node }) => !isOneToOne(node)).length <= 1) return rows;
@@ -107,7 +114,10 @@ export class RowCounter {
   }
 }
 
-/** Returns a format of `tryRead` that also counts the records that it does not emit, and those that it rejects. */
+/**
+ * Returns a format of `tryRead` that also counts the records that it does not emit, and those that
+ * it rejects.
+ */
 export function countingRejected(
   format: InputFormat<unknown>,
   counts: RowCounts,
@@ -122,7 +132,10 @@ export function countingRejected(
   });
 }
 
-/** Returns true if a step's input is the `b` of `a.join(b)`, as when `a` is broadcast and `b` is streamed past it. */
+/**
+ * Returns true if a step's input is the `b` of `a.join(b)`, as when `a` is broadcast and `b` is
+ * streamed past it.
+ */
 function takesSecond(node: StepNode): boolean {
   if (node.kind === 'broadcastJoin') return buildSideOf(node) === 'left';
   return node.kind === 'runtimeFilter' && node.side === 'other';
@@ -130,7 +143,10 @@ function takesSecond(node: StepNode): boolean {
 
 type Emitted = Pick<RowCounts, 'out'>;
 
-/** Counts the rows that a node emits. Each node gets its own copy of the code, so that V8 can inline `push`. */
+/**
+ * Counts the rows that a node emits. Each node gets its own copy of the code, so that V8 can inline
+ * `push`.
+ */
 export function countingOut({ kind, call }: Node, emitted: Emitted, push: Push): Push {
   const wrap = specialize(kind + call.site, (counts: Emitted, next: Push): Push => (row) => {
     counts.out++;

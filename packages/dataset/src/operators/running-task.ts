@@ -1,8 +1,12 @@
-// Connects a chain of operators, which a task opens once, to a job's functions, which get an `emit` with each call.
+// Connects a chain of operators, which a task opens once, to a job's functions, which get an `emit`
+// with each call.
 import { assert, type Context } from '@lisping/core';
 import type { Emit } from './task.ts';
 
-/** Holds a task's open operators between calls of the job's `map` or `reduce`. A job runs one task at a time. */
+/**
+ * Holds a task's open operators between calls of the job's `map` or `reduce`. A job runs one task
+ * at a time.
+ */
 export class RunningTask<C extends Context, Entry> {
   readonly #openOperators: (emit: Emit, context: C) => Entry;
   #entry: Entry | null = null;

@@ -1,8 +1,10 @@
-// The steps with which `--update` finds the files of a lake table that a program changes, so that it can keep the rest.
+// The steps with which `--update` finds the files of a lake table that a program changes, so that
+// it can keep the rest.
 //
-// For `orders.merge(changes, 'id', 'id')`, `locate` pairs each order with its file, and `key` adds the order's id. A
-// semi join with `changes` keeps the affected orders, and `report` outputs their files. `test` applies a test of the
-// program to such a pair. `rules/search-changed-files.ts` puts these steps together.
+// For `orders.merge(changes, 'id', 'id')`, `locate` pairs each order with its file, and `key` adds
+// the order's id. A semi join with `changes` keeps the affected orders, and `report` outputs their
+// files. `test` applies a test of the program to such a pair. `rules/search-changed-files.ts` puts
+// these steps together.
 import { withOverrides } from '@lisping/core';
 import type { SearchAction } from '../logical/nodes.ts';
 import { keyGetterOf } from './keys.ts';
@@ -23,7 +25,8 @@ export function search(operator: Operator, action: SearchAction): Step {
     case 'test': {
       const test = operator.bind(action.f);
       return (push, task) => {
-        // The test runs again on the changed files, and must increment the user's counters only then.
+        // The test runs again on the changed files, and must increment the user's counters only
+        // then.
         const context = withOverrides(task.context, { counter() {} });
         return (located) => {
           if (Boolean(test((located as Located).row, context)) === action.keeps) push(located);
@@ -42,7 +45,10 @@ export function search(operator: Operator, action: SearchAction): Step {
   }
 }
 
-/** Pairs each row with the path of its file within the table. It computes that path only when the file changes. */
+/**
+ * Pairs each row with the path of its file within the table. It computes that path only when the
+ * file changes.
+ */
 const locate: Step = (push, task) => {
   let path: string | undefined;
   let file: string | null = null;

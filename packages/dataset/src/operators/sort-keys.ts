@@ -1,6 +1,6 @@
-// Encodes the key of a `sortBy()` as bytes, since the shuffle can only sort bytes in ascending order (ADR 49). For
-// `sortBy('shop', desc('price'))`, the key is the encoded shop, and then the encoded price with its bytes mirrored, so
-// that a greater price sorts first.
+// Encodes the key of a `sortBy()` as bytes, since the shuffle can only sort bytes in ascending
+// order (ADR 49). For `sortBy('shop', desc('price'))`, the key is the encoded shop, and then the
+// encoded price with its bytes mirrored, so that a greater price sorts first.
 //
 // A "sortable row" is the row's sort key, a separator, and the encoded row, which breaks ties.
 import {
@@ -20,7 +20,10 @@ import { SEPARATOR, SEPARATOR_BYTE } from './encoding.ts';
 import { assertOrdered, getterOf } from './keys.ts';
 import type { Operator } from './operator.ts';
 
-/** Appends bytes that sort in the order of a `sortBy`. No key is a prefix of another, so anything may follow one. */
+/**
+ * Appends bytes that sort in the order of a `sortBy`. No key is a prefix of another, so anything
+ * may follow one.
+ */
 export type WriteSortKey = (out: ByteWriter, row: unknown) => void;
 
 export const NO_SORT_KEY: WriteSortKey = () => {};
@@ -46,7 +49,10 @@ export function createSortKey(operator: Operator, columns: readonly SortColumn[]
   };
 }
 
-/** Appends a value in ascending order. Unlike other keys, a sort key may contain `desc()` at any depth. */
+/**
+ * Appends a value in ascending order. Unlike other keys, a sort key may contain `desc()` at any
+ * depth.
+ */
 export function writeAscending(out: ByteWriter, value: unknown): void {
   if (Array.isArray(value)) {
     out.writeByte(KEY_TAGS.array);
@@ -73,9 +79,10 @@ function writeDescending(out: ByteWriter, value: unknown): void {
 }
 
 /**
- * Rewrites the bytes from `start` on so that they sort in the opposite order. The range 0x10 to 0x7f is mirrored, so
- * `a` (0x61) becomes 0x2e and `b` becomes 0x2d. A greater byte must now sort first, so it becomes 0x0f and the two
- * hexadecimal digits of its complement. A 0x0f from an inner `desc()` must sort last, so it becomes `AFTER_ASCII`.
+ * Rewrites the bytes from `start` on so that they sort in the opposite order. The range 0x10 to
+ * 0x7f is mirrored, so `a` (0x61) becomes 0x2e and `b` becomes 0x2d. A greater byte must now sort
+ * first, so it becomes 0x0f and the two hexadecimal digits of its complement. A 0x0f from an inner
+ * `desc()` must sort last, so it becomes `AFTER_ASCII`.
  */
 function mirror(out: ByteWriter, start: number): void {
   const { bytes, length } = out;

@@ -3,7 +3,10 @@ import { ByteWriter } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { createRangePartitioner } from './sort.ts';
 
-/** Returns the part of each letter of `keys`. Each letter of `sampled` has the number of rows in `counts`, or one. */
+/**
+ * Returns the part of each letter of `keys`. Each letter of `sampled` has the number of rows in
+ * `counts`, or one.
+ */
 function partsOf(keys: string, sampled: string, counts: readonly number[], parts: number): string {
   const sample = Array.from(sampled, (key, at) => [key, counts[at] ?? 1]);
   const partition = createRangePartitioner(() => sample);

@@ -1,11 +1,13 @@
-// Adapts the format of a `read`, so that its records are counted once, however many branches read them.
+// Adapts the format of a `read`, so that its records are counted once, however many branches read
+// them.
 import { adaptParsers, counterOf, type InputFormat, type RowCounts } from '@lisping/core';
 import type { Source } from '../planner/pass.ts';
 import { countingRejected } from './row-counter.ts';
 
 /**
- * Returns the format that reads a source's files, adapted so that no record is counted twice, or null if the source is
- * not a `read`. `counts` is present if the records of the source count as the input of the run.
+ * Returns the format that reads a source's files, adapted so that no record is counted twice, or
+ * null if the source is not a `read`. `counts` is present if the records of the source count as the
+ * input of the run.
  */
 export function formatOf(source: Source, counts: RowCounts | null): InputFormat<unknown> | null {
   if (source.kind !== 'input' || source.node.kind !== 'read') return null;
@@ -15,7 +17,10 @@ export function formatOf(source: Source, counts: RowCounts | null): InputFormat<
   return keeps === undefined ? format : countingRejected(format, counts);
 }
 
-/** Returns a format that does not count input records, for a second `read` of an input. Its other counters remain. */
+/**
+ * Returns a format that does not count input records, for a second `read` of an input. Its other
+ * counters remain.
+ */
 function withoutInputCount(format: InputFormat<unknown>): InputFormat<unknown> {
   return adaptParsers(format, ({ emit, context }) => {
     const count: typeof context.count = (name, n) => {
@@ -25,7 +30,10 @@ function withoutInputCount(format: InputFormat<unknown>): InputFormat<unknown> {
   });
 }
 
-/** Returns a format that reports no counters or warnings, for a branch that repeats another branch's read. */
+/**
+ * Returns a format that reports no counters or warnings, for a branch that repeats another branch's
+ * read.
+ */
 function silent(format: InputFormat<unknown>): InputFormat<unknown> {
   const quiet = { count() {}, warn() {} };
   return adaptParsers(format, ({ emit, context }) => ({ emit, context: { ...context, ...quiet } }));

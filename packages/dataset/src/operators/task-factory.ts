@@ -1,4 +1,5 @@
-// Implements `Task`, through which an operator reaches the engine, the host and the outputs of earlier passes.
+// Implements `Task`, through which an operator reaches the engine, the host and the outputs of
+// earlier passes.
 import {
   assert,
   blockOf,
@@ -24,7 +25,10 @@ import type { Task, VisitRow } from './task.ts';
 export interface TaskOptions {
   readonly host: ProgramHost;
   readonly codec: RowCodec;
-  /** Returns the name of the side file, a file that every task can read, with the output of an earlier pass. */
+  /**
+   * Returns the name of the side file, a file that every task can read, with the output of an
+   * earlier pass.
+   */
   readonly sideFileOf: (pass: Pass) => string;
   /** Registers the user's functions. Present only in an audit. */
   readonly registry: FunctionRegistry | undefined;
@@ -89,7 +93,8 @@ export class TaskFactory {
   ): Task['context'] {
     const rowContext = {
       [TASK_CONTEXT]: context,
-      // Only the context of a `job()` has `file()`. Users may try it here too, so throw an error with a hint.
+      // Only the context of a `job()` has `file()`. Users may try it here too, so throw an error
+      // with a hint.
       file(name: unknown): never {
         throw noFileMethodError(call, name);
       },

@@ -1,8 +1,10 @@
-// Finds the first rows of a sort, for `sortBy(…).limit(n)`. This is a sort into one part, whose map tasks drop rows.
+// Finds the first rows of a sort, for `sortBy(…).limit(n)`. This is a sort into one part, whose map
+// tasks drop rows.
 //
-// A map task collects up to 2n rows, and then keeps the first n. With n = 2, the rows 5, 9, 3, 8 and 7 leave 3 and 5,
-// and any later row above 5 is dropped at once. If 2n rows would not fit in memory, the task shuffles all rows that it
-// cannot drop yet, as for a plain sort. The reduce task holds no rows.
+// A map task collects up to 2n rows, and then keeps the first n. With n = 2, the rows 5, 9, 3, 8
+// and 7 leave 3 and 5, and any later row above 5 is dropped at once. If 2n rows would not fit in
+// memory, the task shuffles all rows that it cannot drop yet, as for a plain sort. The reduce task
+// holds no rows.
 import type { RowCodec } from '@lisping/core';
 import { first } from './aggregators.ts';
 import type { WriteSortKey } from './sort-keys.ts';
@@ -11,7 +13,10 @@ import type { MapSide, Shuffle } from './task.ts';
 
 /** The share of a map task's memory for the rows that it collects. */
 const MEMORY_SHARE = 1 / 4;
-/** The fewest rows from which the size of 2n rows is estimated, so that one long row does not decide. */
+/**
+ * The fewest rows from which the size of 2n rows is estimated, so that one long row does not
+ * decide.
+ */
 const ESTIMATE_ROWS_MIN = 1000;
 
 /** Returns a shuffle that produces the first `n` rows, in order. */

@@ -1,5 +1,6 @@
-// Operates on the `Totals` of a group: all its accumulators, and the form of its key. For a count and a sum, they may be
-// `[2, 17, PLAIN_FORM]`. They are one flat array, because that is what a map task shuffles for each group.
+// Operates on the `Totals` of a group: all its accumulators, and the form of its key. For a count
+// and a sum, they may be `[2, 17, PLAIN_FORM]`. They are one flat array, because that is what a map
+// task shuffles for each group.
 import type { Packing } from '@lisping/core';
 import type { Aggregate, Totals } from './aggregate.ts';
 import type { Operator } from './operator.ts';
@@ -18,8 +19,9 @@ function smallerForm(a: FormSlot, b: FormSlot): FormSlot {
 }
 
 /**
- * Returns the packing that stores all accumulators of a group as consecutive doubles, or undefined if an aggregate has
- * no packing. Doubles cannot hold the form of a key, so `pack` fails for a group whose form is not plain.
+ * Returns the packing that stores all accumulators of a group as consecutive doubles, or undefined
+ * if an aggregate has no packing. Doubles cannot hold the form of a key, so `pack` fails for a
+ * group whose form is not plain.
  */
 export function packingOf(aggregates: readonly Aggregate[]): Packing<Totals> | undefined {
   const packings = aggregates.flatMap(({ packing }) => packing ?? []);

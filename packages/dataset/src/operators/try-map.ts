@@ -1,12 +1,15 @@
-// The two steps of `tryMap()`. `tryMap` produces an outcome for each row, and the outcomes are stored. `outcome` then
-// extracts either the accepted or the rejected rows.
+// The two steps of `tryMap()`. `tryMap` produces an outcome for each row, and the outcomes are
+// stored. `outcome` then extracts either the accepted or the rejected rows.
 import { describeThrown, InvalidValueError, isLispingError, withPath } from '@lisping/core';
 import { wellFormed, type RejectedRow } from '../logical/rejected.ts';
 import type { OutcomeNode, TryMapNode } from '../logical/nodes.ts';
 import type { Call, Operator } from './operator.ts';
 import type { Step } from './task.ts';
 
-/** The result for an accepted row, wrapped in an array to tell it from the object that describes a rejected row. */
+/**
+ * The result for an accepted row, wrapped in an array to tell it from the object that describes a
+ * rejected row.
+ */
 type Outcome = [result: unknown] | RejectedRow<unknown>;
 
 /** The result of one call of the user's function, or the reason why it threw. */
@@ -52,17 +55,21 @@ export function outcome({ keeps }: OutcomeNode): Step {
   };
 }
 
-/** Returns true if an outcome of `tryMap` or `tryRead` holds a row, and false if it is a rejection. */
+/**
+ * Returns true if an outcome of `tryMap` or `tryRead` holds a row, and false if it is a rejection.
+ */
 export function isAccepted(each: unknown): each is [result: unknown] {
   return Array.isArray(each);
 }
 
-/** Matches the errors for an exhausted stack or memory, which depend on the host and not on the row. */
+/**
+ * Matches the errors for an exhausted stack or memory, which depend on the host and not on the row.
+ */
 const EXHAUSTED = /^(?:Maximum call stack size exceeded|Array buffer allocation failed)/;
 
 /**
- * Returns true if an error should reject the row, and false if it should fail the run. A mistake in the program or
- * its arguments fails the run, and so does any error that depends on the host.
+ * Returns true if an error should reject the row, and false if it should fail the run. A mistake in
+ * the program or its arguments fails the run, and so does any error that depends on the host.
  */
 function isAboutRow(thrown: unknown): boolean {
   if (isLispingError(thrown)) return thrown instanceof InvalidValueError;
@@ -71,14 +78,20 @@ function isAboutRow(thrown: unknown): boolean {
   return !isOfSystem && !(thrown instanceof ReferenceError);
 }
 
-/** Returns the `reason` of a rejected row. It can be written to an output, so it must be the same on every host. */
+/**
+ * Returns the `reason` of a rejected row. It can be written to an output, so it must be the same on
+ * every host.
+ */
 function reasonOf(thrown: unknown): string {
   if (thrown instanceof TypeError) return withoutCode(thrown.message);
   if (thrown instanceof Error) return thrown.message;
   return typeof thrown === 'string' ? thrown : describeThrown(thrown);
 }
 
-/** Removes the source code that V8 quotes in some messages, because that code may differ between the hosts' bundles. */
+/**
+ * Removes the source code that V8 quotes in some messages, because that code may differ between the
+ * hosts' bundles.
+ */
 function withoutCode(message: string): string {
   return message
     .replace(/^.* is not (a function|a constructor|iterable).*$/s, 'A value is not $1')

@@ -1,5 +1,6 @@
-// Adds the columns of `window()` to the rows of a sorted group, like SQL's window functions. For a group sorted by the
-// values 5, 5 and 8, `rowNumber` gives 1, 2, 3, `rank` gives 1, 1, 3, and a `lag` by one row gives null, 5, 5.
+// Adds the columns of `window()` to the rows of a sorted group, like SQL's window functions. For a
+// group sorted by the values 5, 5 and 8, `rowNumber` gives 1, 2, 3, `rank` gives 1, 1, 3, and a
+// `lag` by one row gives null, 5, 5.
 //
 // The group is streamed. Only as many rows are buffered as the offsets of `lag` and `lead` require.
 import { describeValue, isStruct } from '@lisping/core';
@@ -15,8 +16,8 @@ export interface SortedRow {
 }
 
 /**
- * Computes a window column, and is called once per row of a group, in order. `ahead(0)` is the current row, and
- * `ahead(n)` is the nth row after it.
+ * Computes a window column, and is called once per row of a group, in order. `ahead(0)` is the
+ * current row, and `ahead(n)` is the nth row after it.
  */
 type Column = (ahead: Lookahead) => unknown;
 type Lookahead = (offset: number) => SortedRow | undefined;
@@ -41,7 +42,8 @@ export function createWindow(
       return queue.at(offset);
     };
     for (let current = ahead(0); current !== undefined; queue.shift(), current = ahead(0)) {
-      // Add the columns to a copy, because the selectors of other columns must see the original row.
+      // Add the columns to a copy, because the selectors of other columns must see the original
+      // row.
       const result = copyOf(operator, current.row);
       for (const { name, valueOf } of opened) {
         if (Object.hasOwn(result, name)) throw takenError(operator, name);

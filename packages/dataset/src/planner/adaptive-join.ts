@@ -1,5 +1,6 @@
-// Gives a join the alternatives among which the driver chooses at run time, as in Spark's adaptive query
-// execution (ADR 66). A trial pass first stores one side. The strategy depends on what fits in a task's memory:
+// Gives a join the alternatives among which the driver chooses at run time, as in Spark's adaptive
+// query execution (ADR 66). A trial pass first stores one side. The strategy depends on what fits
+// in a task's memory:
 //
 //   what fits            strategy                                                possible for
 //   the rows of `other`  a step in the tasks of `left`                           every join
@@ -24,25 +25,33 @@ const SIDES: readonly JoinSide[] = ['left', 'other'];
 
 export interface JoinAlternatives {
   /**
-   * The passes that the driver may run for the join. After a broadcast, the next pass usually runs the `broadcast`
-   * branches in its own map tasks. If the joined rows must be stored or written instead, those branches need a pass of
-   * their own, a stand-in. Only the planner knows what follows the join, so it adds the stand-ins.
+   * The passes that the driver may run for the join. After a broadcast, the next pass usually runs
+   * the `broadcast` branches in its own map tasks. If the joined rows must be stored or written
+   * instead, those branches need a pass of their own, a stand-in. Only the planner knows what
+   * follows the join, so it adds the stand-ins.
    */
   readonly passes: JoinPasses;
-  /** The inputs of the shuffle join, for each side. None of them is read if the driver chooses a broadcast. */
+  /**
+   * The inputs of the shuffle join, for each side. None of them is read if the driver chooses a
+   * broadcast.
+   */
   readonly shuffled: readonly (readonly Branch[])[];
-  /** The branches that produce the join's rows, in place of the shuffle pass, if the driver chooses a broadcast. */
+  /**
+   * The branches that produce the join's rows, in place of the shuffle pass, if the driver chooses
+   * a broadcast.
+   */
   readonly broadcast: readonly Branch[];
 }
 
 /**
- * Plans the auxiliary passes, the shuffle and the broadcasts of an adaptive join. `sides` has the branches (a source
- * and its map steps) that produce each side. They are copied into every alternative. Exactly one copy runs to
- * completion, so every copy may report counters.
+ * Plans the auxiliary passes, the shuffle and the broadcasts of an adaptive join. `sides` has the
+ * branches (a source and its map steps) that produce each side. They are copied into every
+ * alternative. Exactly one copy runs to completion, so every copy may report counters.
  *
- * In `a.join(b).write(…)`, the strategy decides the order of the output, which must be the same on every host. So such a
- * join has a fixed memory limit, and `fixedShare` is its fraction of that limit. If a shuffle such as `groupBy` follows,
- * the order is lost anyway, and `fixedShare` is undefined.
+ * In `a.join(b).write(…)`, the strategy decides the order of the output, which must be the same on
+ * every host. So such a join has a fixed memory limit, and `fixedShare` is its fraction of that
+ * limit. If a shuffle such as `groupBy` follows, the order is lost anyway, and `fixedShare` is
+ * undefined.
  */
 export function planAlternatives(
   join: JoinNode,
@@ -58,7 +67,10 @@ export function planAlternatives(
     branches.map((branch) => ({ ...branch, choices: [...branch.choices, { join, loaded }] }));
   const asJoinInput = (side: JoinSide, branches = sides[side]): Branch[] =>
     branches.map((branch) => joinInput(branch, join, side));
-  /** Returns the branches of a side, validated as a shuffle would, and followed by a step that reads `sideInput`. */
+  /**
+   * Returns the branches of a side, validated as a shuffle would, and followed by a step that reads
+   * `sideInput`.
+   */
   const throughStep = (side: JoinSide, node: StepNode, sideInput: Pass): Branch[] =>
     sides[side].map((branch) =>
       followedBy(validated(branch, join[side], projectionOfSide(join, side)), node, sideInput),
@@ -72,8 +84,8 @@ export function planAlternatives(
     { ...common, kind: 'joinKeys' },
     SIDES.map((side) => when(`${side}-keys`, [stored])),
   );
-  // Each task of `trial` gives up at its own quota, so the outcome depends on the splits. For a fixed limit, this pass
-  // sends the side to one reduce task, which knows its total size.
+  // Each task of `trial` gives up at its own quota, so the outcome depends on the splits. For a
+  // fixed limit, this pass sends the side to one reduce task, which knows its total size.
   const exactTrial = shufflePass(
     { ...common, kind: 'exactTrial' },
     SIDES.map((side) => when(side, asJoinInput(side))),
@@ -115,7 +127,10 @@ function followedBy(branch: Branch, node: StepNode, sideInput: Pass | null): Bra
   return withSteps(branch, [{ node, isRepeated: false, side: sideInput }]);
 }
 
-/** Returns the pass that merges a stored side into one part, for a side with too many parts for every task to open. */
+/**
+ * Returns the pass that merges a stored side into one part, for a side with too many parts for
+ * every task to open.
+ */
 function mergePass({ call, other }: Join, stored: Branch): Pass {
   return shufflePass({ kind: 'byteOrder', call, parent: other, isInOnePart: true }, [[stored]]);
 }

@@ -1,5 +1,6 @@
-// Adds the `copy` steps. A copy drops unused columns before a row is encoded. A copy also validates rows that only
-// some join strategies would encode, so that an invalid row fails with every strategy.
+// Adds the `copy` steps. A copy drops unused columns before a row is encoded. A copy also validates
+// rows that only some join strategies would encode, so that an invalid row fails with every
+// strategy.
 import { WHOLE, type JoinSide, type Projection } from '@lisping/core';
 import type { Join, Node } from '../logical/nodes.ts';
 import { emitsUsersValues } from '../logical/properties.ts';
@@ -12,8 +13,8 @@ export function pruning(node: Node): FusedStep[] {
 }
 
 /**
- * Appends a copy to a branch that produces the rows of `node`, if the user's code may have created those rows. The
- * rows are then validated and normalized as if they had been stored.
+ * Appends a copy to a branch that produces the rows of `node`, if the user's code may have created
+ * those rows. The rows are then validated and normalized as if they had been stored.
  */
 export function validated(branch: Branch, node: Node, projection: Projection): Branch {
   return hasUsersRows(branch) ? withSteps(branch, [copying(node, projection)]) : branch;
@@ -35,7 +36,10 @@ function copying(parent: Node, projection: Projection): FusedStep {
   return { node, isRepeated: false, side: null };
 }
 
-/** Returns true if the user's code may have created a branch's rows. Other rows are unchanged by encoding. */
+/**
+ * Returns true if the user's code may have created a branch's rows. Other rows are unchanged by
+ * encoding.
+ */
 function hasUsersRows({ source, steps }: Branch): boolean {
   const creator = steps.findLast(({ node }) => node.kind === 'copy' || emitsUsersValues(node));
   if (creator !== undefined) return creator.node.kind !== 'copy';

@@ -1,5 +1,5 @@
-// The physical plan. A pass reads branches, may shuffle them, and writes rows. Like the logical plan, it
-// is only data.
+// The physical plan. A pass reads branches, may shuffle them, and writes rows. Like the logical
+// plan, it is only data.
 import type { AdaptiveJoin, FinalShuffle, JoinBuild, PassRole } from '@lisping/core';
 import type {
   JoinNode,
@@ -23,8 +23,8 @@ interface BasePass {
   /** The pass lists the files that an update changes. */
   readonly isSearch?: true;
   /**
-   * The auxiliary passes that the driver can run instead, to repartition an output whose number of parts would
-   * otherwise be determined by the input.
+   * The auxiliary passes that the driver can run instead, to repartition an output whose number of
+   * parts would otherwise be determined by the input.
    */
   readonly finalShuffle?: FinalShuffle<Pass> | undefined;
 }
@@ -41,9 +41,15 @@ export interface ShufflePass extends BasePass {
   readonly inputs: readonly (readonly Branch[])[];
   /** The steps in the reduce tasks, after the shuffle. */
   readonly steps: readonly FusedStep[];
-  /** For a total sort: the auxiliary pass that samples the keys, from which the range of each part is chosen. */
+  /**
+   * For a total sort: the auxiliary pass that samples the keys, from which the range of each part
+   * is chosen.
+   */
   readonly sample: Pass | null;
-  /** For an adaptive join: the auxiliary passes with which the driver can replace the shuffle by a broadcast. */
+  /**
+   * For an adaptive join: the auxiliary passes with which the driver can replace the shuffle by a
+   * broadcast.
+   */
   readonly join: JoinPasses | null;
 }
 
@@ -54,13 +60,16 @@ export type JoinPasses = AdaptiveJoin<Pass>;
 export interface Branch {
   readonly source: Source;
   readonly steps: readonly FusedStep[];
-  /** The branch runs only if, for each of these joins, the driver has chosen that tasks hold `loaded` in memory. */
+  /**
+   * The branch runs only if, for each of these joins, the driver has chosen that tasks hold
+   * `loaded` in memory.
+   */
   readonly choices: readonly { readonly join: JoinNode; readonly loaded: JoinBuild }[];
 }
 
 /**
- * Where a branch reads its rows: an input, an earlier pass or a loop variable. `isRepeated` means that another branch
- * reads the same input, and reports its counters and warnings.
+ * Where a branch reads its rows: an input, an earlier pass or a loop variable. `isRepeated` means
+ * that another branch reads the same input, and reports its counters and warnings.
  */
 export type Source =
   | { readonly kind: 'input'; readonly node: SourceNode; readonly isRepeated: boolean }
@@ -70,7 +79,10 @@ export type Source =
 /** A step that runs inside the map or reduce tasks of a pass. */
 export interface FusedStep {
   readonly node: StepNode;
-  /** Another branch computes the same rows and reports their counters and warnings, so this step must not. */
+  /**
+   * Another branch computes the same rows and reports their counters and warnings, so this step
+   * must not.
+   */
   readonly isRepeated: boolean;
   /** For a broadcast join or a runtime filter: the pass whose output each task reads. */
   readonly side: Pass | null;
@@ -80,7 +92,10 @@ export interface Loop {
   readonly kind: 'loop';
   readonly node: LoopNode;
   readonly body: Block;
-  /** `initial`, `next` and `changes` are the passes that store the rows of the same fields of `node`. */
+  /**
+   * `initial`, `next` and `changes` are the passes that store the rows of the same fields of
+   * `node`.
+   */
   readonly initial: Pass;
   readonly next: Pass;
   readonly changes: Pass | null;
@@ -116,7 +131,10 @@ export function repeated({ source, steps, choices }: Branch): Branch {
   };
 }
 
-/** Returns true if a branch runs when every adaptive join is a plain shuffle. Users see only the default branches. */
+/**
+ * Returns true if a branch runs when every adaptive join is a plain shuffle. Users see only the
+ * default branches.
+ */
 export function isDefault({ choices }: Branch): boolean {
   return choices.every(({ loaded }) => loaded === 'nothing');
 }
@@ -126,7 +144,10 @@ export function visibleSteps(steps: readonly FusedStep[]): FusedStep[] {
   return steps.filter(({ node }) => node.kind !== 'copy' && node.kind !== 'trial');
 }
 
-/** A pass that belongs to no block, and runs only if the driver chooses it. `main` is the pass that it serves. */
+/**
+ * A pass that belongs to no block, and runs only if the driver chooses it. `main` is the pass that
+ * it serves.
+ */
 export interface AuxiliaryPass {
   readonly pass: Pass;
   readonly role: PassRole;
@@ -167,8 +188,8 @@ export function branchesOf(pass: Pass): readonly Branch[] {
 }
 
 /**
- * Returns the first source node of each input. A program may `read` an input several times, but only the first read
- * counts its records.
+ * Returns the first source node of each input. A program may `read` an input several times, but
+ * only the first read counts its records.
  */
 export function firstReadsOf(passes: readonly Pass[]): ReadonlySet<SourceNode> {
   const first = new Map<string | SourceNode, SourceNode>();
@@ -181,8 +202,8 @@ export function firstReadsOf(passes: readonly Pass[]): ReadonlySet<SourceNode> {
 }
 
 /**
- * Returns the node that a pass is named after: its shuffle, or else the last step or the source of its first branch.
- * Returns undefined for a pass that only copies stored rows.
+ * Returns the node that a pass is named after: its shuffle, or else the last step or the source of
+ * its first branch. Returns undefined for a pass that only copies stored rows.
  */
 export function mainNodeOf(pass: Pass): Node | undefined {
   if (pass.kind === 'shuffle') return pass.shuffle;
@@ -191,7 +212,10 @@ export function mainNodeOf(pass: Pass): Node | undefined {
   return branch?.steps.findLast(({ node }) => node.kind !== 'copy')?.node ?? source;
 }
 
-/** Returns the passes whose output the tasks of `pass` read as side files: broadcast tables, filters and samples. */
+/**
+ * Returns the passes whose output the tasks of `pass` read as side files: broadcast tables, filters
+ * and samples.
+ */
 export function sidesOf(pass: Pass): Pass[] {
   const inMap = branchesOf(pass).flatMap(({ steps }) => steps.map(({ side }) => side));
   const inReduce =

@@ -1,9 +1,10 @@
-// Cuts a logical plan into passes: one pass per shuffle, with the steps around it fused into its map and
-// its reduce, as in FlumeJava (Chambers et al., PLDI 2010).
+// Cuts a logical plan into passes: one pass per shuffle, with the steps around it fused into its
+// map and its reduce, as in FlumeJava (Chambers et al., PLDI 2010).
 //
-// For example, `read(…).filter(f).distinct().map(g)` is one pass: `f` runs in its map tasks, and `g` in its reduce
-// tasks. A step is an operator that takes one row at a time. A branch is one input of a pass: a source and its map
-// steps. An adaptive join is one that the driver may turn into a broadcast at run time, so both ways are planned.
+// For example, `read(…).filter(f).distinct().map(g)` is one pass: `f` runs in its map tasks, and
+// `g` in its reduce tasks. A step is an operator that takes one row at a time. A branch is one
+// input of a pass: a source and its map steps. An adaptive join is one that the driver may turn
+// into a broadcast at run time, so both ways are planned.
 import { type FinalShuffle, assert, WHOLE } from '@lisping/core';
 import { LoopVariables } from '../logical/loop-variables.ts';
 import type {
@@ -61,7 +62,10 @@ interface ReduceChain {
   readonly steps: readonly StepNode[];
 }
 
-/** The shuffle pass of an adaptive join, and the branches that produce the same rows after a broadcast. */
+/**
+ * The shuffle pass of an adaptive join, and the branches that produce the same rows after a
+ * broadcast.
+ */
 interface AdaptivePlan {
   readonly pass: ShufflePass & { readonly join: JoinPasses };
   readonly broadcast: readonly Branch[];
@@ -78,11 +82,14 @@ class Planner {
   /** Caches the results of `#branchesOfAdaptive`, so that each join is planned only once. */
   readonly #fused = new Map<Node, readonly Branch[]>();
   /**
-   * For each adaptive join that leads to an output: its fraction of the memory limit for broadcast tables. That limit
-   * is the same on every host, since the strategy of such a join decides the order of the output.
+   * For each adaptive join that leads to an output: its fraction of the memory limit for broadcast
+   * tables. That limit is the same on every host, since the strategy of such a join decides the
+   * order of the output.
    */
   readonly #fixedShares = new Map<JoinNode, number>();
-  /** The nodes that an earlier branch runs. A repeated node must not increment its counters again. */
+  /**
+   * The nodes that an earlier branch runs. A repeated node must not increment its counters again.
+   */
   readonly #counted: (SourceNode | StepNode)[] = [];
   /** The loops whose bodies are being planned, outermost first. */
   readonly #openLoops: { readonly variable: VariableNode; readonly body: (Pass | Loop)[] }[] = [];
@@ -96,7 +103,8 @@ class Planner {
     if (output.search !== undefined)
       this.program.push({ ...this.#storingPass(output.search), isSearch: true });
     const joins = this.#joinsLeadingTo(output.parent);
-    // One task may hold the broadcast tables of all these joins, so they share the memory limit equally.
+    // One task may hold the broadcast tables of all these joins, so they share the memory limit
+    // equally.
     for (const { join } of joins) this.#fixedShares.set(join, 1 / joins.length);
     const [last] = joins;
     if (last === undefined) {
@@ -108,8 +116,9 @@ class Planner {
   }
 
   /**
-   * Lists the adaptive joins of a chain such as `a.join(b).map(f).join(c)` that ends in `node`, last join first, each
-   * with the steps that follow it. The chain stops at a node that has more than one consumer.
+   * Lists the adaptive joins of a chain such as `a.join(b).map(f).join(c)` that ends in `node`,
+   * last join first, each with the steps that follow it. The chain stops at a node that has more
+   * than one consumer.
    */
   #joinsLeadingTo(node: Node): { join: JoinNode; steps: readonly StepNode[] }[] {
     const chain = this.#reduceChainOf(node);
@@ -128,7 +137,8 @@ class Planner {
   }
 
   /**
-   * Returns the shuffle in whose reduce tasks `node` can run, with the steps up to `node`, or null if there is none.
+   * Returns the shuffle in whose reduce tasks `node` can run, with the steps up to `node`, or null
+   * if there is none.
    */
   #reduceChainOf(node: Node): ReduceChain | null {
     if (isShuffle(node)) return { shuffle: node, steps: [] };
@@ -148,7 +158,10 @@ class Planner {
     return { ...shufflePass(shuffle, inputs), steps: fused, sample };
   }
 
-  /** Returns the pass that samples the keys of a total sort, from the sort's `sampledRead` if it has one. */
+  /**
+   * Returns the pass that samples the keys of a total sort, from the sort's `sampledRead` if it has
+   * one.
+   */
   #samplePass(sort: TotalSortNode): Pass {
     const pass = this.#storingPass({ ...sort, kind: 'sample' });
     const { sampledRead: node } = sort;
@@ -159,8 +172,8 @@ class Planner {
   }
 
   /**
-   * Returns the pass that shuffles a join and runs the steps after it, and the branches that give the same
-   * rows if the driver skips that pass.
+   * Returns the pass that shuffles a join and runs the steps after it, and the branches that give
+   * the same rows if the driver skips that pass.
    */
   #planAdaptive(join: JoinNode, steps: readonly StepNode[]): AdaptivePlan {
     const left = this.#branchesOfParent(join, join.left);
@@ -174,14 +187,19 @@ class Planner {
     };
   }
 
-  /** Returns a pass that stores the rows of `node`, which is an adaptive `join` followed by `steps`. */
+  /**
+   * Returns a pass that stores the rows of `node`, which is an adaptive `join` followed by `steps`.
+   */
   #storingJoin(node: Node, join: JoinNode, steps: readonly StepNode[]): ShufflePass {
     const { pass, broadcast } = this.#planAdaptive(join, steps);
     const standIn = mapOnlyPass(broadcast.map((branch) => withSteps(branch, pruning(node))));
     return { ...withPruning(pass, node), join: { ...pass.join, standIn } };
   }
 
-  /** Returns a pass that runs an adaptive `join` and `steps`, and writes `output` with no extra shuffle if possible. */
+  /**
+   * Returns a pass that runs an adaptive `join` and `steps`, and writes `output` with no extra
+   * shuffle if possible.
+   */
   #writingJoin(output: WriteNode, join: JoinNode, steps: readonly StepNode[]): ShufflePass {
     const { pass, broadcast } = this.#planAdaptive(join, steps);
     const standIn = { ...mapOnlyPass(broadcast), output };
@@ -190,8 +208,9 @@ class Planner {
   }
 
   /**
-   * Returns the branches that produce the rows of `node`, which is an adaptive `join` followed by `steps`. One branch
-   * reads the output of the shuffle pass. The others run the broadcast join in the consumer's own map tasks.
+   * Returns the branches that produce the rows of `node`, which is an adaptive `join` followed by
+   * `steps`. One branch reads the output of the shuffle pass. The others run the broadcast join in
+   * the consumer's own map tasks.
    */
   #branchesOfAdaptive(node: Node, join: JoinNode, steps: readonly StepNode[]): Branch[] {
     const known = this.#fused.get(node);
@@ -207,7 +226,10 @@ class Planner {
     return branches;
   }
 
-  /** Returns the branches that produce the rows of a node in map tasks, and plans any passes that they read. */
+  /**
+   * Returns the branches that produce the rows of a node in map tasks, and plans any passes that
+   * they read.
+   */
   #branches(node: Node): Branch[] {
     const chain = this.#reduceChainOf(node);
     if (chain !== null && isAdaptiveJoin(chain.shuffle) && this.#isUsedOnce(node))
@@ -226,8 +248,8 @@ class Planner {
   }
 
   /**
-   * Returns the branches that give `consumer` the rows of its parent `node`. Loop-invariant rows are computed once, and
-   * stored before the loop.
+   * Returns the branches that give `consumer` the rows of its parent `node`. Loop-invariant rows
+   * are computed once, and stored before the loop.
    */
   #branchesOfParent(consumer: Node, node: Node): Branch[] {
     const isInvariant = node.kind !== 'variable' && this.#isInOuterBlock(node, consumer);
@@ -268,7 +290,10 @@ class Planner {
     return withPruning(this.#shufflePass(chain), node);
   }
 
-  /** Returns a pass that stores the rows of a node in one part and in a deterministic order, for a broadcast. */
+  /**
+   * Returns a pass that stores the rows of a node in one part and in a deterministic order, for a
+   * broadcast.
+   */
   #storeInOnePart(node: Node): Pass {
     const chain = this.#reduceChainOf(node);
     if (chain !== null && isGlobalAggregate(chain.shuffle)) return this.#store(node);
@@ -284,8 +309,8 @@ class Planner {
     const body: (Pass | Loop)[] = [];
     this.#openLoops.push({ variable: node.variable, body });
     let next = this.#store(node.next);
-    // The driver can carry only the output of a pass directly in this body to the next round. If `next` is stored
-    // elsewhere, such as in another loop, add a pass that copies it.
+    // The driver can carry only the output of a pass directly in this body to the next round. If
+    // `next` is stored elsewhere, such as in another loop, add a pass that copies it.
     if (!body.includes(next)) {
       next = mapOnlyPass([branchReading(next)]);
       body.push(next);
@@ -305,7 +330,10 @@ class Planner {
     );
   }
 
-  /** Returns true if `node` is loop-invariant: `consumer` depends on a loop variable that `node` does not. */
+  /**
+   * Returns true if `node` is loop-invariant: `consumer` depends on a loop variable that `node`
+   * does not.
+   */
   #isInOuterBlock(node: Node, consumer: Node): boolean {
     return this.#variables.of(node).size < this.#variables.of(consumer).size;
   }
@@ -314,7 +342,10 @@ class Planner {
     return this.#uses.get(node) === 1;
   }
 
-  /** Records that a branch runs `node`. Returns true if an earlier branch already runs it and reports its counters. */
+  /**
+   * Records that a branch runs `node`. Returns true if an earlier branch already runs it and
+   * reports its counters.
+   */
   #markCounted(node: SourceNode | StepNode): boolean {
     if (node.kind === 'read' && node.update === 'search') return true; // a search counts nothing
     const isKnown = this.#counted.some((counted) => countsAlike(counted, node));
@@ -332,7 +363,10 @@ function countsAlike(a: Node, b: Node): boolean {
   return a === b || functionsOf(a).some(({ f }, at) => f === functionsOf(b)[at]?.f);
 }
 
-/** Adds to a branch the copy, if any, that prunes or validates the rows of the shuffle's parent at index `at`. */
+/**
+ * Adds to a branch the copy, if any, that prunes or validates the rows of the shuffle's parent at
+ * index `at`.
+ */
 function asInputOf(shuffle: ShuffleNode, at: number, branch: Branch): Branch {
   if (shuffle.kind === 'join') return joinInput(branch, shuffle, at === 0 ? 'left' : 'other');
   // The other shuffles need no pruning: they either encode whole rows, or encode no rows at all.
@@ -340,12 +374,14 @@ function asInputOf(shuffle: ShuffleNode, at: number, branch: Branch): Branch {
 }
 
 /**
- * Returns the auxiliary passes with which the driver can repartition the output of `pass` into the right number of
- * parts. Returns undefined if the driver can do that by setting the number of reduce tasks of `pass` itself.
+ * Returns the auxiliary passes with which the driver can repartition the output of `pass` into the
+ * right number of parts. Returns undefined if the driver can do that by setting the number of
+ * reduce tasks of `pass` itself.
  */
 function finalShuffleFor(pass: Pass, output: WriteNode): FinalShuffle<Pass> | undefined {
   if (pass.kind === 'map-only') return { store: null, write: orderingPass(output, pass.branches) };
-  // The input size of an aggregate or a `distinct` does not predict its number of groups, and so its output size.
+  // The input size of an aggregate or a `distinct` does not predict its number of groups, and so
+  // its output size.
   return groupsOf(pass.shuffle) === 'combined' && !hasOneReduce(pass.shuffle)
     ? { store: pass, write: orderingPass(output, [branchReading(pass)]) }
     : undefined;
@@ -362,7 +398,10 @@ function withPruning(pass: ShufflePass, node: Node): ShufflePass {
   return { ...pass, steps: [...pass.steps, ...pruning(node)] };
 }
 
-/** Returns a node that sorts the rows of `parent` by their bytes. Users see `purpose` in place of a method name. */
+/**
+ * Returns a node that sorts the rows of `parent` by their bytes. Users see `purpose` in place of a
+ * method name.
+ */
 function inByteOrder(
   purpose: string,
   parent: Node,

@@ -1,16 +1,22 @@
 // expect(rows)  →  the same rows, which wait for a pass that tests them all and gives the verdict
 //
-// The verdict is a second consumer of the rows, and needs all of them. So no later filter or join can remove a row
-// before it (ADR 87). Consecutive calls of `expect()` and `expectCount()` share one verdict, and so one pass.
+// The verdict is a second consumer of the rows, and needs all of them. So no later filter or join
+// can remove a row before it (ADR 87). Consecutive calls of `expect()` and `expectCount()` share
+// one verdict, and so one pass.
 //
-// Sharing would be wrong if the first call had another consumer, because its rule would then be tested and counted twice. It would also be wrong for `expectUnique()`, whose pass groups the rows by a key. A preview gets no verdicts, since it must not read all rows.
+// Sharing would be wrong if the first call had another consumer, because its rule would then be
+// tested and counted twice. It would also be wrong for `expectUnique()`, whose pass groups the rows
+// by a key. A preview gets no verdicts, since it must not read all rows.
 import { toleratesFailures } from '../logical/program-operators.ts';
 import type { Expectation, RowExpectation } from '../logical/expressions.ts';
 import type { ExpectNode, Node, Plan } from '../logical/nodes.ts';
 import { countUses, parentsOf, transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
-/** The most rules with a `maxFailed` in one verdict. Each needs a counter, and Hadoop limits the counters of a pass. */
+/**
+ * The most rules with a `maxFailed` in one verdict. Each needs a counter, and Hadoop limits the
+ * counters of a pass.
+ */
 const TOLERANT_RULES_MAX = 16;
 
 export function addVerdicts(plan: Plan, { isPreview }: RuleContext): Plan {
@@ -34,7 +40,10 @@ function mergeTests(plan: Plan): Plan {
   });
 }
 
-/** Returns true for calls of `expect()` and `expectCount()`, unlike those of `expectUnique()` and the limits on rejected rows. */
+/**
+ * Returns true for calls of `expect()` and `expectCount()`, unlike those of `expectUnique()` and
+ * the limits on rejected rows.
+ */
 function canShareVerdict(node: Node): node is ExpectNode {
   return (
     node.kind === 'expect' &&
@@ -42,7 +51,10 @@ function canShareVerdict(node: Node): node is ExpectNode {
   );
 }
 
-/** Returns a node with one finding per row, which says what rules it breaks. A `unique` rule is alone in its node. */
+/**
+ * Returns a node with one finding per row, which says what rules it breaks. A `unique` rule is
+ * alone in its node.
+ */
 function findingsOf({ call, parent, expectations }: ExpectNode): Node {
   const key = expectations.find((each) => each.kind === 'unique')?.key;
   if (key === undefined)

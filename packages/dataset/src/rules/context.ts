@@ -2,7 +2,10 @@
 import type { FunctionAnalyzer, SourceAnalyzer } from '@lisping/core';
 
 export interface RuleContext {
-  /** Analyzes the user's functions. Tasks have no analyzer, so a rule that uses it must not change what tasks do. */
+  /**
+   * Analyzes the user's functions. Tasks have no analyzer, so a rule that uses it must not change
+   * what tasks do.
+   */
   readonly analyzer?: SourceAnalyzer | undefined;
   /** The analyzer's answers, which are the same in every task. Absent if the optimizer is off. */
   readonly analysis?: FunctionAnalyzer | undefined;

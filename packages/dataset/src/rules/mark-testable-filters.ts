@@ -1,9 +1,11 @@
 // filter(read)  →  filter(read), with the columns that the filter can observe
 //
-// The reader can then ask the filter about the value of one column, and drop the rows that have that value
-// (operators/reader-tests.ts).
+// The reader can then ask the filter about the value of one column, and drop the rows that have
+// that value (operators/reader-tests.ts).
 //
-// The rule would be wrong for a filter that counts its calls or uses its context, because the reader asks once per value, and not once per row. It would also be wrong after a step such as `map`, where a column may no longer have the value in the file.
+// The rule would be wrong for a filter that counts its calls or uses its context, because the
+// reader asks once per value, and not once per row. It would also be wrong after a step such as
+// `map`, where a column may no longer have the value in the file.
 import { NOTHING, WHOLE } from '@lisping/core';
 import type { Node, Plan } from '../logical/nodes.ts';
 import { isSemiOrAntiJoin } from '../logical/properties.ts';

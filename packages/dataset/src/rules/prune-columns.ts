@@ -1,9 +1,12 @@
 // read  →  read, of only the columns that the program can observe
 //
-// The rule also sets the `projection` of every node, so that passes shuffle and store only the observed part of each
-// row (ADR 65).
+// The rule also sets the `projection` of every node, so that passes shuffle and store only the
+// observed part of each row (ADR 65).
 //
-// Dropping a column would be wrong if anything could notice. That includes uses that name no column: `distinct` compares whole rows, a sort breaks ties by them, and `JSON.stringify(row)` reads everything. In such cases, and wherever the analyzer is unsure, logical/projections.ts asks for the whole row.
+// Dropping a column would be wrong if anything could notice. That includes uses that name no
+// column: `distinct` compares whole rows, a sort breaks ties by them, and `JSON.stringify(row)`
+// reads everything. In such cases, and wherever the analyzer is unsure, logical/projections.ts asks
+// for the whole row.
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Node, Plan, ReadNode } from '../logical/nodes.ts';
 import { Projections } from '../logical/projections.ts';
@@ -35,8 +38,9 @@ export function pruneColumns(plan: Plan, { analysis }: RuleContext): Plan {
 }
 
 /**
- * Narrows a `read` to the columns that any of its consumers observes, or records which operator needs whole rows. All
- * consumers get the same columns, because only one of them reports the read's warnings.
+ * Narrows a `read` to the columns that any of its consumers observes, or records which operator
+ * needs whole rows. All consumers get the same columns, because only one of them reports the read's
+ * warnings.
  */
 function narrow(read: ReadNode, observed: Projections): ReadNode {
   const projection = observed.of(read);
@@ -47,14 +51,19 @@ function narrow(read: ReadNode, observed: Projections): ReadNode {
   return { ...read, needsAllColumns: observed.findCauseOfWhole(read) };
 }
 
-/** Returns a `read` of only the columns in `projection`, or the same `read` if it cannot be narrowed. */
+/**
+ * Returns a `read` of only the columns in `projection`, or the same `read` if it cannot be
+ * narrowed.
+ */
 function onlyColumns(read: ReadNode, projection: Projection): ReadNode {
   const { prunable, select } = read.format.table ?? {};
   if (prunable === undefined || !select || projection === WHOLE) return read;
   const used = prunable.filter((name) => projection.has(name));
-  // If the program names only columns that do not exist, keep all columns so that the error can list them.
+  // If the program names only columns that do not exist, keep all columns so that the error can
+  // list them.
   if (used.length === 0 && projection.size > 0) return read;
-  // Read at least one column, even for a count, so that a file with the wrong schema is still an error.
+  // Read at least one column, even for a count, so that a file with the wrong schema is still an
+  // error.
   const columns = used.length > 0 ? used : prunable.slice(0, 1);
   const fields = hasUnusedFields(read, projection) ? projection : WHOLE;
   if (columns.length < prunable.length)
@@ -62,7 +71,10 @@ function onlyColumns(read: ReadNode, projection: Projection): ReadNode {
   return fields === WHOLE ? read : { ...read, format: select(columns, fields) };
 }
 
-/** Returns true if the program uses a struct only in part, and the format can leave out its other fields. */
+/**
+ * Returns true if the program uses a struct only in part, and the format can leave out its other
+ * fields.
+ */
 function hasUnusedFields({ format }: ReadNode, projection: NonNullable<Projection>): boolean {
   if (!COLUMNAR_FORMATS.includes(format.name)) return false;
   return [...projection].some(

@@ -1,9 +1,11 @@
 // filter(read)  →  filter(read, with the filter recorded in its `uses`)
 //
-// The driver can then skip the partitions that the filters reject (partition-filters.ts). The filters
-// stay in the plan, so that tasks, which run without this rule, have the same passes.
+// The driver can then skip the partitions that the filters reject (partition-filters.ts). The
+// filters stay in the plan, so that tasks, which run without this rule, have the same passes.
 //
-// Skipping a partition would be wrong if another consumer of the read needed its rows. So the rule records every use, including those without a filter. It follows a use only through filters, selects and unions, because any other step could change a column, or must see all rows.
+// Skipping a partition would be wrong if another consumer of the read needed its rows. So the rule
+// records every use, including those without a filter. It follows a use only through filters,
+// selects and unions, because any other step could change a column, or must see all rows.
 import { NOTHING, type SourceAnalyzer } from '@lisping/core';
 import type { LeadingStep, Node, Plan } from '../logical/nodes.ts';
 import { nodesOf, parentsOf, transformUp } from '../logical/traverse.ts';

@@ -1,9 +1,11 @@
 // select(read)  →  read, of only those columns
 //
-// A format with a schema then skips the other columns. A `drop` of columns of the schema is a `select` of the others.
-// Other consumers of the `read` still get all columns.
+// A format with a schema then skips the other columns. A `drop` of columns of the schema is a
+// `select` of the others. Other consumers of the `read` still get all columns.
 //
-// The rule would be wrong if a step stood between the two nodes, since that step may need other columns. It also leaves a `drop` of an unknown column alone, because removing that step would hide its error.
+// The rule would be wrong if a step stood between the two nodes, since that step may need other
+// columns. It also leaves a `drop` of an unknown column alone, because removing that step would
+// hide its error.
 import { isLispingError, withSite, type InputFormat } from '@lisping/core';
 import type { Plan, ReadNode, SelectNode } from '../logical/nodes.ts';
 import { transformUp } from '../logical/traverse.ts';
@@ -20,7 +22,10 @@ export function pushSelectIntoRead(plan: Plan): Plan {
   });
 }
 
-/** Returns the columns of a `read` that are not dropped, or null if there are none or the schema does not tell. */
+/**
+ * Returns the columns of a `read` that are not dropped, or null if there are none or the schema
+ * does not tell.
+ */
 function remainingColumns(
   { format }: ReadNode,
   dropped: readonly string[],

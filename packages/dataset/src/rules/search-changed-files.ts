@@ -1,16 +1,19 @@
 // write(path(read))  →  write(path(read of the changed files)), after a search for those files
 //
-// This is how `--update` keeps the other files of its table (ADR 91). For `orders.merge(changes, 'id', 'id')`, the
-// search is, in effect:
+// This is how `--update` keeps the other files of its table (ADR 91). For
+// `orders.merge(changes, 'id', 'id')`, the search is, in effect:
 //
 //   orders.semiJoin(changes, 'id', 'id').map(fileOfRow).distinct()
 //
-// The rule copies the path, so every other use of the table, or of a dataset on the path, still sees all rows.
+// The rule copies the path, so every other use of the table, or of a dataset on the path, still
+// sees all rows.
 //
-// The path is the chain of operators from the read to the write. Each passes on unchanged the rows that it does not
-// touch.
+// The path is the chain of operators from the read to the write. Each passes on unchanged the rows
+// that it does not touch.
 //
-// The rule would be wrong if the path had an operator such as `map`, which may change any row: the rows in the kept files would miss that change. `findPath` finds no path in that case, and the update rewrites every file.
+// The rule would be wrong if the path had an operator such as `map`, which may change any row: the
+// rows in the kept files would miss that change. `findPath` finds no path in that case, and the
+// update rewrites every file.
 import { assert } from '@lisping/core';
 import type { JoinNode, Node, Plan, SearchAction } from '../logical/nodes.ts';
 import { nodesOf } from '../logical/traverse.ts';
@@ -34,7 +37,8 @@ function copyOntoChangedFiles(original: UpdatePath): UpdatePath {
   const tested = new Set(nodesOf(original.steps.filter(({ kind }) => kind === 'expect')));
   for (const step of original.steps) {
     const copy = copyStep(step, originalParent, steps.at(-1) ?? read);
-    // A join before an expectation also runs for the verdict. Rows are counted by call, so the copy gets another.
+    // A join before an expectation also runs for the verdict. Rows are counted by call, so the copy
+    // gets another.
     const runsTwice = step.kind === 'join' && tested.has(step);
     steps.push(runsTwice ? { ...copy, call: { ...step.call } } : copy);
     originalParent = step;
@@ -48,7 +52,8 @@ function copyStep(step: Node, originalParent: Node, parent: Node): Node {
   // The search and the rewrite must see the same changes, so these are computed once.
   if (step.kind === 'join')
     return { ...step, left: parent, other: { kind: 'cache', call: step.call, parent: step.other } };
-  // The copy of an expectation still waits for the original's `verdict`, the pass that tests all rows of the table.
+  // The copy of an expectation still waits for the original's `verdict`, the pass that tests all
+  // rows of the table.
   assert('parent' in step, 'every other operator of a path has one parent');
   return { ...step, parent };
 }
@@ -56,8 +61,9 @@ function copyStep(step: Node, originalParent: Node, parent: Node): Node {
 /**
  * Returns a node whose rows name the changed files, or undefined if the path only adds rows.
  *
- * The old rows follow the path, each with its file. Each operator divides them into those that it touches, and those that
- * go on. So a function of the user gets only rows that it would also get without the search.
+ * The old rows follow the path, each with its file. Each operator divides them into those that it
+ * touches, and those that go on. So a function of the user gets only rows that it would also get
+ * without the search.
  */
 function planSearch({ read, steps }: UpdatePath): Node | undefined {
   let untouched = searchStep({ ...read, update: 'search' }, read, { kind: 'locate' });
@@ -84,8 +90,8 @@ function divide(rows: Node, step: Node): Record<'touched' | 'untouched', Node> |
   }
   if (step.kind === 'union' || step.kind === 'expect') return null;
   assert(step.kind === 'join', 'the search knows which rows each operator of a path touches');
-  // A merge touches a matched row even if `resolve` keeps it. In a kept file, the rewrite would not see that row, and
-  // would insert its change.
+  // A merge touches a matched row even if `resolve` keeps it. In a kept file, the rewrite would not
+  // see that row, and would insert its change.
   return { touched: searchJoin(rows, step, 'semi'), untouched: searchJoin(rows, step, 'anti') };
 }
 
@@ -94,7 +100,8 @@ function searchJoin(rows: Node, join: JoinNode, type: 'semi' | 'anti'): Node {
   assert(keys !== null, 'a cross join is on no path');
   return {
     kind: 'join',
-    // The summary counts rows for each call in the program. With the user's call, this join would add to those counts.
+    // The summary counts rows for each call in the program. With the user's call, this join would
+    // add to those counts.
     call: { method: `search for ${call.method}`, site: call.site },
     type,
     left: searchStep(rows, join, { kind: 'key', key: keys.left }),

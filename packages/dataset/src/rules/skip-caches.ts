@@ -1,9 +1,11 @@
 // cache  →  copy, in a preview of a program without a shuffle
 //
-// A preview can stop early only in the pass that writes the output. A cache would add an earlier pass, which would
-// read the whole input.
+// A preview can stop early only in the pass that writes the output. A cache would add an earlier
+// pass, which would read the whole input.
 //
-// The rule would be wrong in a real run, where `cache` and `tryMap` promise to compute each row only once. Removing the node without a copy would be wrong too, since storing a row checks its values, and gives each consumer its own object.
+// The rule would be wrong in a real run, where `cache` and `tryMap` promise to compute each row
+// only once. Removing the node without a copy would be wrong too, since storing a row checks its
+// values, and gives each consumer its own object.
 import { WHOLE } from '@lisping/core';
 import type { Node, Plan } from '../logical/nodes.ts';
 import { isShuffle } from '../logical/properties.ts';

@@ -2,8 +2,8 @@
 //
 // A `top` produces its rows in order, so its reduce task can write them directly.
 //
-// The rule would be wrong if the two nodes had different orders, or if the `top` had another consumer. A shared `top` is stored, and a later pass reads stored
-// rows in any order.
+// The rule would be wrong if the two nodes had different orders, or if the `top` had another
+// consumer. A shared `top` is stored, and a later pass reads stored rows in any order.
 import type { Plan } from '../logical/nodes.ts';
 import { countUses, parentsOf, transformUp } from '../logical/traverse.ts';
 

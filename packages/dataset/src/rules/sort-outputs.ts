@@ -1,9 +1,10 @@
 // write(steps(sort(rows)))  →  write(steps(totalSort(rows)))
 //
-// The rule applies if all the steps preserve order. The output gets its own copies of the steps, so that their other
-// consumers do not depend on the sort.
+// The rule applies if all the steps preserve order. The output gets its own copies of the steps, so
+// that their other consumers do not depend on the sort.
 //
-// The rule would be wrong across a step that loses the order, such as a union or a shuffle. The output would not be sorted, although the run had paid for the sort.
+// The rule would be wrong across a step that loses the order, such as a union or a shuffle. The
+// output would not be sorted, although the run had paid for the sort.
 import type { Node, Plan } from '../logical/nodes.ts';
 import { keepsOrder, sourceOfOrder } from '../logical/properties.ts';
 

@@ -1,8 +1,10 @@
 // tryRead or tryMap  →  the same, with a warning for each rejected row
 //
-// The rule applies if the program neither uses nor limits the rejected rows. A mistake in a schema or a function could otherwise drop most rows silently.
+// The rule applies if the program neither uses nor limits the rejected rows. A mistake in a schema
+// or a function could otherwise drop most rows silently.
 //
-// The warning would be wrong if the program handled the rejected rows. So the rule needs the whole plan, and does not apply to a preview of one output.
+// The warning would be wrong if the program handled the rejected rows. So the rule needs the whole
+// plan, and does not apply to a preview of one output.
 import { warningOfRejected } from '../logical/rejected.ts';
 import type { Node, Plan } from '../logical/nodes.ts';
 import { nodesOf, transformUp } from '../logical/traverse.ts';

@@ -1,8 +1,10 @@
 // merge(rows, limit for each key)  →  the same, with a warning if the limit has to break a tie
 //
-// A limit breaks ties by the bytes of the rows. That suits a "top 3", but of two changes in one second it may keep the older.
+// A limit breaks ties by the bytes of the rows. That suits a "top 3", but of two changes in one
+// second it may keep the older.
 //
-// The warning would be wrong for a limit whose rows do not become the changes, such as one in the table of a lookup, or before an aggregate. The rule does not follow those parents.
+// The warning would be wrong for a limit whose rows do not become the changes, such as one in the
+// table of a lookup, or before an aggregate. The rule does not follow those parents.
 import type { Node, Plan } from '../logical/nodes.ts';
 import { isSemiOrAntiJoin } from '../logical/properties.ts';
 import { nodesOf, parentsOf, transformUp } from '../logical/traverse.ts';
@@ -20,7 +22,10 @@ export function warnOfTiedChanges(plan: Plan): Plan {
   });
 }
 
-/** Returns the parents whose rows a node passes on or transforms, without those that it only consults or summarizes. */
+/**
+ * Returns the parents whose rows a node passes on or transforms, without those that it only
+ * consults or summarizes.
+ */
 function rowSourcesOf(node: Node): readonly Node[] {
   if (node.kind === 'aggregate') return [];
   if (node.kind !== 'join') return parentsOf(node);

@@ -80,7 +80,9 @@ class Bytes {
     this.all.copy(buffer, 0, Math.min(position, this.all.length));
 }
 
-/** `inputs` has the text of each file of each input. The result has the text of each part, by path. */
+/**
+ * `inputs` has the text of each file of each input. The result has the text of each part, by path.
+ */
 export async function runInMemory(
   exported: unknown,
   inputs: Readonly<Record<string, readonly (string | InputBytes)[]>> = {},
@@ -184,7 +186,8 @@ export async function runInMemory(
         write: data.append,
         scratch: new Bytes(),
       };
-      // Only a shuffle join gets the budget, since a broadcast that the program asks for would fail.
+      // Only a shuffle join gets the budget, since a broadcast that the program asks for would
+      // fail.
       const budget = plan.join && Object.keys(plan.sideFiles).length === 0 ? { memoryBytes } : {};
       return { ...runBoundedReduceTask({ ...config, ...budget, job, task }, segments, host), data };
     });

@@ -1,7 +1,8 @@
 // Decides which of the paths that the user gave belong to which input of a program.
 //
-// For example, a program reads `sales` and `shops`, and gets `--input sales=2026.csv --input data`. The first argument
-// binds `sales` by name. `shops` is still unbound, so it is looked up as `data/shops` or `data/shops.*`.
+// For example, a program reads `sales` and `shops`, and gets `--input sales=2026.csv --input data`.
+// The first argument binds `sales` by name. `shops` is still unbound, so it is looked up as
+// `data/shops` or `data/shops.*`.
 import {
   usageError,
   withSite,
@@ -19,14 +20,18 @@ interface PathLookup {
   readonly expand: Expand;
   /** Turns what the user has typed into a list of globs, with `escapeLiteralPaths`. */
   readonly toGlobs: (input: Location) => Promise<Location>;
-  /** Returns true if the path names a table that the run is about to create. Such an input is read as empty. */
+  /**
+   * Returns true if the path names a table that the run is about to create. Such an input is read
+   * as empty.
+   */
   readonly isNewTable: (path: string) => Promise<boolean>;
 }
 
 /**
  * Validates the input arguments, as far as possible without a file system.
  *
- * @throws `LISPING_E_USAGE` if inputs are given to a program that reads none, or if a job's only input is missing.
+ * @throws `LISPING_E_USAGE` if inputs are given to a program that reads none, or if a job's only
+ * input is missing.
  */
 export function validateInputs(
   { kind, passes }: ProgramOutline,
@@ -46,8 +51,9 @@ export function validateInputs(
 }
 
 /**
- * Returns the sources of each input. `NAME=PATH` binds an input by name. A path without a name binds the
- * only input, or else is a directory that holds `NAME` or `NAME.*` for the inputs that are not bound by name.
+ * Returns the sources of each input. `NAME=PATH` binds an input by name. A path without a name
+ * binds the only input, or else is a directory that holds `NAME` or `NAME.*` for the inputs that
+ * are not bound by name.
  *
  * @throws `LISPING_E_USAGE` if the paths do not fit the program's inputs.
  */
@@ -65,14 +71,17 @@ export async function bindInputs(
   return bound;
 }
 
-/** Binds each argument whose input is known. Returns the other arguments as `directories` to search. */
+/**
+ * Binds each argument whose input is known. Returns the other arguments as `directories` to search.
+ */
 async function bindArguments(
   { passes, facts }: ProgramOutline,
   { inputs }: InputRequest,
   { expand, toGlobs }: PathLookup,
 ): Promise<{ bound: Map<string, InputSource[]>; directories: string[] }> {
   const names = inputNamesOf(passes);
-  // Arguments for declared but unused inputs are ignored, so programs that share a module accept the same flags.
+  // Arguments for declared but unused inputs are ignored, so programs that share a module accept
+  // the same flags.
   const unused = facts.declaredInputs.filter((name) => !names.includes(name));
   const bound = new Map(names.map((name): [string, InputSource[]] => [name, []]));
   const directories: string[] = [];
@@ -93,7 +102,10 @@ async function bindArguments(
   return { bound, directories };
 }
 
-/** Returns the path of the input `name` in each directory that contains it. Throws if no directory does. */
+/**
+ * Returns the path of the input `name` in each directory that contains it. Throws if no directory
+ * does.
+ */
 async function findInDirectories(
   passes: readonly PassOutline[],
   name: string,
@@ -116,7 +128,9 @@ async function findInDirectories(
   throw bindingError(passes, `The input "${name}" is not bound${searched.join('')}`, name);
 }
 
-/** Returns true if the source is a directory that contains `NAME` or `NAME.*` for one of `names`. */
+/**
+ * Returns true if the source is a directory that contains `NAME` or `NAME.*` for one of `names`.
+ */
 async function holdsAny(
   source: InputSource,
   names: readonly string[],
@@ -144,7 +158,10 @@ function isUnnamedInput(names: readonly string[]): boolean {
   return names[0] === '';
 }
 
-/** Returns an error that explains how to bind the inputs. If `input` is given, the error points at its `read()`. */
+/**
+ * Returns an error that explains how to bind the inputs. If `input` is given, the error points at
+ * its `read()`.
+ */
 function bindingError(
   passes: readonly PassOutline[],
   problem: string,

@@ -1,5 +1,6 @@
-// Warns if the CSV files of one input have different columns, as when `jan.csv` has `id,price` and `feb.csv` has
-// `id,cost`. A task sees only its own files, so the driver compares the headers (ADR 54).
+// Warns if the CSV files of one input have different columns, as when `jan.csv` has `id,price` and
+// `feb.csv` has `id,cost`. A task sees only its own files, so the driver compares the headers
+// (ADR 54).
 import {
   createWarning,
   shorten,
@@ -12,7 +13,10 @@ import {
 import type { PassPlan } from '../engine.ts';
 import type { Header, Program } from '../program.ts';
 
-/** About the most headers to read per input. It bounds the number of requests to a remote file system. */
+/**
+ * About the most headers to read per input. It bounds the number of requests to a remote file
+ * system.
+ */
 const FILES_MAX = 256;
 
 /** Reads the headers of an evenly spaced sample of files, for each input that has several files. */
@@ -29,9 +33,10 @@ export async function sampleHeaders(program: Program, plan: PassPlan): Promise<r
 /**
  * Returns the warnings of a pass's tasks, and one more if the headers of its files differ.
  *
- * A job that reads its file's name from `context.input` may be a hand-written join, whose files differ on purpose. Two
- * of its files are therefore compared only if they share most of their columns. If some files do not, the job counts as
- * a join, and its tasks' warnings about missing columns are removed.
+ * A job that reads its file's name from `context.input` may be a hand-written join, whose files
+ * differ on purpose. Two of its files are therefore compared only if they share most of their
+ * columns. If some files do not, the job counts as a join, and its tasks' warnings about missing
+ * columns are removed.
  */
 export function warningsWithHeaders(counters: Counters, headers: readonly Header[]): Warning[] {
   const taskWarnings = warningsIn(counters);
@@ -46,7 +51,8 @@ export function warningsWithHeaders(counters: Counters, headers: readonly Header
       first && (describeMissingColumns(header, first) ?? describeMissingColumns(first, header));
     if (message) return [...taskWarnings, createWarning('LISPING_W_HEADER_MISMATCH', message)];
   }
-  // A hand-written join reads the columns of all its tables from each row, so missing columns are expected.
+  // A hand-written join reads the columns of all its tables from each row, so missing columns are
+  // expected.
   const isJoin = new Set(tables.map(({ file }) => file.input)).size < tables.length;
   if (!isJoin) return taskWarnings;
   const others = Object.entries(counters).filter(
@@ -55,7 +61,10 @@ export function warningsWithHeaders(counters: Counters, headers: readonly Header
   return warningsIn(Object.fromEntries(others));
 }
 
-/** Returns true if two headers share more than half of their columns, ignoring case and surrounding whitespace. */
+/**
+ * Returns true if two headers share more than half of their columns, ignoring case and surrounding
+ * whitespace.
+ */
 function areAlike(a: Header, b: Header): boolean {
   const all = new Set([...a.names, ...b.names].map((name) => name.trim().toLowerCase()));
   const shared = a.names.length + b.names.length - all.size;

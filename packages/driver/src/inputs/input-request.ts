@@ -4,7 +4,10 @@ import { asLocation, type FileRef, type Location, type LockOptions } from '@lisp
 import type { RunSettings } from '../settings.ts';
 import type { TableVersions } from './table-inputs.ts';
 
-/** One source of an input: a path, glob or comma-separated list, a resolved file, or the content of a file. */
+/**
+ * One source of an input: a path, glob or comma-separated list, a resolved file, or the content of
+ * a file.
+ */
 export type InputSource =
   Location | FileRef | { readonly path: string; readonly bytes: Uint8Array };
 
@@ -15,23 +18,25 @@ interface NamedSource {
   readonly name: string;
   readonly source: InputSource;
   /**
-   * An alternative to the whole list of arguments, which `chooseReading` may select. Only the first argument has it.
+   * An alternative to the whole list of arguments, which `chooseReading` may select. Only the first
+   * argument has it.
    */
   readonly named?: NamedReading;
 }
 
 /**
- * The second meaning of an ambiguous `input` option. `{ lines: [...] }` usually describes one file in memory, but if
- * the program has an input called `lines`, it gives the rows of that input. If they are not valid rows, the `error` is
- * kept, and thrown only if this meaning applies.
+ * The second meaning of an ambiguous `input` option. `{ lines: [...] }` usually describes one file
+ * in memory, but if the program has an input called `lines`, it gives the rows of that input. If
+ * they are not valid rows, the `error` is kept, and thrown only if this meaning applies.
  */
 export type NamedReading = { readonly names: readonly string[] } & (
   { readonly inputs: readonly InputArgument[] } | { readonly error: ErrorReport }
 );
 
 /**
- * Resolves an ambiguous `input` option, now that the `names` of the program's inputs are known. Returns the arguments
- * of the `NamedReading` if it names one of those inputs, and otherwise `given`.
+ * Resolves an ambiguous `input` option, now that the `names` of the program's inputs are known.
+ * Returns the arguments of the `NamedReading` if it names one of those inputs, and otherwise
+ * `given`.
  *
  * @throws `LISPING_E_RECORD` if the `NamedReading` applies and has an invalid row.
  */
@@ -48,7 +53,9 @@ export function chooseReading(
 
 /** What the search for the inputs must know about the output. */
 export interface OutputKind {
-  /** True if the run loads into a plain directory, which it may read before the directory exists. */
+  /**
+   * True if the run loads into a plain directory, which it may read before the directory exists.
+   */
   readonly loadsDirectory?: boolean;
   /** The locations of the lake tables that the run will create. */
   readonly newLakeTables?: readonly string[];
@@ -65,13 +72,18 @@ export interface InputRequest extends LockOptions {
   readonly outputLocation?: string;
   /** The opened output, if the run may also read it. */
   readonly outputTarget?: OutputKind | undefined;
-  /** The versions of the lake tables to read, as when a client attaches to a running job. [default: the current versions] */
+  /**
+   * The versions of the lake tables to read, as when a client attaches to a running job.
+   * [default: the current versions]
+   */
   readonly tableVersions?: TableVersions | undefined;
   /** Resolves a path to its location. [default: a plain path is local] */
   readonly locate?: (path: string) => string;
 }
 
-/** Separates the name of an input, if there is one, from its source. `hasNames` enables `NAME=PATH`. */
+/**
+ * Separates the name of an input, if there is one, from its source. `hasNames` enables `NAME=PATH`.
+ */
 export function splitName(
   given: InputArgument,
   hasNames: boolean,

@@ -13,8 +13,9 @@ import {
 import { splitName, type InputRequest, type InputSource } from './input-request.ts';
 
 /**
- * Removes the duplicates of a file that symbolic links reach by several paths. It keeps the path without links, or else
- * the first. A path that is given twice is read twice, as on Hadoop. Both cases add to `warnings`.
+ * Removes the duplicates of a file that symbolic links reach by several paths. It keeps the path
+ * without links, or else the first. A path that is given twice is read twice, as on Hadoop. Both
+ * cases add to `warnings`.
  */
 export function withoutLinkedCopies(
   files: readonly FileRef[],
@@ -54,7 +55,10 @@ export function withoutLinkedCopies(
   return kept;
 }
 
-/** Starts the hint of a failed job with the warning about a desktop's file. A failed run shows no warnings. */
+/**
+ * Starts the hint of a failed job with the warning about a desktop's file. A failed run shows no
+ * warnings.
+ */
 export function withDesktopFileHint(error: unknown, warnings: readonly Warning[]): unknown {
   const warning = warnings.find(({ code }) => code === 'LISPING_W_DESKTOP_FILE');
   if (warning === undefined || !isLispingError(error)) return error;
@@ -82,8 +86,9 @@ export async function outputWarnings(
 }
 
 /**
- * Warns if a directory that is bound to the only input contains both a file named after the input and other files. With
- * one input, `--input DIR` binds the whole directory, but the user may have meant only that file.
+ * Warns if a directory that is bound to the only input contains both a file named after the input
+ * and other files. With one input, `--input DIR` binds the whole directory, but the user may have
+ * meant only that file.
  */
 export function mixedInputWarnings(
   files: ReadonlyMap<string, readonly FileRef[]>,

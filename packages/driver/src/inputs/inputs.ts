@@ -1,8 +1,9 @@
-// Resolves the paths of a run's inputs and side files to lists of files, each with its size and version.
+// Resolves the paths of a run's inputs and side files to lists of files, each with its size and
+// version.
 //
-// For example, with `--input sales=data` and a filter that keeps only day 2, the input `sales` gets the files in
-// `data/day=2`, and `data/day=1` is recorded as skipped. If `data` is a lake table (Delta Lake or Iceberg), the files
-// come from its metadata, and not from a listing.
+// For example, with `--input sales=data` and a filter that keeps only day 2, the input `sales` gets
+// the files in `data/day=2`, and `data/day=1` is recorded as skipped. If `data` is a lake table
+// (Delta Lake or Iceberg), the files come from its metadata, and not from a listing.
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import {
@@ -59,7 +60,9 @@ export interface ResolvedInputs {
   readonly obstacles?: ReadonlyMap<string, SkipObstacle>;
   /** What each input reads of Delta Lake, Iceberg and Hive tables. */
   readonly tables?: readonly TableScan[];
-  /** The input paths that are read as empty, because they name an output that this run will create. */
+  /**
+   * The input paths that are read as empty, because they name an output that this run will create.
+   */
   readonly newTables?: readonly NewTable[];
   readonly warnings?: readonly Warning[];
   /** The inputs in the form that the committer needs to protect a table that the run reads. */
@@ -68,7 +71,10 @@ export interface ResolvedInputs {
 
 /** The inputs of a run, apart from its side files. */
 interface FoundInputs extends Required<Omit<ResolvedInputs, 'sideFiles' | 'asRunInput'>> {
-  /** The locations of the input paths and patterns, including the paths of tables that do not exist yet. */
+  /**
+   * The locations of the input paths and patterns, including the paths of tables that do not exist
+   * yet.
+   */
   readonly paths: readonly string[];
 }
 
@@ -88,9 +94,10 @@ export interface InputProgram extends ProgramOutline {
 }
 
 /**
- * Prepares a program whose tasks run on other machines. To skip partitions, the driver calls the program's filters in
- * this process. If the tasks have another time zone, a filter on dates could reject a partition here that it would
- * accept there. In that case the returned program skips nothing.
+ * Prepares a program whose tasks run on other machines. To skip partitions, the driver calls the
+ * program's filters in this process. If the tasks have another time zone, a filter on dates could
+ * reject a partition here that it would accept there. In that case the returned program skips
+ * nothing.
  */
 export function withFiltersOfTasks(program: InputProgram, { env }: RunSettings): InputProgram {
   const isOtherZone = otherTimeZone(env['TZ'] ?? 'UTC') !== null;
@@ -98,8 +105,8 @@ export function withFiltersOfTasks(program: InputProgram, { env }: RunSettings):
 }
 
 /**
- * Finds the input files and side files of a run, and records their versions. It skips the partitions that the program's
- * filters reject, unless `filterPartitions` is absent.
+ * Finds the input files and side files of a run, and records their versions. It skips the
+ * partitions that the program's filters reject, unless `filterPartitions` is absent.
  *
  * @throws `LISPING_E_USAGE` if the paths do not fit the program's inputs, `LISPING_E_SIDE_FILE`, or
  * the errors of `findConsistently`.
@@ -275,7 +282,9 @@ class InputSearch {
     return { ...found, skipped: { ...partitions, locations } };
   }
 
-  /** A Hive table counts with its directory, since a run may also write that as a plain directory. */
+  /**
+   * A Hive table counts with its directory, since a run may also write that as a plain directory.
+   */
   #listPaths(sources: readonly InputSource[], tables: readonly TableScan[]): string[] {
     const paths = this.#locationsOf(sources)
       .flatMap(splitPathList)
@@ -284,7 +293,10 @@ class InputSearch {
     return [...paths.map(unescapeName), ...roots];
   }
 
-  /** Escapes the literal paths in an input. The output counts as one before it exists, since the run may read it as empty. */
+  /**
+   * Escapes the literal paths in an input. The output counts as one before it exists, since the run
+   * may read it as empty.
+   */
   #toGlobs(input: Location, finder: InputFinder): Promise<Location> {
     const { output, outputLocation = output } = this.#request;
     return escapeLiteralPaths(input, {
@@ -354,8 +366,9 @@ export function hasSkipped({ skipped = [], tables = [] }: ResolvedInputs): boole
 }
 
 /**
- * Warns of each input whose partitions the filters have all skipped, as they do if today's partition is late. The
- * `ownInputs` read the table that the run loads, which is expected to lack the new partition.
+ * Warns of each input whose partitions the filters have all skipped, as they do if today's
+ * partition is late. The `ownInputs` read the table that the run loads, which is expected to lack
+ * the new partition.
  */
 export function skippedInputWarnings(
   { files, skipped = [], tables = [] }: ResolvedInputs,
@@ -373,7 +386,8 @@ export function skippedInputWarnings(
 }
 
 /**
- * Returns the files that a pass reads of an input. With `onlyChanged`, these are the files that `--update` rewrites.
+ * Returns the files that a pass reads of an input. With `onlyChanged`, these are the files that
+ * `--update` rewrites.
  */
 export function inputFilesOf(
   { input, onlyChanged }: { readonly input: string; readonly onlyChanged?: boolean },
@@ -397,7 +411,10 @@ export function allFilesOf({ files, sideFiles }: ResolvedInputs): FileRef[] {
   return [...[...files.values()].flat(), ...Object.values(sideFiles)];
 }
 
-/** Resolves a side file, and checks that it is a regular file. `location` is a literal path, and not a glob. */
+/**
+ * Resolves a side file, and checks that it is a regular file. `location` is a literal path, and not
+ * a glob.
+ */
 async function findSideFile(
   fileSystems: FileSystems,
   name: string,

@@ -5,8 +5,8 @@ import { createFileWriter, localFile, type FileRef, type FileSystems } from '@li
 import type { ResolvedInputs } from './inputs.ts';
 
 /**
- * Copies remote files to a local directory, for a job that opens the files itself, or a thread that cannot read them
- * synchronously. The job sees the original paths, and each copy keeps its suffix.
+ * Copies remote files to a local directory, for a job that opens the files itself, or a thread that
+ * cannot read them synchronously. The job sees the original paths, and each copy keeps its suffix.
  */
 export class LocalCopies {
   readonly #fileSystems: FileSystems;
@@ -34,7 +34,10 @@ export class LocalCopies {
     return this.#copyInputs(inputs, (file) => !this.#fileSystems.canOpen(file));
   }
 
-  /** Returns the inputs, with a copy on disk of each in-memory file, since other threads cannot read such files. */
+  /**
+   * Returns the inputs, with a copy on disk of each in-memory file, since other threads cannot read
+   * such files.
+   */
   ofInputsInMemory(inputs: ResolvedInputs): Promise<ResolvedInputs> {
     return this.#copyInputs(inputs, (file) => this.#fileSystems.memory.holds(file));
   }

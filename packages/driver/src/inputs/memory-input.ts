@@ -10,7 +10,9 @@ export type InMemoryFile = {
   readonly name?: string | undefined;
 } & (
   | {
-      /** One record per line, after the header if the format has one. Objects are written as JSON. */
+      /**
+       * One record per line, after the header if the format has one. Objects are written as JSON.
+       */
       readonly lines: readonly (string | object)[];
     }
   | {
@@ -25,13 +27,15 @@ export interface FileList {
 }
 
 /**
- * The data of one input. A string is always a path: a file, directory, glob or comma-separated list, which may be
- * local, in HDFS or in S3. An array of objects always holds parsed rows, which are checked against the input's schema.
+ * The data of one input. A string is always a path: a file, directory, glob or comma-separated
+ * list, which may be local, in HDFS or in S3. An array of objects always holds parsed rows, which
+ * are checked against the input's schema.
  */
 type InputData = string | InMemoryFile | FileList | readonly string[] | readonly object[];
 
 /**
- * The data of a job's input. For a program with named inputs, an object that maps each name to its data.
+ * The data of a job's input. For a program with named inputs, an object that maps each name to its
+ * data.
  *
  * @example
  * const input: Input = { orders: [{ id: 1, total: decimal('9.50') }], log: { lines: ['a b'] }, users: 'users.csv' };
@@ -39,8 +43,8 @@ type InputData = string | InMemoryFile | FileList | readonly string[] | readonly
 export type Input = InputData | Readonly<Record<string, InputData>>;
 
 /**
- * Rows, as from a generator or a database cursor, or the chunks of one file, as from a readable stream. It is read
- * once.
+ * Rows, as from a generator or a database cursor, or the chunks of one file, as from a readable
+ * stream. It is read once.
  */
 export type InputStream = Iterable<object> | AsyncIterable<object>;
 
@@ -55,7 +59,10 @@ export function isInputStream(value: unknown): value is InputStream {
   return Symbol.asyncIterator in value || Symbol.iterator in value;
 }
 
-/** Returns true if `value` has either `lines` or `content`, an optional `name`, and no other property. */
+/**
+ * Returns true if `value` has either `lines` or `content`, an optional `name`, and no other
+ * property.
+ */
 export function isInMemoryFile(value: unknown): value is InMemoryFile {
   if (typeof value !== 'object' || value === null) return false;
   const { name = '', lines, content, ...others }: Record<string, unknown> = { ...value };
@@ -65,7 +72,9 @@ export function isInMemoryFile(value: unknown): value is InMemoryFile {
   return typeof content === 'string' || content instanceof Uint8Array;
 }
 
-/** Returns true if the only property of `value` is `files`, which lists paths and files in memory. */
+/**
+ * Returns true if the only property of `value` is `files`, which lists paths and files in memory.
+ */
 export function isFileList(value: unknown): value is FileList {
   if (typeof value !== 'object' || value === null) return false;
   const { files, ...others }: Record<string, unknown> = { ...value };
@@ -86,9 +95,10 @@ export function inputsOf(input: Input | undefined): InputArgument[] {
   if (!isInMemoryFile(input) && !isFileList(input)) return encodeByName(input);
   if ('content' in input && typeof input.content !== 'string')
     return new Encoder().sourcesOf('input', input);
-  // `{ lines: [...] }` is a file, unless the program has an input called `lines`. The program's inputs are not known
-  // yet, so encode both meanings, and let `chooseReading` select one later.
-  const byName = { ...input } as Readonly<Record<string, InputData>>; // each property is a string or an array
+  // `{ lines: [...] }` is a file, unless the program has an input called `lines`. The program's
+  // inputs are not known yet, so encode both meanings, and let `chooseReading` select one later.
+  // Each property is a string or an array.
+  const byName = { ...input } as Readonly<Record<string, InputData>>;
   const named = readByName(byName);
   try {
     const [first, ...rest] = new Encoder().sourcesOf('input', input);
@@ -100,8 +110,9 @@ export function inputsOf(input: Input | undefined): InputArgument[] {
 }
 
 /**
- * Like `inputsOf`, for `check()` and `simulate()`, to which a property test may pass `[]` for no rows. In a run, `[]` could
- * be a list of paths that is empty by mistake, and must not replace an output.
+ * Like `inputsOf`, for `check()` and `simulate()`, to which a property test may pass `[]` for no
+ * rows. In a run, `[]` could be a list of paths that is empty by mistake, and must not replace an
+ * output.
  */
 export function testInputsOf(input: Input | undefined): InputArgument[] {
   return Array.isArray(input) && input.length === 0
@@ -110,7 +121,8 @@ export function testInputsOf(input: Input | undefined): InputArgument[] {
 }
 
 /**
- * Returns the arguments of `run()` apart from its streams, and each stream with the name of its input, if it has one.
+ * Returns the arguments of `run()` apart from its streams, and each stream with the name of its
+ * input, if it has one.
  */
 export function separateStreams(input: RunInput | undefined): {
   readonly others: InputArgument[];
@@ -127,7 +139,10 @@ export function separateStreams(input: RunInput | undefined): {
   return { others: encodeByName(others), streams };
 }
 
-/** Encodes each property as the input of that name. An invalid row is returned as an error, and not thrown. */
+/**
+ * Encodes each property as the input of that name. An invalid row is returned as an error, and not
+ * thrown.
+ */
 function readByName(input: Readonly<Record<string, InputData>>): NamedReading {
   const names = Object.keys(input);
   try {

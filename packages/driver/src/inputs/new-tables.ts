@@ -1,6 +1,7 @@
-// Lets a program that merges rows into its own output read that output before it exists. For example, a daily run with
-// `--input orders=db/orders --output db/orders --update` finds nothing at `db/orders` on its first day. The input is
-// then empty, where a missing path is normally an error. A new table may be a plain directory or a lake table.
+// Lets a program that merges rows into its own output read that output before it exists. For
+// example, a daily run with `--input orders=db/orders --output db/orders --update` finds nothing at
+// `db/orders` on its first day. The input is then empty, where a missing path is normally an error.
+// A new table may be a plain directory or a lake table.
 import { splitPathList, type PassOutline } from '@lisping/core';
 import {
   asLocation,
@@ -23,13 +24,18 @@ export interface NewTable {
   readonly location: string;
 }
 
-/** Recognizes the input paths that name a table which the run writes, and which has no files yet. */
+/**
+ * Recognizes the input paths that name a table which the run writes, and which has no files yet.
+ */
 export class NewTables {
   /** The paths that `removeFrom` has removed so far. */
   readonly removed: NewTable[] = [];
   readonly #finder: InputFinder;
   readonly #locate: (path: string) => string;
-  /** The locations of the plain directories that the run writes. Empty unless the run may read its own output. */
+  /**
+   * The locations of the plain directories that the run writes. Empty unless the run may read its
+   * own output.
+   */
   readonly #directories: readonly string[] = [];
   readonly #newLakeTables: readonly string[];
 
@@ -58,7 +64,10 @@ export class NewTables {
     return false;
   }
 
-  /** Removes the paths of new tables from a comma-separated list of an input. Returns null if no path is left. */
+  /**
+   * Removes the paths of new tables from a comma-separated list of an input. Returns null if no
+   * path is left.
+   */
   async removeFrom(input: string, list: Location): Promise<Location | null> {
     if (this.#directories.length === 0 && this.#newLakeTables.length === 0) return list;
     const others: string[] = [];

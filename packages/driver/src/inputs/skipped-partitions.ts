@@ -1,5 +1,6 @@
-// Finds the files of an input, without the `column=value` directories that the program's filters reject. For example,
-// with `filter((row) => row.year === 2026)`, the directory `sales/year=2025` is skipped without being listed.
+// Finds the files of an input, without the `column=value` directories that the program's filters
+// reject. For example, with `filter((row) => row.year === 2026)`, the directory `sales/year=2025`
+// is skipped without being listed.
 import { posix } from 'node:path';
 import { isUrl, type InputDirectory, type SkipObstacle } from '@lisping/core';
 import { resolveLinks, toAbsolute, type FileRef, type PartitionSkipper } from '@lisping/io';
@@ -10,25 +11,34 @@ export interface SkippedPartitions {
   /** The name of the input. */
   readonly input: string;
   readonly locations: readonly string[];
-  /** The parameters that the program and its filters have read. They count as used even if no task reads them. */
+  /**
+   * The parameters that the program and its filters have read. They count as used even if no task
+   * reads them.
+   */
   readonly parametersRead: readonly string[];
 }
 
 /** The filters of one input. They run in the thread that has evaluated the job file. */
 export interface InputFilter extends Pick<Program, 'filterPartitions'> {
   readonly input: string;
-  /** The columns for which the filters can be tested against a file's minimum and maximum values. */
+  /**
+   * The columns for which the filters can be tested against a file's minimum and maximum values.
+   */
   readonly comparedColumns: readonly string[];
 }
 
 /**
- * Asks the filters of an input which directories to skip, and records the parameters read and why a directory was kept.
+ * Asks the filters of an input which directories to skip, and records the parameters read and why a
+ * directory was kept.
  */
 export class InputJudge {
   readonly comparedColumns: readonly string[];
   /** The parameters that the program and its filters have read. */
   parametersRead: readonly string[] = [];
-  /** Why a directory was kept. A filter that could not decide is reported in preference to one that has accepted it. */
+  /**
+   * Why a directory was kept. A filter that could not decide is reported in preference to one that
+   * has accepted it.
+   */
   obstacle: SkipObstacle | undefined;
   readonly #filter: InputFilter;
 
@@ -42,8 +52,8 @@ export class InputJudge {
     const { filterPartitions, input } = this.#filter;
     const { verdicts, parametersRead } = await filterPartitions({ input, directories });
     this.parametersRead = parametersRead;
-    // Directories are listed from the top down. A filter on `day` cannot decide at `year=2026`, but can at the level
-    // below. So the reason from a later call replaces the earlier one.
+    // Directories are listed from the top down. A filter on `day` cannot decide at `year=2026`, but
+    // can at the level below. So the reason from a later call replaces the earlier one.
     const obstacles = verdicts.filter((verdict) => verdict !== 'skip');
     this.obstacle =
       obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0] ?? this.obstacle;
@@ -58,7 +68,10 @@ interface Search {
   readonly withoutCopies: (files: readonly FileRef[]) => FileRef[];
 }
 
-/** Lists the files of an input, and the partition directories that the program's filters have skipped. */
+/**
+ * Lists the files of an input, and the partition directories that the program's filters have
+ * skipped.
+ */
 export async function findUnskipped(
   filter: InputFilter,
   { find, withoutCopies }: Search,
@@ -77,8 +90,8 @@ export async function findUnskipped(
   const partitions = { input: filter.input, locations: [...locations], parametersRead };
   if (locations.size === 0 || !found.some(isBehindLink))
     return { unskipped: withoutCopies(found), partitions, obstacle };
-  // If `day=latest` is a link to `day=5`, its files belong to `day=5`, even if `day=5` is skipped. So remove the
-  // duplicates from an unfiltered listing first, and then apply the filter.
+  // If `day=latest` is a link to `day=5`, its files belong to `day=5`, even if `day=5` is skipped.
+  // So remove the duplicates from an unfiltered listing first, and then apply the filter.
   const wanted = new Set(found.map(({ location }) => location));
   const unskipped = withoutCopies(await find()).filter(({ location }) => wanted.has(location));
   return { unskipped, partitions };

@@ -1,6 +1,6 @@
-// Finds the files of the inputs that are tables (Delta Lake, Iceberg or Hive). Another writer may commit at any time, so
-// each path is opened only once. If two inputs both name `sales`, or the run lists its inputs again, they get the same
-// version.
+// Finds the files of the inputs that are tables (Delta Lake, Iceberg or Hive). Another writer may
+// commit at any time, so each path is opened only once. If two inputs both name `sales`, or the run
+// lists its inputs again, they get the same version.
 import type { InputOutline, SkipObstacle } from '@lisping/core';
 import { unescapeName, type FileSystems, type InputFinder, type TableLocation } from '@lisping/io';
 import type {
@@ -18,17 +18,26 @@ export interface TableSummary {
   /** The table as the input has named it, without a version. */
   readonly location: string;
   readonly kind: TableKind;
-  /** Delta Lake's version, or the id of Iceberg's snapshot. Null if the table has no commit, and for a Hive table. */
+  /**
+   * Delta Lake's version, or the id of Iceberg's snapshot. Null if the table has no commit, and for
+   * a Hive table.
+   */
   readonly version: string | null;
   /** Present if the run has read only the rows that were appended after this version. */
   readonly since?: string;
   /** The number of data files that were read. */
   readonly files: number;
-  /** The number of data files that were not read, since the filters reject all their rows. A Hive table counts skipped partitions instead. */
+  /**
+   * The number of data files that were not read, since the filters reject all their rows. A Hive
+   * table counts skipped partitions instead.
+   */
   readonly skippedFiles: number;
 }
 
-/** The version or the range of versions that each input path has selected. For example, `sales@3..` may give `3..7`. */
+/**
+ * The version or the range of versions that each input path has selected. For example, `sales@3..`
+ * may give `3..7`.
+ */
 export type TableVersions = Readonly<Record<string, string>>;
 
 /** The files that one input of a program reads of a table. */
@@ -65,13 +74,19 @@ export class TableInputs {
   readonly #tables = new Map<string, Promise<InputTable>>();
   readonly #selections = new Map<string, Selection>();
 
-  /** `pinned` has versions to read in place of the current ones, such as those that a running job has read. */
+  /**
+   * `pinned` has versions to read in place of the current ones, such as those that a running job
+   * has read.
+   */
   constructor(files: FileSystems, pinned: TableVersions = {}) {
     this.#files = files;
     this.#pinned = pinned;
   }
 
-  /** Returns the files of the table at `given` that the input's filters do not reject, or null if it is no table. */
+  /**
+   * Returns the files of the table at `given` that the input's filters do not reject, or null if it
+   * is no table.
+   */
   async scan(finder: InputFinder, given: string, input: ProgramInput): Promise<TableScan | null> {
     const key = JSON.stringify([given, input.name, input.filter !== undefined]);
     const selection = this.#selections.get(key) ?? (await this.#select(finder, given, input));
@@ -81,7 +96,10 @@ export class TableInputs {
     return { ...scan, ...(await listFiles(finder)) };
   }
 
-  /** Makes the next scan of each Hive table ask for its current partitions. Such a table has no version to hold on to. */
+  /**
+   * Makes the next scan of each Hive table ask for its current partitions. Such a table has no
+   * version to hold on to.
+   */
   forgetPartitions(): void {
     for (const [key, { table }] of this.#selections) {
       if (table.kind === 'Hive') this.#selections.delete(key);
@@ -114,8 +132,9 @@ export class TableInputs {
   async #open(found: TableLocation, pinned: string | undefined): Promise<InputTable> {
     const { openInputTable } = await import('@lisping/tables');
     const opened = await openInputTable(this.#files, found);
-    // An Iceberg snapshot that is selected by id has the schema of its time, while the current snapshot has the table's
-    // latest schema. So select the pinned version by id only if it is no longer the current one.
+    // An Iceberg snapshot that is selected by id has the schema of its time, while the current
+    // snapshot has the table's latest schema. So select the pinned version by id only if it is no
+    // longer the current one.
     const isAsPinned = pinned === undefined || selectorOf(opened.table) === pinned;
     return isAsPinned ? opened : await openInputTable(this.#files, { ...found, version: pinned });
   }
@@ -137,7 +156,9 @@ export function summarizeScan({ location, table, files, skippedFiles }: TableSca
   };
 }
 
-/** Returns the version that each path has selected, so that another client can read the same rows. */
+/**
+ * Returns the version that each path has selected, so that another client can read the same rows.
+ */
 export function versionsOf(scans: readonly TableScan[] = []): TableVersions {
   const entries = scans.flatMap(({ given, table }) => {
     const selector = selectorOf(table);

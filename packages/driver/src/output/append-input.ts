@@ -1,8 +1,9 @@
-// Tells a retry of `--append NAME` from a run that uses the name again for other input. A table skips both, but only the
-// retry may be silent.
+// Tells a retry of `--append NAME` from a run that uses the name again for other input. A table
+// skips both, but only the retry may be silent.
 //
-// With the name, the table records a digest of the parameters and of the input files' sizes. Paths, modification times
-// and input tables are left out, since they may differ in a true retry, as after a second download.
+// With the name, the table records a digest of the parameters and of the input files' sizes. Paths,
+// modification times and input tables are left out, since they may differ in a true retry, as after
+// a second download.
 import { createHash } from 'node:crypto';
 import { createWarning, isLispingError, rejectWarnings, type ErrorCode } from '@lisping/core';
 import type { AppendInput } from '@lisping/tables';
@@ -10,8 +11,8 @@ import type { ResolvedInputs } from '../inputs/inputs.ts';
 import { listUserParameters, type RunSettings } from '../settings.ts';
 
 /**
- * A digest is a number with two digits in this base: a hash of the parameters, and one of the sizes. So the parameters
- * can be compared even if the files are gone.
+ * A digest is a number with two digits in this base: a hash of the parameters, and one of the
+ * sizes. So the parameters can be compared even if the files are gone.
  */
 const BASE = 2 ** 26;
 

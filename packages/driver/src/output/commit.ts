@@ -1,9 +1,10 @@
-// Turns the parts of a run into the files of its output. A part is the one file that a task writes. If the task's rows
-// belong in several files, as in a partitioned output, its part is an archive of those files. For example, the archive
-// of task 3 may become `day=1/part-00003.parquet` and `day=2/part-00003.parquet`.
+// Turns the parts of a run into the files of its output. A part is the one file that a task writes.
+// If the task's rows belong in several files, as in a partitioned output, its part is an archive of
+// those files. For example, the archive of task 3 may become `day=1/part-00003.parquet` and
+// `day=2/part-00003.parquet`.
 //
-// Archives are unpacked and text is compressed here, and not in the tasks, so that tasks write the same bytes for any
-// output.
+// Archives are unpacked and text is compressed here, and not in the tasks, so that tasks write the
+// same bytes for any output.
 import { createHash } from 'node:crypto';
 import { pipeline, Readable } from 'node:stream';
 import { createGzip } from 'node:zlib';
@@ -31,9 +32,15 @@ import {
 import type { TaskPart } from '../engine.ts';
 import type { PassOutput } from '../running/run-passes.ts';
 
-/** The number of files to commit at once. It is the default size of Node's thread pool, in which zlib runs. */
+/**
+ * The number of files to commit at once. It is the default size of Node's thread pool, in which
+ * zlib runs.
+ */
 export const CONCURRENCY = 4;
-/** More files are committed at once if all are small and need no gzip, since they mostly wait for their requests. */
+/**
+ * More files are committed at once if all are small and need no gzip, since they mostly wait for
+ * their requests.
+ */
 const SMALL_FILES = { concurrency: 32, bytesMax: 256 * 1024 };
 const CHUNK_BYTES = 1024 * 1024;
 
@@ -63,8 +70,8 @@ export interface CommitResult<P> extends TableCommits {
 }
 
 /**
- * Publishes the staged `parts`. A lake table that has already received this run's append does not commit it again, so
- * the result omits the parts of such a table.
+ * Publishes the staged `parts`. A lake table that has already received this run's append does not
+ * commit it again, so the result omits the parts of such a table.
  */
 export async function commitJob<P extends { readonly name: string }>(
   committer: Committer,
@@ -114,7 +121,8 @@ export async function commitPart(
       areSmall && compress === undefined ? SMALL_FILES.concurrency : CONCURRENCY,
       archived,
       ({ directory: inner, suffix, records, ranges }) => {
-        // Only text files, which have no suffix in the archive, get gzip. A binary format compresses its own blocks.
+        // Only text files, which have no suffix in the archive, get gzip. A binary format
+        // compresses its own blocks.
         const how = suffix === '' ? { ...options, compress } : options;
         return copy(file, ranges, { name: nameIn(inner, suffix), records }, how);
       },
@@ -159,7 +167,9 @@ async function move(
   ]);
 }
 
-/** Commits `ranges` of a file as one output file, which is compressed if `options.compress` is set. */
+/**
+ * Commits `ranges` of a file as one output file, which is compressed if `options.compress` is set.
+ */
 async function copy(
   file: FileRef,
   ranges: readonly ByteRange[],
@@ -172,7 +182,8 @@ async function copy(
     hash = createHash('sha256');
     bytes = 0;
     const plain = chunksOf(file, ranges, options);
-    // The callback can ignore errors: a read error destroys the gzip stream, and the loop below then throws it.
+    // The callback can ignore errors: a read error destroys the gzip stream, and the loop below
+    // then throws it.
     const stored: AsyncIterable<Uint8Array> =
       options.compress === undefined
         ? plain

@@ -1,5 +1,5 @@
-// Provides the file for a binary output that has no rows. A task without rows writes no binary file, but readers take a
-// table's schema from its files, and fail on an empty directory.
+// Provides the file for a binary output that has no rows. A task without rows writes no binary
+// file, but readers take a table's schema from its files, and fail on an empty directory.
 import { partName } from '@lisping/core';
 import type { OutputFile } from '@lisping/io';
 import type { PassPlan } from '../engine.ts';
@@ -11,8 +11,9 @@ export interface EmptyFile {
 }
 
 /**
- * Returns the file to commit if a pass writes no rows. Returns null for text, whose tasks write empty parts, for a
- * partitioned output, which has no partition to hold the file, and for a lake table, whose metadata has the schema.
+ * Returns the file to commit if a pass writes no rows. Returns null for text, whose tasks write
+ * empty parts, for a partitioned output, which has no partition to hold the file, and for a lake
+ * table, whose metadata has the schema.
  */
 export function emptyFileOf(
   { fileFormat, partitionBy = [], target }: Pick<PassPlan, 'fileFormat' | 'partitionBy' | 'target'>,

@@ -1,5 +1,6 @@
-// Refuses a program that could lose or repeat old rows of the table that it writes (ADR 91). A program "carries" a table
-// if rows of its current version can reach the output. There are two rules:
+// Refuses a program that could lose or repeat old rows of the table that it writes (ADR 91). A
+// program "carries" a table if rows of its current version can reach the output. There are two
+// rules:
 //
 // 1. Under `--update`, some path must carry every row that the program does not delete by name.
 // 2. Under `--append` and `--overwrite-partitions written`, the program must not carry the table.
@@ -74,20 +75,25 @@ function suggestInPlaceOf({ kind }: DroppingOperator): string {
   }
 }
 
-/** Returns the names of the inputs of which the program loses no row that it does not delete by name. */
+/**
+ * Returns the names of the inputs of which the program loses no row that it does not delete by
+ * name.
+ */
 export function listKeptInputs(carried: readonly CarriedInput[]): string[] {
   return carried.filter(({ droppedBy }) => droppedBy === null).map(({ input }) => input);
 }
 
-/** A file or a directory of the output that belongs to an input. `path` is relative to the output. */
+/**
+ * A file or a directory of the output that belongs to an input. `path` is relative to the output.
+ */
 export interface OwnPath {
   readonly input: string;
   readonly path: string;
 }
 
 /**
- * Applies the rules to a plain directory, which errors call `name`. Unlike a lake table, it may be read in part, may hold
- * the members of `outputs()`, and may be written by a `job()`.
+ * Applies the rules to a plain directory, which errors call `name`. Unlike a lake table, it may be
+ * read in part, may hold the members of `outputs()`, and may be written by a `job()`.
  */
 export function assertDirectoryFitsMode(
   program: ProgramOutline,
@@ -114,8 +120,8 @@ export function assertDirectoryFitsMode(
 }
 
 /**
- * Returns the parts of the inputs that lie in the directory `root`. An input has no files if the directory is new, or if
- * the filters skip all its partitions, but it still counts.
+ * Returns the parts of the inputs that lie in the directory `root`. An input has no files if the
+ * directory is new, or if the filters skip all its partitions, but it still counts.
  */
 export function findOwnPaths(
   { files, skipped = [], tables = [], newTables = [] }: ResolvedInputs,
@@ -137,8 +143,9 @@ export function findOwnPaths(
 }
 
 /**
- * Checks that the inputs whose rows are kept cover the directory. The committer only checks that all inputs together
- * do. That is not enough if one input has a single partition, and another, which has all, is the argument of a `lookup`.
+ * Checks that the inputs whose rows are kept cover the directory. The committer only checks that
+ * all inputs together do. That is not enough if one input has a single partition, and another,
+ * which has all, is the argument of a `lookup`.
  */
 function assertAllKept(own: readonly OwnPath[], keptInputs: readonly string[], root: string): void {
   const kept = new Set(

@@ -1,6 +1,6 @@
-// Starts a run on its output, for `run`, `run --on` and `submit`. An output is a plain directory, a Hive table, a lake
-// table (Delta Lake or Iceberg), or a lake table for each member of `outputs()`. They commit differently, and this is
-// the only place that tells them apart.
+// Starts a run on its output, for `run`, `run --on` and `submit`. An output is a plain directory, a
+// Hive table, a lake table (Delta Lake or Iceberg), or a lake table for each member of `outputs()`.
+// They commit differently, and this is the only place that tells them apart.
 import {
   LispingError,
   shellQuote,
@@ -44,14 +44,20 @@ import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } 
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
 interface OutputTarget extends OutputKind {
-  /** Present if all the run's lake tables already have its append. The run then starts only to fill an empty member. */
+  /**
+   * Present if all the run's lake tables already have its append. The run then starts only to fill
+   * an empty member.
+   */
   readonly duplicate?: {
     readonly commits: TableCommits;
     /** See `MemberTables.duplicates`. */
     readonly hasEmptyMember?: boolean;
     check(): Promise<Warning[]>;
   } | null;
-  /** Plans how the program writes this output, once the inputs are known. Throws if the program does not fit it. */
+  /**
+   * Plans how the program writes this output, once the inputs are known. Throws if the program does
+   * not fit it.
+   */
   plan(inputs: ResolvedInputs): Promise<OutputPlan>;
 }
 
@@ -59,7 +65,10 @@ interface OutputTarget extends OutputKind {
 export interface OutputPlan {
   /** The location of the output's directory. */
   readonly root: string;
-  /** For tables: what the writing tasks need to know, by the name of the member, or by '' for a single table. */
+  /**
+   * For tables: what the writing tasks need to know, by the name of the member, or by '' for a
+   * single table.
+   */
   readonly targets?: Readonly<Record<string, TableTarget>>;
   /** The locations of the tables' directories. */
   readonly tableRoots?: readonly string[];
@@ -73,9 +82,15 @@ export interface OutputPlan {
   readonly changedFiles?: ChangedFiles;
   /** Present if the output decides the files of each map task, as a compaction does. */
   readonly taskFiles?: Compaction['groups'];
-  /** Present if the same command has committed to a Hive table, and then failed. Call it instead of running a pass. */
+  /**
+   * Present if the same command has committed to a Hive table, and then failed. Call it instead of
+   * running a pass.
+   */
   readonly completeEarlierRun?: (() => Promise<TableCommits>) | undefined;
-  /** Creates the committer that publishes the output. A resumed run passes the `runId` of the run that it continues. */
+  /**
+   * Creates the committer that publishes the output. A resumed run passes the `runId` of the run
+   * that it continues.
+   */
   createCommitter(runId?: string): Committer;
 }
 
@@ -105,9 +120,10 @@ type PreparedRun =
   | { readonly kind: 'planned'; readonly plan: OutputPlan; readonly inputs: ResolvedInputs };
 
 /**
- * Opens the output, resolves the inputs, and plans the output. The order matters, since the run may also read its
- * output. Opening a directory may repair an interrupted commit, which changes its files. Opening a lake table fixes the
- * version after which the commits of other writers are checked for conflicts. Call this within `withRestarts`.
+ * Opens the output, resolves the inputs, and plans the output. The order matters, since the run may
+ * also read its output. Opening a directory may repair an interrupted commit, which changes its
+ * files. Opening a lake table fixes the version after which the commits of other writers are
+ * checked for conflicts. Call this within `withRestarts`.
  *
  * @throws The errors of `OutputCommitter.open` and `TableOutput.open`, or `LISPING_E_USAGE`.
  */
@@ -170,7 +186,9 @@ interface PlanContext extends OutputContext {
   readonly inputs: ResolvedInputs;
 }
 
-/** A compaction is planned before its run, since the program is generated from the table's schema. */
+/**
+ * A compaction is planned before its run, since the program is generated from the table's schema.
+ */
 function openCompaction({ root, target, groups, committer }: Compaction): OutputTarget {
   return {
     plan: async (inputs) => ({
@@ -292,8 +310,9 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
   const tables = inputs.tables?.filter(isLakeScan) ?? [];
   const scans = tables.filter((scan) => scan.isCurrent && table.isSameAs(scan));
   const tableInputs = [...scans, ...newTables].map(({ input }) => input);
-  // An input such as `sales@3` has current rows too, if the table still lists one of its files. That matters to `--append`
-  // and `written`. An update cannot rely on such an input, since it may lack the table's newer rows.
+  // An input such as `sales@3` has current rows too, if the table still lists one of its files.
+  // That matters to `--append` and `written`. An update cannot rely on such an input, since it may
+  // lack the table's newer rows.
   const pinned = tables.filter(
     (scan) =>
       !scan.isCurrent &&
@@ -344,8 +363,9 @@ function inputsWith({ files }: ResolvedInputs, test: (file: FileRef) => boolean)
 }
 
 /**
- * Refuses an output such as `sales@3` or `sales@audit` if `sales` is a lake table. As an input, that names a version of
- * the table. As an output, it would create a second table, which hides that version from every later run.
+ * Refuses an output such as `sales@3` or `sales@audit` if `sales` is a lake table. As an input,
+ * that names a version of the table. As an output, it would create a second table, which hides that
+ * version from every later run.
  */
 async function assertNoVersion(files: FileSystem, location: string): Promise<void> {
   for (const { index } of location.matchAll(/(?<=.)@/gs)) {
@@ -361,8 +381,8 @@ async function assertNoVersion(files: FileSystem, location: string): Promise<voi
 }
 
 /**
- * Returns true if `location` has a Delta Lake log. A path that cannot be examined counts as a plain directory, whose
- * committer then reports the error.
+ * Returns true if `location` has a Delta Lake log. A path that cannot be examined counts as a plain
+ * directory, whose committer then reports the error.
  */
 async function isDeltaTable(files: FileSystem, location: string): Promise<boolean> {
   return (await files.status(childOf(location, '_delta_log')).catch(() => null)) !== null;

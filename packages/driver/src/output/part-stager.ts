@@ -1,5 +1,5 @@
-// Stages the parts of a run's output, a few at a time, while later tasks run. Readers see no staged file before the
-// job's commit, and its abort removes them all.
+// Stages the parts of a run's output, a few at a time, while later tasks run. Readers see no staged
+// file before the job's commit, and its abort removes them all.
 import { createHash } from 'node:crypto';
 import { compareStrings, LispingError } from '@lisping/core';
 import type { Part } from '@lisping/io';
@@ -8,7 +8,10 @@ import type { PassOutput } from '../running/run-passes.ts';
 import { commitPart, CONCURRENCY, type CommitOptions } from './commit.ts';
 import { asOutputFile } from './empty-file.ts';
 
-/** Call `start` for any parts that are ready early, and then `finish`. Call `stop` before the job is aborted. */
+/**
+ * Call `start` for any parts that are ready early, and then `finish`. Call `stop` before the job is
+ * aborted.
+ */
 export class PartStager {
   readonly #options: CommitOptions & { readonly signal: AbortSignal };
   /** Aborted by `stop`, or with the first error. */
@@ -24,8 +27,8 @@ export class PartStager {
   }
 
   /**
-   * Resolves once the staging of a part has begun. A caller that waits for this cannot fill the disk with parts if the
-   * storage is slow. A part cannot be withdrawn.
+   * Resolves once the staging of a part has begun. A caller that waits for this cannot fill the
+   * disk with parts if the storage is slow. A part cannot be withdrawn.
    *
    * @throws The error of an earlier part.
    */
@@ -35,7 +38,8 @@ export class PartStager {
     task: number,
   ): Promise<void> {
     while (this.#running.size >= CONCURRENCY) await Promise.race(this.#running);
-    if (this.#options.signal.aborted) await this.flush(); // throws, once the other parts have stopped
+    // Throws, once the other parts have stopped.
+    if (this.#options.signal.aborted) await this.flush();
     if (this.#files.has(part)) return;
     this.#files.set(part, []);
     const running = commitPart(output, part, task, this.#options)
@@ -66,7 +70,9 @@ export class PartStager {
     return files.flat().sort((a, b) => compareStrings(a.name, b.name));
   }
 
-  /** Interrupts the staging, and waits until nothing writes to the staging area. It never throws. */
+  /**
+   * Interrupts the staging, and waits until nothing writes to the staging area. It never throws.
+   */
   async stop(): Promise<void> {
     this.#stopped.abort(new LispingError('LISPING_E_INTERRUPTED', 'The run has ended'));
     await Promise.all(this.#running);

@@ -1,4 +1,5 @@
-// Recognizes a repetition of a run that has changed its output: the same program, settings, flags and other inputs.
+// Recognizes a repetition of a run that has changed its output: the same program, settings, flags
+// and other inputs.
 import { createHash } from 'node:crypto';
 import type { ProgramOutline } from '@lisping/core';
 import { createRelativizer, MEMORY, type FileRef, type WriteMode } from '@lisping/io';
@@ -16,8 +17,9 @@ interface DigestedRun {
 }
 
 /**
- * Returns a digest of a run, without the files in its output directory `root`. Returns null if two such runs may still
- * differ: if the program has no job file, reads the clock, or gets input from memory or a stream.
+ * Returns a digest of a run, without the files in its output directory `root`. Returns null if two
+ * such runs may still differ: if the program has no job file, reads the clock, or gets input from
+ * memory or a stream.
  */
 export function digestRun(run: DigestedRun, root: string): string | null {
   const { program, programHash, settings, mode, inputs } = run;

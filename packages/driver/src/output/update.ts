@@ -1,8 +1,11 @@
-// The driver's part of `--update`, with which a program reads a table and replaces it by its result (ADR 91).
+// The driver's part of `--update`, with which a program reads a table and replaces it by its result
+// (ADR 91).
 //
-// For example, `orders.merge(changes, 'id', 'id')` may change rows in only 3 of a lake table's 1,000 files. An extra
-// pass, the search, lists those 3 files. The later passes read and rewrite only them, and the commit keeps the other
-// 997. This file decides whether a search is possible, and hands its result to the later passes and to the commit.
+// For example, `orders.merge(changes, 'id', 'id')` may change rows in only 3 of a lake table's
+// 1,000 files. An extra pass, the search, lists those 3 files. The later passes read and rewrite
+// only them, and the commit keeps the other
+// 997. This file decides whether a search is possible, and hands its result to the later passes and
+//      to the commit.
 import {
   assert,
   instructionsIn,
@@ -24,7 +27,10 @@ import type { LakeScan } from '../inputs/table-inputs.ts';
 export interface UpdateSummary {
   /** True if the run could not keep the files that it does not change. */
   readonly rewritesAll: boolean;
-  /** Why all files were rewritten, such as "the table's rows pass through map()". Null unless `rewritesAll` is true. */
+  /**
+   * Why all files were rewritten, such as "the table's rows pass through map()". Null unless
+   * `rewritesAll` is true.
+   */
   readonly reason: string | null;
 }
 
@@ -35,11 +41,12 @@ export function updateOfMembersError(): LispingError {
 }
 
 /**
- * Chooses the input whose files are searched for changes. If the result has an `obstacle`, no search is possible, and
- * all files must be rewritten.
+ * Chooses the input whose files are searched for changes. If the result has an `obstacle`, no
+ * search is possible, and all files must be rewritten.
  *
- * Restarts the run if the program must be compiled again, with the search. The first compilation cannot include it:
- * which input is the lake table is known only once paths are bound to inputs, and that needs a compiled program.
+ * Restarts the run if the program must be compiled again, with the search. The first compilation
+ * cannot include it: which input is the lake table is known only once paths are bound to inputs,
+ * and that needs a compiled program.
  */
 export function chooseSearch(
   { facts }: ProgramOutline,
@@ -67,8 +74,9 @@ export function chooseSearch(
 }
 
 /**
- * Returns a reason if the input has files besides the table's. An update does not copy a file without changes, since
- * that file is in the table already. The rows of a file from elsewhere would thus never arrive.
+ * Returns a reason if the input has files besides the table's. An update does not copy a file
+ * without changes, since that file is in the table already. The rows of a file from elsewhere would
+ * thus never arrive.
  */
 function findInputObstacle(
   input: string,
@@ -82,9 +90,9 @@ function findInputObstacle(
 }
 
 /**
- * The files of a table that an update rewrites. There are none until `readSearch` finds some. The other files of the
- * scan are kept. A file that a `deleteWhere` has skipped is not in the scan, so the commit removes it. That is right,
- * since all its rows are deleted.
+ * The files of a table that an update rewrites. There are none until `readSearch` finds some. The
+ * other files of the scan are kept. A file that a `deleteWhere` has skipped is not in the scan, so
+ * the commit removes it. That is right, since all its rows are deleted.
  */
 export class ChangedFiles {
   readonly #files: Pick<FileSystem, 'read'>;

@@ -1,4 +1,5 @@
-// Scans remote CSV files for the ends of their records, as rarely as possible. A scan downloads most of a file.
+// Scans remote CSV files for the ends of their records, as rarely as possible. A scan downloads
+// most of a file.
 import {
   assert,
   BLOCK_BYTES_DEFAULT,
@@ -47,11 +48,13 @@ export class CsvScans {
   }
 
   /**
-   * Returns true if a cut within a quoted field may have caused the error of a tentative pass. It scans only the file of
-   * the failed record. A map task that has died without naming a record may have read any file.
+   * Returns true if a cut within a quoted field may have caused the error of a tentative pass. It
+   * scans only the file of the failed record. A map task that has died without naming a record may
+   * have read any file.
    */
   async mayBlameCut(plan: PassPlan, { record }: LispingError): Promise<boolean> {
-    // A reduce task starts only if all map tasks have succeeded, which shows that all cuts were right.
+    // A reduce task starts only if all map tasks have succeeded, which shows that all cuts were
+    // right.
     if (record?.kind === 'key' && record.input.startsWith('reduce-')) return false;
     const suspects = [...plan.files.entries()].filter(([, { path }]) => path === record?.input);
     if (suspects.length === 0) return true;

@@ -1,6 +1,7 @@
-// Plans a pass, which is one MapReduce job of a program. The compiler's outline of a pass says, for example, "read
-// `sales`, and group it by shop". The plan adds what depends on this run: the files of `sales`, their splits, the
-// number of reduce tasks, and the parameters and side files of the tasks.
+// Plans a pass, which is one MapReduce job of a program. The compiler's outline of a pass says, for
+// example, "read `sales`, and group it by shop". The plan adds what depends on this run: the files
+// of `sales`, their splits, the number of reduce tasks, and the parameters and side files of the
+// tasks.
 import {
   assert,
   LispingError,
@@ -37,7 +38,10 @@ export interface PlanRequest extends Pick<PassPlan, 'environment' | 'limit'> {
   readonly output?: OutputPlan | undefined;
 }
 
-/** A placeholder file that gives one map task to a job whose `source` generates its records. It is never opened. */
+/**
+ * A placeholder file that gives one map task to a job whose `source` generates its records. It is
+ * never opened.
+ */
 const SOURCE: FileRef = { path: SOURCE_FILE, location: '', size: 0, version: '' };
 
 /** Returns true if a file of a plan is the placeholder for a `source`. */
@@ -46,17 +50,20 @@ export function isSource({ location }: FileRef): boolean {
 }
 
 /**
- * Returns the number of reduce tasks of each pass. `wanted` is the value of `--reduces`, which applies only to passes
- * that do not set `reduces`.
+ * Returns the number of reduce tasks of each pass. `wanted` is the value of `--reduces`, which
+ * applies only to passes that do not set `reduces`.
  *
- * @throws `LISPING_E_USAGE` if `wanted` is positive for a single map-only job, or is 0 for a pass of a dataset that
- * does not set `reduces`.
+ * @throws `LISPING_E_USAGE` if `wanted` is positive for a single map-only job, or is 0 for a pass
+ * of a dataset that does not set `reduces`.
  */
 export function reducesOf(passes: readonly PassOutline[], wanted: number | null): number[] {
   return passes.map((pass) => reducesOfPass(pass, passes, wanted, 1));
 }
 
-/** `sized` is the default for a pass of a dataset (`independentOfSplits`), derived from the size of the data. */
+/**
+ * `sized` is the default for a pass of a dataset (`independentOfSplits`), derived from the size of
+ * the data.
+ */
 function reducesOfPass(
   { name, reduces, hasReduce, independentOfSplits }: PassOutline,
   passes: readonly PassOutline[],
@@ -78,7 +85,10 @@ function reducesOfPass(
   throw new LispingError('LISPING_E_USAGE', message, { hint });
 }
 
-/** Returns the files of an input of a pass. The input must be active, that is, belong to the chosen join strategies. */
+/**
+ * Returns the files of an input of a pass. The input must be active, that is, belong to the chosen
+ * join strategies.
+ */
 export function filesOf(
   { origin }: InputOutline,
   cursor: PassCursor,
@@ -130,8 +140,8 @@ export async function planPass(
   const maps = await planMaps();
 
   const wanted = isOutput ? (settings.parts ?? settings.reduces) : settings.reduces;
-  // After a broadcast, `orderingStandIn` writes the output in place of the join's own pass. The number of parts must
-  // not depend on the strategy, so it is estimated from the join's own pass.
+  // After a broadcast, `orderingStandIn` writes the output in place of the join's own pass. The
+  // number of parts must not depend on the strategy, so it is estimated from the join's own pass.
   const estimated = outline === cursor.outline.join?.orderingStandIn ? cursor.outline : outline;
   const sized = isOutput
     ? sizer.partsOf(estimated)
@@ -160,7 +170,10 @@ export async function planPass(
   };
 }
 
-/** Returns the broadcasts of a pass whose rows the summary reports, except those of a strategy that was not chosen. */
+/**
+ * Returns the broadcasts of a pass whose rows the summary reports, except those of a strategy that
+ * was not chosen.
+ */
 function activeBroadcastsOf(outline: PassOutline, cursor: PassCursor): PassPlan['broadcasts'] {
   return (outline.operators?.broadcasts ?? []).flatMap((broadcast) => {
     const input = broadcast.input === null ? undefined : outline.inputs[broadcast.input];
@@ -169,7 +182,10 @@ function activeBroadcastsOf(outline: PassOutline, cursor: PassCursor): PassPlan[
   });
 }
 
-/** Returns the parts of earlier passes that every task of a pass reads, by their names as side files. */
+/**
+ * Returns the parts of earlier passes that every task of a pass reads, by their names as side
+ * files.
+ */
 function broadcastFilesOf(outline: PassOutline, cursor: PassCursor): Record<string, FileRef> {
   const entries = Object.entries(outline.sideFiles).flatMap(([name, pass]) => {
     const parts = cursor.outputOf({ pass })?.files ?? [];

@@ -1,9 +1,12 @@
-// Caches the footers and headers of remote files, which the driver reads to plan each pass over those files. The cache
-// holds bytes and not splits, because passes differ in their formats and split sizes.
+// Caches the footers and headers of remote files, which the driver reads to plan each pass over
+// those files. The cache holds bytes and not splits, because passes differ in their formats and
+// split sizes.
 import { isUrl, type ByteRange } from '@lisping/core';
 import { readAll, type FileRef, type FileSystem } from '@lisping/io';
 
-/** The capacity, enough for the footers of about 8,000 Parquet files. Further ranges are not cached. */
+/**
+ * The capacity, enough for the footers of about 8,000 Parquet files. Further ranges are not cached.
+ */
 const BYTES_MAX = 256 * 1024 * 1024;
 
 export class ReadCache implements Pick<FileSystem, 'read'> {

@@ -1,6 +1,7 @@
-// Tentative passes (ADR 84). A remote CSV file whose fields may contain line breaks is slow to scan for the ends of its
-// records. The driver first divides it without a scan, and each task starts at the next line. If that line starts
-// within quotes, the preceding task fails. The driver then scans the file, and repeats the pass if a cut was wrong.
+// Tentative passes (ADR 84). A remote CSV file whose fields may contain line breaks is slow to scan
+// for the ends of its records. The driver first divides it without a scan, and each task starts at
+// the next line. If that line starts within quotes, the preceding task fails. The driver then scans
+// the file, and repeats the pass if a cut was wrong.
 import {
   isLispingError,
   isUrl,
@@ -12,9 +13,15 @@ import { MEMORY, type FileRef } from '@lisping/io';
 import type { PassPlan, PassResult } from '../engine.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 
-/** The size above which a file may be divided. A smaller block size lowers it, and `--split-bytes` replaces it. */
+/**
+ * The size above which a file may be divided. A smaller block size lowers it, and `--split-bytes`
+ * replaces it.
+ */
 const DIVIDED_BYTES_MIN = 4 * 1024 * 1024;
-/** The errors that have exit code 1, like a failed task, but that a badly placed split cannot have caused. */
+/**
+ * The errors that have exit code 1, like a failed task, but that a badly placed split cannot have
+ * caused.
+ */
 const NOT_OF_A_TASK: readonly ErrorCode[] = ['LISPING_E_CANCELLED', 'LISPING_E_OUTPUT_TAKEN'];
 
 /** The result of a tentative pass in which a task has failed. */
@@ -35,8 +42,8 @@ export function isRemote({ location }: FileRef): boolean {
 }
 
 /**
- * Returns the names of the inputs that have a file which may be divided tentatively. Each causes at most one discarded
- * pass in a run.
+ * Returns the names of the inputs that have a file which may be divided tentatively. Each causes at
+ * most one discarded pass in a run.
  */
 export function tentativeInputsOf(
   passes: readonly PassOutline[],

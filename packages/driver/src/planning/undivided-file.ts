@@ -43,8 +43,9 @@ function findCauses(path: string, { splitting, csvObstacles }: InputOutline): re
 }
 
 /**
- * Returns a warning if a large file of the plan is not split, or else null. `splitBytes` is the value of
- * `--split-bytes`. The smaller splits that the driver may choose do not make a file count as large.
+ * Returns a warning if a large file of the plan is not split, or else null. `splitBytes` is the
+ * value of `--split-bytes`. The smaller splits that the driver may choose do not make a file count
+ * as large.
  */
 export function undividedFileWarning(plan: PassPlan, splitBytes: number | null): Warning | null {
   const splitCounts = new Map<number, number>();

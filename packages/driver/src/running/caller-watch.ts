@@ -1,6 +1,9 @@
 // Ends a call of a public function early, if the caller's signal aborts or its callback throws.
 
-/** Watches the `signal` and the callbacks of one call. The owner must call `close` when the call ends. */
+/**
+ * Watches the `signal` and the callbacks of one call. The owner must call `close` when the call
+ * ends.
+ */
 export class CallerWatch {
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal | undefined;
@@ -19,7 +22,10 @@ export class CallerWatch {
     signal?.addEventListener('abort', this.#onAbort);
   }
 
-  /** A signal that aborts when the call must stop. Its reason is the error with which the call should reject. */
+  /**
+   * A signal that aborts when the call must stop. Its reason is the error with which the call
+   * should reject.
+   */
   get stopped(): AbortSignal {
     return this.#stop.signal;
   }
@@ -29,8 +35,9 @@ export class CallerWatch {
   }
 
   /**
-   * Wraps a callback, which may be async. An exception in the callback then aborts `stopped`, instead of propagating to
-   * the task or event handler that invoked it. No callback is called after one has failed, or after `close`.
+   * Wraps a callback, which may be async. An exception in the callback then aborts `stopped`,
+   * instead of propagating to the task or event handler that invoked it. No callback is called
+   * after one has failed, or after `close`.
    */
   guard<T>(callback: ((value: T) => unknown) | undefined): (value: T) => void {
     const fail = (error: unknown): void => {
@@ -47,7 +54,10 @@ export class CallerWatch {
     };
   }
 
-  /** Settles like `work`, or rejects if the call is stopped first. The caller must then cancel the work. */
+  /**
+   * Settles like `work`, or rejects if the call is stopped first. The caller must then cancel the
+   * work.
+   */
   race<T>(work: Promise<T>): Promise<T> {
     const { stopped } = this;
     const whenStopped = new Promise<never>((_resolve, reject) => {

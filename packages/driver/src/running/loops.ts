@@ -1,11 +1,16 @@
-// The loops of `iterate()`. A loop is a range of passes, and is listed in the outline of its last pass.
+// The loops of `iterate()`. A loop is a range of passes, and is listed in the outline of its last
+// pass.
 //
-// In each round, the pass `loop.next` writes the loop's value, which the following round reads in place of the initial
-// value. If the loop runs until it converges, the pass `loop.changes` writes the rows that have changed.
+// In each round, the pass `loop.next` writes the loop's value, which the following round reads in
+// place of the initial value. If the loop runs until it converges, the pass `loop.changes` writes
+// the rows that have changed.
 import { LispingError, plural, withSite, type PassLoop, type PassOutline } from '@lisping/core';
 import type { Stored, StoredOutputs } from './stored-outputs.ts';
 
-/** Called after each round that does not complete its loop. Returns true to end the loop anyway, without an error. */
+/**
+ * Called after each round that does not complete its loop. Returns true to end the loop anyway,
+ * without an error.
+ */
 export type EndsLoop = (after: { readonly round: number; readonly isLast: boolean }) => boolean;
 
 /** Returns the loops that contain the pass with index `at`. */
@@ -27,7 +32,10 @@ export class RunningLoops {
     return [...this.#states.values()].map(({ value }) => value);
   }
 
-  /** Returns what the pass `next` wrote in the previous round of its loop, or undefined in the first round. */
+  /**
+   * Returns what the pass `next` wrote in the previous round of its loop, or undefined in the first
+   * round.
+   */
   previousValue(next: number): Stored | undefined {
     for (const [loop, { value }] of this.#states) if (loop.next === next) return value;
     return undefined;

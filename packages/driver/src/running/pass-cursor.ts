@@ -1,17 +1,22 @@
-// Tracks the position of a run among its passes (MapReduce jobs), and so which outputs of earlier passes it reads.
+// Tracks the position of a run among its passes (MapReduce jobs), and so which outputs of earlier
+// passes it reads.
 //
-// For example, if passes 1 and 2 of four form a loop with two rounds, the cursor visits the indexes 0, 1, 2, 1, 2, 3,
-// as the steps 0 to 5. After each pass, the cursor deletes the output that no remaining pass reads.
+// For example, if passes 1 and 2 of four form a loop with two rounds, the cursor visits the indexes
+// 0, 1, 2, 1, 2, 3, as the steps 0 to 5. After each pass, the cursor deletes the output that no
+// remaining pass reads.
 import type { InputOutline, JoinBuild, PassOutline, PassRef } from '@lisping/core';
 import { loopsAround, RunningLoops, runsMax, type EndsLoop } from './loops.ts';
 import { StoredOutputs, type Stored } from './stored-outputs.ts';
 
-/** The pass whose output an input reads. After a loop's first round, the input reads the pass `carried` instead. */
+/**
+ * The pass whose output an input reads. After a loop's first round, the input reads the pass
+ * `carried` instead.
+ */
 type PassOrigin = { readonly pass: number; readonly carried?: number };
 
 /**
- * The most passes that prepare one join: two that measure each side, and one that merges a side or builds a Bloom
- * filter.
+ * The most passes that prepare one join: two that measure each side, and one that merges a side or
+ * builds a Bloom filter.
  */
 const PREPARING_PASSES_MAX = 5;
 
@@ -24,7 +29,9 @@ export function stepsMax(passes: readonly PassOutline[]): number {
   }, 0);
 }
 
-/** Returns the indexes of the passes whose output is read by a pass, or by a loop that ends with it. */
+/**
+ * Returns the indexes of the passes whose output is read by a pass, or by a loop that ends with it.
+ */
 function passesReadBy({ inputs, sideFiles, loops = [] }: PassOutline): number[] {
   return [
     ...inputs.flatMap(({ origin }) => origin?.pass ?? []),
@@ -60,7 +67,10 @@ export class PassCursor {
     return this.#passes[this.#index]!;
   }
 
-  /** Identifies the current pass in errors and progress reports. Undefined if the program has a single pass. */
+  /**
+   * Identifies the current pass in errors and progress reports. Undefined if the program has a
+   * single pass.
+   */
   get pass(): PassRef | undefined {
     const { index, name } = this.outline;
     const round = (this.#runs.get(index) ?? 0) + 1;
@@ -68,7 +78,10 @@ export class PassCursor {
     return this.#passes.length > 1 ? { index, name } : undefined;
   }
 
-  /** Returns the completed fraction of the run, given that of the current pass. A loop counts with all its rounds. */
+  /**
+   * Returns the completed fraction of the run, given that of the current pass. A loop counts with
+   * all its rounds.
+   */
   fractionOfRun(ofPass: number): number {
     let done = ofPass;
     let total = 0;
@@ -81,7 +94,9 @@ export class PassCursor {
     return done / total;
   }
 
-  /** Returns the output that an input with this origin reads, or undefined if the pass was skipped. */
+  /**
+   * Returns the output that an input with this origin reads, or undefined if the pass was skipped.
+   */
   outputOf({ pass, carried }: PassOrigin): Stored | undefined {
     const previousRound = carried === undefined ? undefined : this.#loops.previousValue(carried);
     return previousRound ?? this.outputs.latest(pass);
@@ -93,10 +108,11 @@ export class PassCursor {
   }
 
   /**
-   * Returns true if an input is read under the join choices made so far. A pass lists the inputs for every strategy
-   * that its joins could use, and reads only those of the chosen strategies.
+   * Returns true if an input is read under the join choices made so far. A pass lists the inputs
+   * for every strategy that its joins could use, and reads only those of the chosen strategies.
    *
-   * @param assumed - Assumes this choice for the join of the current pass, to inspect a side before it is chosen.
+   * @param assumed - Assumes this choice for the join of the current pass, to inspect a side before
+   * it is chosen.
    */
   isActive({ origin, alternative }: InputOutline, assumed?: JoinBuild): boolean {
     if (origin?.pass !== undefined && this.#skipped.has(origin.pass)) return false;
@@ -108,7 +124,8 @@ export class PassCursor {
   /**
    * Advances to the next pass, and deletes the intermediate output that no later pass reads.
    *
-   * @param output - The output of the current pass, or undefined if the pass was skipped or is not intermediate.
+   * @param output - The output of the current pass, or undefined if the pass was skipped or is not
+   * intermediate.
    * @throws `LISPING_E_ITERATIONS` if a loop has not converged in its last round.
    */
   async advance(output: Stored | undefined, endsLoop: EndsLoop = () => false): Promise<void> {
@@ -124,7 +141,10 @@ export class PassCursor {
     await this.outputs.discardExcept([...read, ...this.#loops.values]);
   }
 
-  /** Finishes a round of the loops that end with the current pass, and returns the index of the next pass. */
+  /**
+   * Finishes a round of the loops that end with the current pass, and returns the index of the next
+   * pass.
+   */
   #nextIndex(endsLoop: EndsLoop): number {
     for (const loop of this.outline.loops ?? []) {
       if (this.#loops.finishRound(loop, this.outputs, endsLoop) === 'repeat') return loop.first;
@@ -132,7 +152,10 @@ export class PassCursor {
     return this.#index + 1;
   }
 
-  /** Returns the first pass that may still run: the start of the outermost current loop, or else the current pass. */
+  /**
+   * Returns the first pass that may still run: the start of the outermost current loop, or else the
+   * current pass.
+   */
   #firstRemaining(): number {
     const starts = loopsAround(this.#passes, this.#index).map(({ first }) => first);
     return Math.min(this.#index, ...starts);

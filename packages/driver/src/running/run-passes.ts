@@ -1,10 +1,11 @@
-// The driver's main loop. It plans each pass (one MapReduce job) of a program, gives the plan to an engine, deletes
-// intermediate output, and collects the results.
+// The driver's main loop. It plans each pass (one MapReduce job) of a program, gives the plan to an
+// engine, deletes intermediate output, and collects the results.
 //
-// Depending on the size of the data, auxiliary passes may precede or replace a main pass. For example, a program that
-// joins `sales` with a small `shops` and writes the result has one main pass, a shuffle. The driver first runs a trial,
-// which stores `shops` and shows that it fits in memory. It then replaces the shuffle by a stand-in, a pass that joins
-// `sales` with a broadcast of `shops`.
+// Depending on the size of the data, auxiliary passes may precede or replace a main pass. For
+// example, a program that joins `sales` with a small `shops` and writes the result has one main
+// pass, a shuffle. The driver first runs a trial, which stores `shops` and shows that it fits in
+// memory. It then replaces the shuffle by a stand-in, a pass that joins `sales` with a broadcast of
+// `shops`.
 import {
   isOptimized,
   isLispingError,
@@ -43,13 +44,19 @@ import { tentativeInputsOf } from '../planning/tentative.ts';
 import { undividedFileWarning } from '../planning/undivided-file.ts';
 
 export interface RunRequest extends PlanRequest {
-  /** Overrides the fixed limit of `joins/chooser.ts`. Only tests set it, since it affects the output. */
+  /**
+   * Overrides the fixed limit of `joins/chooser.ts`. Only tests set it, since it affects the
+   * output.
+   */
   readonly fixedTableBytes?: number | undefined;
   /** The warnings from before the first pass, such as those about the job file. */
   readonly warnings: readonly Warning[];
   readonly endsLoop?: EndsLoop | undefined;
   readonly onProgress?: ((progress: RunProgress) => void) | undefined;
-  /** Receives a warning about the plan of a pass before the pass runs. The summary also includes the warning. */
+  /**
+   * Receives a warning about the plan of a pass before the pass runs. The summary also includes the
+   * warning.
+   */
   readonly onWarning?: (warning: Warning) => void;
 }
 
@@ -115,7 +122,10 @@ class Run {
   readonly outputs: PassOutput[] = [];
   /** The joins whose strategy the driver has chosen. */
   readonly joins: JoinSummary[] = [];
-  /** The warnings about the plans of passes. Only the first is kept, since several passes may read the same file. */
+  /**
+   * The warnings about the plans of passes. Only the first is kept, since several passes may read
+   * the same file.
+   */
   readonly planWarnings: Warning[] = [];
   readonly #program: Program;
   readonly #request: RunRequest;
@@ -125,8 +135,9 @@ class Run {
   readonly #sizer: OutputSizer;
   readonly #scans: CsvScans;
   /**
-   * The inputs whose remote CSV files are divided at arbitrary offsets, which may fall within a quoted field. If a task
-   * then fails, its pass is discarded and repeated, and the input moves to `#discardedInputs`. See `tentative.ts`.
+   * The inputs whose remote CSV files are divided at arbitrary offsets, which may fall within a
+   * quoted field. If a task then fails, its pass is discarded and repeated, and the input moves to
+   * `#discardedInputs`. See `tentative.ts`.
    */
   readonly #tentativeInputs: Set<string>;
   readonly #discardedInputs = new Set<string>();
@@ -165,8 +176,8 @@ class Run {
       for (const outline of outlines) {
         const result = await this.#runPass(outline);
         if (result.parts === null) return false;
-        // A search is the pass of `--update` that lists the files to rewrite. A resumed run must read that list again,
-        // so the list is not given to the cursor, which would delete it.
+        // A search is the pass of `--update` that lists the files to rewrite. A resumed run must
+        // read that list again, so the list is not given to the cursor, which would delete it.
         if (outline.destination.kind === 'search')
           await this.#request.output?.changedFiles?.readSearch(result.parts);
         else stored = this.#keep(outline, { ...result, parts: result.parts });
@@ -176,7 +187,10 @@ class Run {
     return true;
   }
 
-  /** Records the output of the pass that has just run. Returns that output if the pass is intermediate. */
+  /**
+   * Records the output of the pass that has just run. Returns that output if the pass is
+   * intermediate.
+   */
   #keep(outline: PassOutline, result: PassResult & Pick<PassOutput, 'parts'>): Stored | undefined {
     const { index, destination, writesArchives } = outline;
     const step = this.#cursor.step - 1;
@@ -201,7 +215,10 @@ class Run {
     return stored;
   }
 
-  /** Chooses the strategy for the current pass's join, if it has one. Returns false if the engine has ended the run. */
+  /**
+   * Chooses the strategy for the current pass's join, if it has one. Returns false if the engine
+   * has ended the run.
+   */
   async #chooseJoin(): Promise<boolean> {
     const { join } = this.#cursor.outline;
     if (join === undefined) return true;
@@ -213,7 +230,10 @@ class Run {
     return true;
   }
 
-  /** Marks each trial since `firstStep` as collected, if it has stored the chosen side, or else as abandoned. */
+  /**
+   * Marks each trial since `firstStep` as collected, if it has stored the chosen side, or else as
+   * abandoned.
+   */
   #markTrials(firstStep: number, storedAt: number | undefined): void {
     for (const pass of this.finished.splice(firstStep)) {
       if (pass.plan.role !== 'trial') this.finished.push(pass);
@@ -223,8 +243,9 @@ class Run {
   }
 
   /**
-   * Returns the passes to run at the cursor: the main pass, preceded or replaced by auxiliary passes as needed. The
-   * list is empty if the main pass is a broadcast join that later passes perform in their map tasks.
+   * Returns the passes to run at the cursor: the main pass, preceded or replaced by auxiliary
+   * passes as needed. The list is empty if the main pass is a broadcast join that later passes
+   * perform in their map tasks.
    */
   #passesToRun(): PassOutline[] {
     const { outline } = this.#cursor;
@@ -236,7 +257,10 @@ class Run {
     return join === undefined ? [] : this.#standInsFor(join);
   }
 
-  /** Returns the pass that runs in place of a join after a broadcast, or none if later passes compute its rows. */
+  /**
+   * Returns the pass that runs in place of a join after a broadcast, or none if later passes
+   * compute its rows.
+   */
   #standInsFor({ standIn, orderingStandIn }: AdaptiveJoin<PassOutline>): PassOutline[] {
     if (standIn === null) return [];
     if (orderingStandIn === null) return [standIn];
@@ -250,7 +274,8 @@ class Run {
     const program = this.#program;
     const cursor = this.#cursor;
     const request = this.#request;
-    // An auxiliary pass is reported under its main pass, even if the program has only one main pass.
+    // An auxiliary pass is reported under its main pass, even if the program has only one main
+    // pass.
     const { index, name } = cursor.outline;
     const pass = cursor.pass ?? (outline.role === 'main' ? undefined : { index, name });
     const began = performance.now();
@@ -334,8 +359,8 @@ function withQuota(plan: PassPlan, quota: Quota): PassPlan {
 }
 
 /**
- * Marks a trial as abandoned, and drops its counters, row counts and warnings, since a later pass reads the same rows
- * again.
+ * Marks a trial as abandoned, and drops its counters, row counts and warnings, since a later pass
+ * reads the same rows again.
  */
 function abandoned(trial: FinishedPass): FinishedPass {
   return {

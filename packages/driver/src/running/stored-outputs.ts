@@ -16,7 +16,8 @@ export interface Stored extends Pick<PassResult, 'discard'> {
 /** Describes the output of an intermediate pass that has run after `step` others. */
 export function storedOutput(step: number, result: PassResult): Stored {
   const { parts, counters, isPartial = false, discard } = result;
-  // Normalize the path and omit the block size, so that every engine names and splits the parts the same way.
+  // Normalize the path and omit the block size, so that every engine names and splits the parts the
+  // same way.
   const files = (parts ?? []).map(({ file: { location, size, version } }, task) => {
     return { path: `${passName(step)}/${partName(task)}`, location, size, version };
   });
@@ -40,7 +41,10 @@ export class StoredOutputs {
     return this.#latest.get(pass);
   }
 
-  /** Sets or removes the latest output of a pass. The files of the previous one remain until `discardExcept`. */
+  /**
+   * Sets or removes the latest output of a pass. The files of the previous one remain until
+   * `discardExcept`.
+   */
   set(pass: number, output: Stored | undefined): void {
     if (output === undefined) {
       this.#latest.delete(pass);

@@ -1,7 +1,9 @@
-// Adds up the rows that the tasks have counted for each operator of a dataset, for the summary of a run (ADR 88).
+// Adds up the rows that the tasks have counted for each operator of a dataset, for the summary of a
+// run (ADR 88).
 //
-// Most counts are plain sums over tasks and passes. A broadcast join is the exception: if 4 tasks each build a
-// broadcast table of the same 100 shops, the counters say 400 rows, and the summary must say 100.
+// Most counts are plain sums over tasks and passes. A broadcast join is the exception: if 4 tasks
+// each build a broadcast table of the same 100 shops, the counters say 400 rows, and the summary
+// must say 100.
 import {
   createWarning,
   failedRowsCounterOf,
@@ -15,26 +17,36 @@ import {
 } from '@lisping/core';
 import type { PassPlan, PassResult } from '../engine.ts';
 
-/** The rows into and out of one operator of a dataset. In a loop, they are the sums over all rounds. */
+/**
+ * The rows into and out of one operator of a dataset. In a loop, they are the sums over all rounds.
+ */
 export interface OperatorSummary {
   readonly kind: ProgramOperator['kind'];
   /** The display name, such as `join sales with shops on shop`. */
   readonly name: string;
   /** The call in the job file. Absent for a program that was passed as an object. */
   readonly where?: SourceRef;
-  /** For a read, the records of the files that were not skipped. For a join, the rows of its first dataset. */
+  /**
+   * For a read, the records of the files that were not skipped. For a join, the rows of its first
+   * dataset.
+   */
   readonly rowsIn: number;
   readonly rowsOut: number;
-  /** For an `expect()` with a `maxFailed`, the rows that have failed its test. They are among `rowsOut`. */
+  /**
+   * For an `expect()` with a `maxFailed`, the rows that have failed its test. They are among
+   * `rowsOut`.
+   */
   readonly failed?: number;
   /**
-   * For a join, the rows without a match: those of its first dataset, and for an inner or full join also those of its
-   * second. `rows` is null if it is unknown: with `droppedEarly`, or if that dataset was broadcast to several tasks.
+   * For a join, the rows without a match: those of its first dataset, and for an inner or full join
+   * also those of its second. `rows` is null if it is unknown: with `droppedEarly`, or if that
+   * dataset was broadcast to several tasks.
    */
   readonly unmatched?: readonly { readonly dataset: string; readonly rows: number | null }[];
   /**
-   * Present if a reader of Parquet or ORC has dropped this many rows for several operators at once. The other counts of these
-   * operators lack those rows. With `optimize: false`, all counts are exact.
+   * Present if a reader of Parquet or ORC has dropped this many rows for several operators at once.
+   * The other counts of these operators lack those rows. With `optimize: false`, all counts are
+   * exact.
    */
   readonly droppedEarly?: number;
 }
@@ -44,7 +56,10 @@ export interface CountedPass {
   readonly result: PassResult;
 }
 
-/** Returns `RunSummary.operators`. An operator is omitted if a pass that ran it has incomplete counters. */
+/**
+ * Returns `RunSummary.operators`. An operator is omitted if a pass that ran it has incomplete
+ * counters.
+ */
 export function summarizeOperators(
   operators: readonly ProgramOperator[],
   passes: readonly CountedPass[],
@@ -54,7 +69,10 @@ export function summarizeOperators(
   );
 }
 
-/** Sums the rows of the operator at `index` over `passes`. Returns null if none has counted them, or one has lost its counts. */
+/**
+ * Sums the rows of the operator at `index` over `passes`. Returns null if none has counted them, or
+ * one has lost its counts.
+ */
 export function summarizeOperator(
   operator: ProgramOperator,
   index: number,
@@ -66,7 +84,8 @@ export function summarizeOperator(
 }
 
 /**
- * Summarizes an `expect()`. Returns null if no rows were checked against its limit, as in a run on a part of the input.
+ * Summarizes an `expect()`. Returns null if no rows were checked against its limit, as in a run on
+ * a part of the input.
  */
 function summarizeExpectation(
   { kind, name, where }: ProgramOperator,
@@ -101,7 +120,10 @@ export function allRejectedWarnings(
   });
 }
 
-/** Returns an operator's counts in each pass that counts it, or null if no pass does or any counts are incomplete. */
+/**
+ * Returns an operator's counts in each pass that counts it, or null if no pass does or any counts
+ * are incomplete.
+ */
 function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | null {
   const all = passes.flatMap(({ plan, result }) => {
     const position = plan.operators?.counted.indexOf(index) ?? -1;
@@ -115,8 +137,8 @@ function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | 
 }
 
 /**
- * Adds the rows of a broadcast dataset if no task has counted them. A task counts those rows when it builds its
- * broadcast table, and no task builds one if the join's other dataset is empty.
+ * Adds the rows of a broadcast dataset if no task has counted them. A task counts those rows when
+ * it builds its broadcast table, and no task builds one if the join's other dataset is empty.
  */
 function addUncountedRows(counts: RowCounts, { side, rows }: PassPlan['broadcasts'][number]): void {
   if (counts.builds > 0 || counts.secondBuilds > 0) return;
@@ -160,8 +182,9 @@ interface Side {
 }
 
 /**
- * Corrects the counts of a dataset that was broadcast to several tasks. Each task has counted all its rows, so the sum
- * is divided by the number of tasks. Several tasks may have matched the same row, so the matched rows are unknown.
+ * Corrects the counts of a dataset that was broadcast to several tasks. Each task has counted all
+ * its rows, so the sum is divided by the number of tasks. Several tasks may have matched the same
+ * row, so the matched rows are unknown.
  */
 function sideOf(rows: number, matched: number, builds: number): Side {
   return builds > 1 ? { rows: rows / builds, matched: null } : { rows, matched };

@@ -10,9 +10,15 @@ export interface PassOperator extends Omit<OperatorSummary, 'rowsIn' | 'rowsOut'
   readonly rowsIn: number | null;
   /** Null in the same case as `rowsIn`. */
   readonly rowsOut: number | null;
-  /** For a join: the `pass` of its entry in `joins`, if the driver has moved it from there by choosing a broadcast. */
+  /**
+   * For a join: the `pass` of its entry in `joins`, if the driver has moved it from there by
+   * choosing a broadcast.
+   */
   readonly plannedPass?: number;
-  /** If several passes repeat the operator and this one has no figures for it: the index of a pass that has them. */
+  /**
+   * If several passes repeat the operator and this one has no figures for it: the index of a pass
+   * that has them.
+   */
   readonly countingPass?: number;
 }
 
@@ -66,7 +72,10 @@ function listActiveSteps({ plan }: CountedPass): ChainStep[] {
   return [...inputs.filter((_, at) => plan.inputs[at]?.isActive).flat(), ...reduce];
 }
 
-/** Keeps the last step of each operator, so that an operator after a `union` follows all the branches. */
+/**
+ * Keeps the last step of each operator, so that an operator after a `union` follows all the
+ * branches.
+ */
 function mergeSteps(steps: readonly ChainStep[]): ChainStep[] {
   const merged = new Map<number, ChainStep>();
   for (const step of steps) {

@@ -26,49 +26,64 @@ import type { UpdateSummary } from '../output/update.ts';
 
 /** One pass of a finished run. */
 export interface PassSummary extends PassRef {
-  /** The role of the pass. An auxiliary pass has the `index` of the main pass that it has served. */
+  /**
+   * The role of the pass. An auxiliary pass has the `index` of the main pass that it has served.
+   */
   readonly role: PassRole;
   /** Counter totals over the tasks of the pass. */
   readonly counters: Counters;
   /** The duration of the pass, including its planning. */
   readonly wallMilliseconds: number;
   /**
-   * Present if the pass is a trial: it has computed one side of a join, to see whether that side is small enough to
-   * send to every task. `collected` means that the join has used the stored rows. The counters of an `abandoned` trial
-   * are empty, since its rows are read again.
+   * Present if the pass is a trial: it has computed one side of a join, to see whether that side is
+   * small enough to send to every task. `collected` means that the join has used the stored rows.
+   * The counters of an `abandoned` trial are empty, since its rows are read again.
    */
   readonly trial?: 'collected' | 'abandoned';
 }
 
 /** What the results of `run()` and `submit()` have in common. */
 export interface RunSummary {
-  /** The job's name. For a pipeline, the names joined by ` + `. For a dataset, the name of its file. */
+  /**
+   * The job's name. For a pipeline, the names joined by ` + `. For a dataset, the name of its file.
+   */
   readonly job: string;
   /** The number of input files. */
   readonly inputFiles: number;
-  /** The number of `column=value` directories that were not read, since the filters reject all their rows. */
+  /**
+   * The number of `column=value` directories that were not read, since the filters reject all their
+   * rows.
+   */
   readonly skippedPartitions: number;
   /** The Delta Lake and Iceberg tables that were read. Absent if there are none. */
   readonly tables?: readonly TableSummary[];
   /** Present if the option `update` is set. */
   readonly update?: UpdateSummary;
-  /** The number of records that were read from the input. An input that is read twice counts once. */
+  /**
+   * The number of records that were read from the input. An input that is read twice counts once.
+   */
   readonly inputRecords: number;
   /**
-   * How many of `inputRecords` were not decoded, since a filter or a join rejects their whole row group or file. Absent
-   * if there are none.
+   * How many of `inputRecords` were not decoded, since a filter or a join rejects their whole row
+   * group or file. Absent if there are none.
    */
   readonly skippedRecords?: number;
-  /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
+  /**
+   * The passes, in the order in which they ran. A single job is one pass, and a loop repeats its
+   * passes.
+   */
   readonly passes: readonly PassSummary[];
   /** How each join of a dataset has run. */
   readonly joins: readonly JoinSummary[];
   /**
-   * The rows into and out of each read, filter, join, grouping and `expect()` with a `maxFailed` of a dataset. An
-   * operator is listed after the operators whose rows it reads.
+   * The rows into and out of each read, filter, join, grouping and `expect()` with a `maxFailed` of
+   * a dataset. An operator is listed after the operators whose rows it reads.
    */
   readonly operators: readonly OperatorSummary[];
-  /** For a dataset: all the operators that each pass has run, including those that `operators` leaves out, such as `map`. */
+  /**
+   * For a dataset: all the operators that each pass has run, including those that `operators`
+   * leaves out, such as `map`.
+   */
   readonly passOperators?: readonly PassOperator[];
   /** Counter totals over all tasks and passes. */
   readonly counters: Counters;
@@ -91,7 +106,8 @@ export interface RunHistory {
   /** The joins whose strategy the driver has chosen. */
   readonly joins: readonly JoinSummary[];
   /**
-   * The warnings from evaluating the job file, listing the inputs and planning, as opposed to the warnings of tasks.
+   * The warnings from evaluating the job file, listing the inputs and planning, as opposed to the
+   * warnings of tasks.
    */
   readonly warnings: readonly Warning[];
 }
@@ -144,7 +160,10 @@ export function summarizeSkippedRun({ facts }: ProgramOutline): RunSummary {
   return { job: facts.name, ...nothing, warnings: [] };
 }
 
-/** Returns false for a sample and for an abandoned trial, whose operators a later pass runs again on all rows. */
+/**
+ * Returns false for a sample and for an abandoned trial, whose operators a later pass runs again on
+ * all rows.
+ */
 function producesRows({ plan, trial }: FinishedPass): boolean {
   return plan.role !== 'sample' && trial !== 'abandoned';
 }
@@ -193,8 +212,8 @@ function collectWarnings(
 }
 
 /**
- * Returns true if a warning about the whole run is already in `earlier`. Every pass evaluates the same job file on the
- * same hosts, so every pass reports such a warning.
+ * Returns true if a warning about the whole run is already in `earlier`. Every pass evaluates the
+ * same job file on the same hosts, so every pass reports such a warning.
  */
 function isRepeated({ code, message }: Warning, earlier: readonly Warning[]): boolean {
   return (
@@ -207,9 +226,9 @@ function inPass(warning: Warning, { pass }: PassPlan): Warning {
 }
 
 function taskWarnings({ result, headers }: FinishedPass): Warning[] {
-  // CSV files with different headers cause a warning, unless a `job()` joins them itself and tells them apart by file
-  // name. The counters show whether it has read the file name. A pass that ended early (`parts` is null) has incomplete
-  // counters, so its headers are not compared.
+  // CSV files with different headers cause a warning, unless a `job()` joins them itself and tells
+  // them apart by file name. The counters show whether it has read the file name. A pass that ended
+  // early (`parts` is null) has incomplete counters, so its headers are not compared.
   const compared = result.parts === null ? [] : headers;
   return [
     ...warningsWithHeaders(sumCounters([result.counters]), compared),
@@ -217,15 +236,19 @@ function taskWarnings({ result, headers }: FinishedPass): Warning[] {
   ];
 }
 
-/** Warns if `--reduces` has no effect. In a pipeline, the flag has an effect unless every job sets `reduces`. */
+/**
+ * Warns if `--reduces` has no effect. In a pipeline, the flag has an effect unless every job sets
+ * `reduces`.
+ */
 function ignoredReducesWarnings(
   { passes }: ProgramOutline,
   { settings: { reduces: wanted } }: PlanRequest,
   { name, hasReduce, reduces }: PassPlan,
 ): Warning[] {
   if (wanted === null || !hasReduce || reduces === wanted) return [];
-  // The flag still applies to any pass that does not set `reduces`. A dataset's passes (`independentOfSplits`) need no
-  // warning either: their rows are the same for any number of reduce tasks, and the user has not set their `reduces`.
+  // The flag still applies to any pass that does not set `reduces`. A dataset's passes
+  // (`independentOfSplits`) need no warning either: their rows are the same for any number of
+  // reduce tasks, and the user has not set their `reduces`.
   if (passes.some((pass) => pass.reduces === null || pass.independentOfSplits)) return [];
   const message = `--reduces ${wanted} was ignored: job "${name}" sets \`reduces: ${reduces}\``;
   return [createWarning('LISPING_W_REDUCES_IGNORED', message)];
@@ -249,7 +272,10 @@ function unusedOptionWarnings(
   ];
 }
 
-/** Warns if no output has a record. For a job, the warning names the first pass that has written none. */
+/**
+ * Warns if no output has a record. For a job, the warning names the first pass that has written
+ * none.
+ */
 function emptyOutputWarnings(
   { kind }: ProgramOutline,
   finished: readonly FinishedPass[],

@@ -1,5 +1,5 @@
-// Runs a dataset program through the real driver, on files that have only a size and an engine that only reports sizes.
-// A run takes a few milliseconds, whatever the size of its input.
+// Runs a dataset program through the real driver, on files that have only a size and an engine that
+// only reports sizes. A run takes a few milliseconds, whatever the size of its input.
 import { createAnalyzer } from '@lisping/bundle/analysis';
 import {
   compileProgram,
@@ -105,7 +105,10 @@ function resultOf(plan: PassPlan, report: Report = {}): PassResult {
   return { parts, counters, ...report.result };
 }
 
-/** Returns the plan of each pass that the driver has started, and the steps whose output it has deleted. */
+/**
+ * Returns the plan of each pass that the driver has started, and the steps whose output it has
+ * deleted.
+ */
 export async function dryRun(
   exported: unknown,
   inputs: Readonly<Record<string, SizedFile | readonly SizedFile[]>>,

@@ -40,7 +40,9 @@ export const SMALL_FILES: Table = {
   fileBytes: 16 * 1024,
 };
 
-/** Has that table at every path. A read fails, because no file is large enough to need its footer. */
+/**
+ * Has that table at every path. A read fails, because no file is large enough to need its footer.
+ */
 function remoteWith({ directories, filesPerDirectory, fileBytes }: Table) {
   const requests: string[] = [];
   const directory: FileStatus = { kind: 'directory', size: 0, version: '' };
@@ -64,7 +66,10 @@ function remoteWith({ directories, filesPerDirectory, fileBytes }: Table) {
   return { files: new FileSystems(remote), requests };
 }
 
-/** A pass that aggregates writes 4 rows, and one that samples writes 1. Any other writes what it reads. */
+/**
+ * A pass that aggregates writes 4 rows, and one that samples writes 1. Any other writes what it
+ * reads.
+ */
 function resultOf({ files, splits, reduces, hasCombine, role }: PassPlan): PassResult {
   const bytesRead = files.reduce((sum, { size }) => sum + size, 0);
   const groups = role === 'sample' ? 1 : 4;

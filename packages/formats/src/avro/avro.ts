@@ -40,13 +40,13 @@ interface Header {
 }
 
 /**
- * Reads Avro container files, each with the Avro schema in its header. Files are split at their sync
- * markers, and may be compressed with deflate, Snappy, zstd or bzip2.
+ * Reads Avro container files, each with the Avro schema in its header. Files are split at their
+ * sync markers, and may be compressed with deflate, Snappy, zstd or bzip2.
  *
- * With a `schema`, a row has those columns, with their types. Without one, a row has the fields of the
- * file's records, and then the columns of its `column=value` directories as strings. No value is then
- * rounded: a long is a bigint, a decimal is a string, and a map is an array of `[key, value]`. If the
- * file's values are not records, they are in the column `value`.
+ * With a `schema`, a row has those columns, with their types. Without one, a row has the fields of
+ * the file's records, and then the columns of its `column=value` directories as strings. No value
+ * is then rounded: a long is a bigint, a decimal is a string, and a map is an array of
+ * `[key, value]`. If the file's values are not records, they are in the column `value`.
  *
  * @typeParam T - The type of the rows. It is not checked at run time.
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option. A task fails with
@@ -60,7 +60,10 @@ export function avro<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,
 ): InputFormat<RowOf<S>>;
 export function avro<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
-/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/**
+ * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
+ * names the mistake.
+ */
 export function avro<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & MalformedOption,
 ): never;
@@ -84,7 +87,8 @@ export function avroInput(
       const { columns, toRow } = project(context.file, names, context);
       const times = { file: context.file, calendar: findCalendar(properties), properties, context };
       const mayHaveTimes = /"date"|timestamp-/.test(properties.get('avro.schema') ?? '');
-      // Adapting the compiled schema costs more than reading a small file, so it is avoided where possible.
+      // Adapting the compiled schema costs more than reading a small file, so it is avoided where
+      // possible.
       const isStandard = dialect === STANDARD_DIALECT && !mayHaveTimes;
       const readers = fields.map(([name, type]) => {
         const index = columns.findIndex((column) => column.name === name);
@@ -135,13 +139,19 @@ function findCalendar(properties: FileProperties): Calendar {
 
 let lastSchema: { readonly json: string; readonly type: AvroType } | undefined;
 
-/** Compiles a schema, unless the previous file had the same. For a small file, compiling costs more than reading. */
+/**
+ * Compiles a schema, unless the previous file had the same. For a small file, compiling costs more
+ * than reading.
+ */
 function typeOf(json: string): AvroType {
   if (lastSchema?.json !== json) lastSchema = { json, type: compileSchema(JSON.parse(json)) };
   return lastSchema.type;
 }
 
-/** Decompresses a block. In Avro, Snappy data ends with the CRC-32 of the decompressed bytes, which is verified. */
+/**
+ * Decompresses a block. In Avro, Snappy data ends with the CRC-32 of the decompressed bytes, which
+ * is verified.
+ */
 function decompress(codec: BlockCodec | null, block: Buffer): Uint8Array {
   if (codec !== 'raw-snappy') return decompressed(codec, block).bytes;
   const { bytes } = decompressed(codec, block.subarray(0, -4));

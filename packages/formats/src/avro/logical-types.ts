@@ -10,8 +10,9 @@ import type { AvroType } from './types.ts';
 const SCALE_MAX = 1000;
 
 /**
- * Returns `base` with the conversion that its schema's `logicalType` asks for, such as from an int to a Date for
- * `date`. As the specification requires, an unknown or invalid logical type is ignored.
+ * Returns `base` with the conversion that its schema's `logicalType` asks for, such as from an int
+ * to a Date for `date`. As the specification requires, an unknown or invalid logical type is
+ * ignored.
  */
 export function logicalType(base: AvroType, schema: Readonly<Record<string, unknown>>): AvroType {
   const { type, logicalType: name, precision, scale = 0, size } = schema;
@@ -24,7 +25,10 @@ export function logicalType(base: AvroType, schema: Readonly<Record<string, unkn
     skip: base.skip ?? base.read,
     describe,
   });
-  /** Like `withConversion`, for a day or a time. `shift` applies an adjustment to its underlying value. */
+  /**
+   * Like `withConversion`, for a day or a time. `shift` applies an adjustment to its underlying
+   * value.
+   */
   const asTime = <T>(
     kind: TimeKind,
     describe: Describe,

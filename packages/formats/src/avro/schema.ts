@@ -1,7 +1,8 @@
 // Compiles an Avro schema to a function that decodes its values.
 //
-// Avro data has no field names or type tags, so the schema alone says what comes next. For example, the union
-// `["null", "string"]` becomes a function that reads the index of a branch, and then nothing or a string.
+// Avro data has no field names or type tags, so the schema alone says what comes next. For example,
+// the union `["null", "string"]` becomes a function that reads the index of a branch, and then
+// nothing or a string.
 import type { Cursor } from '../binary/cursor.ts';
 import { exactly, structOf, unsupported, widened } from '../binary/description.ts';
 import { declaredParts, matchFields } from '../binary/dialect.ts';
@@ -192,7 +193,9 @@ function readRecord(names: readonly string[], readers: readonly Read[]): Read {
   return (decoder) => toObject(readers.map((read) => read(decoder)));
 }
 
-/** Compiles a union. If several branches are not null, a value names its branch, as in `{ int: 7 }`. */
+/**
+ * Compiles a union. If several branches are not null, a value names its branch, as in `{ int: 7 }`.
+ */
 function union(branches: readonly AvroType[]): AvroType {
   const others = branches.filter(({ name }) => name !== 'null');
   const readUnion = (readBranch: (branch: AvroType) => Read): Read => {

@@ -7,8 +7,8 @@ import type { StoredTime } from '../legacy-time/stored-time.ts';
 import type { Field } from '../types/column-type.ts';
 
 /**
- * How many more items than bytes a block may have. A null or an empty record takes no bytes, so a corrupt count of them
- * would never run into the end of the block.
+ * How many more items than bytes a block may have. A null or an empty record takes no bytes, so a
+ * corrupt count of them would never run into the end of the block.
  */
 const EMPTY_ITEMS_MAX = 1_000_000;
 
@@ -41,7 +41,10 @@ export interface AvroType {
   /** The name of the type, which labels its values in a union of several types. */
   readonly name: string;
   readonly read: Read;
-  /** Present if the type may hold times or records, whose values depend on the `Reading`. Call it through `readAs`. */
+  /**
+   * Present if the type may hold times or records, whose values depend on the `Reading`. Call it
+   * through `readAs`.
+   */
   readonly adapt?: (declared: Field | undefined, reading: Reading) => Read;
   /** Moves past a value, if that is faster or safer than reading it. */
   readonly skip?: (decoder: Decoder) => unknown;

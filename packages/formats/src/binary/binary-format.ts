@@ -1,5 +1,5 @@
-// What Parquet, ORC, Avro and SequenceFiles have in common: a file is a sequence of blocks, each of which
-// is read whole and holds many records. A split is a range of whole blocks.
+// What Parquet, ORC, Avro and SequenceFiles have in common: a file is a sequence of blocks, each of
+// which is read whole and holds many records. A split is a range of whole blocks.
 import {
   compressionOf,
   errorMessage,
@@ -19,7 +19,9 @@ export interface BinaryFormat<R> {
   readonly name: string;
   /** Completes "… is not a valid", such as `Parquet file`. */
   readonly kind: string;
-  /** About how many times larger the rows that a program shuffles are than their file. [default: 1] */
+  /**
+   * About how many times larger the rows that a program shuffles are than their file. [default: 1]
+   */
   readonly compressionRatio?: number;
   readonly planSplits: NonNullable<InputFormat<R>['planSplits']>;
   /** Emits the records of the blocks that start in the split. */
@@ -28,7 +30,8 @@ export interface BinaryFormat<R> {
 
 /**
  * Creates an input format. Its functions may throw a plain `Error`, or ask for bytes outside the
- * file, if the file is corrupt. That becomes `LISPING_E_INPUT_READ`. A file of 0 bytes has no records.
+ * file, if the file is corrupt. That becomes `LISPING_E_INPUT_READ`. A file of 0 bytes has no
+ * records.
  */
 export function binaryFormat<R>({
   name,
@@ -75,7 +78,8 @@ export function binaryFormat<R>({
         const hint = 'Decompress it. If only its blocks are compressed, remove the extension.';
         throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
       }
-      // The ranges of a corrupt file are reported when they are read, and must not be fetched before that.
+      // The ranges of a corrupt file are reported when they are read, and must not be fetched
+      // before that.
       const willRead: FormatContext['willRead'] =
         context.willRead &&
         ((ranges) => context.willRead?.(ranges.filter((range) => isInside(range, fileSize))));
@@ -88,7 +92,9 @@ export function binaryFormat<R>({
   };
 }
 
-/** Creates the parser that runs a reader of one split. Null stands for a file with nothing to read. */
+/**
+ * Creates the parser that runs a reader of one split. Null stands for a file with nothing to read.
+ */
 export function createRangeParser(reader: RangeReader<void> | null): RecordParser {
   let step = reader?.next();
   return {

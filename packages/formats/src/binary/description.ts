@@ -1,10 +1,14 @@
-// Describes the columns of a Parquet, ORC or Avro file as a schema would declare them, for `lisping head`.
+// Describes the columns of a Parquet, ORC or Avro file as a schema would declare them, for
+// `lisping head`.
 import { isValidDecimalType } from '../types/decimal.ts';
 import type { Declaration, ScalarName } from '../types/declaration.ts';
 
 /** Collects where a schema differs from the file. Each entry starts with the path of a field. */
 export interface TypeNotes {
-  /** The fields whose exact type a schema lacks. A copy of the file would hold their values with another type. */
+  /**
+   * The fields whose exact type a schema lacks. A copy of the file would hold their values with
+   * another type.
+   */
   readonly widened: string[];
   /** The fields that no type of a schema can hold. A copy of the file would lack them. */
   readonly omitted: string[];
@@ -37,8 +41,8 @@ export function decimalOf(precision: number, scale: number): Describe {
 }
 
 /**
- * Describes a column of nanoseconds by a type with microseconds, which is all that such columns usually hold. Reading a
- * finer value is an error, so nothing is rounded.
+ * Describes a column of nanoseconds by a type with microseconds, which is all that such columns
+ * usually hold. Reading a finer value is an error, so nothing is rounded.
  */
 export function nanoseconds(original: string, declared: 'timestamp' | 'datetime'): Describe {
   return widened(`${original}, in nanoseconds,`, declared);

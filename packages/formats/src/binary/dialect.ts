@@ -11,7 +11,10 @@ export interface Dialect {
 
 export const STANDARD_DIALECT: Dialect = { ignoresCase: false, timeRule: correctCalendar };
 
-/** Returns for each stored field of a struct the one of the declared `fields` that reads it, if there is one. */
+/**
+ * Returns for each stored field of a struct the one of the declared `fields` that reads it, if
+ * there is one.
+ */
 export function matchFields(
   storedNames: readonly string[],
   fields: readonly Field[],
@@ -23,7 +26,10 @@ export function matchFields(
   return storedNames.map((name) => byStoredName.get(name));
 }
 
-/** Returns the declared item, key and value, or fields. It is empty if the field is of another kind, or is not declared. */
+/**
+ * Returns the declared item, key and value, or fields. It is empty if the field is of another kind,
+ * or is not declared.
+ */
 export function declaredParts(
   field: Field | undefined,
   kind: 'list' | 'map' | 'struct',

@@ -2,7 +2,10 @@
 import { dateAt, LispingError } from '@lisping/core';
 import { printDate, printMicroseconds } from '../types/time-text.ts';
 
-/** A longer integer, as in a corrupt file, is read in halves, since shifting would take quadratic time. */
+/**
+ * A longer integer, as in a corrupt file, is read in halves, since shifting would take quadratic
+ * time.
+ */
 const SHIFTED_BYTES_MAX = 64;
 
 /** Returns `unscaled / 10^scale` as text. Bytes are a big-endian integer in two's complement. */
@@ -24,7 +27,8 @@ export function bigintOf(bytes: Uint8Array): bigint {
   let value = 0n;
   let group = 0;
   for (let at = 0; at < bytes.length; at++) {
-    // Arithmetic on bigints is slow, so a number first collects six bytes. The first group may have fewer.
+    // Arithmetic on bigints is slow, so a number first collects six bytes. The first group may have
+    // fewer.
     group = 256 * group + bytes[at]!;
     if ((bytes.length - 1 - at) % 6 > 0) continue;
     value = (value << 48n) | BigInt(group);
@@ -45,7 +49,9 @@ export function dateRangeError(): LispingError {
   return new LispingError('LISPING_E_RECORD', 'A time is outside the range of a Date', { hint });
 }
 
-/** Returns the millisecond in which a time lies. `perMillisecond` is the number of its units in one. */
+/**
+ * Returns the millisecond in which a time lies. `perMillisecond` is the number of its units in one.
+ */
 export function millisecondOf(time: bigint, perMillisecond: bigint): bigint {
   return (time < 0n ? time - perMillisecond + 1n : time) / perMillisecond;
 }

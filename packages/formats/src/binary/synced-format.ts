@@ -1,8 +1,9 @@
 // What Avro files and SequenceFiles have in common: a header, and then blocks with a random sync
-// marker between them. The planner searches for markers, so a split is an exact range of blocks. The
-// reader never searches, so it cannot skip a corrupt block.
+// marker between them. The planner searches for markers, so a split is an exact range of blocks.
+// The reader never searches, so it cannot skip a corrupt block.
 //
-// For example, to plan a split of 128 MiB, the planner jumps about that far ahead, and cuts at the next marker.
+// For example, to plan a split of 128 MiB, the planner jumps about that far ahead, and cuts at the
+// next marker.
 import {
   LispingError,
   type ByteRange,
@@ -18,7 +19,10 @@ import { Cursor, EndOfBytes } from './cursor.ts';
 
 /** How much is read at a time from a split. On a remote file system, each piece is one request. */
 const PIECE_BYTES = 1024 * 1024;
-/** How much is read at a time to parse a header or to find a marker. Writers put markers up to about 100 KB apart. */
+/**
+ * How much is read at a time to parse a header or to find a marker. Writers put markers up to about
+ * 100 KB apart.
+ */
 const PROBE_BYTES = 128 * 1024;
 /** The limit of a header or a block, before and after decompression. */
 const BLOCK_BYTES_MAX = 256 * 1024 * 1024;
@@ -126,7 +130,10 @@ class Window {
     return this.#start + this.#cursor.at;
   }
 
-  /** Runs `parse` at the current position. If it runs out of bytes, reads more and runs it again from that position. */
+  /**
+   * Runs `parse` at the current position. If it runs out of bytes, reads more and runs it again
+   * from that position.
+   */
   *parse<T>(parse: (cursor: Cursor) => T): RangeReader<T> {
     for (;;) {
       const { at } = this.#cursor;
@@ -172,7 +179,9 @@ export function assertMarker(cursor: Cursor, marker: Uint8Array): void {
   if (!cursor.take(marker.length).equals(marker)) throw new Error('a sync marker is corrupt');
 }
 
-/** Returns the entry of a table for a name in a file's header. `what` is a noun, such as `codec`. */
+/**
+ * Returns the entry of a table for a name in a file's header. `what` is a noun, such as `codec`.
+ */
 export function supported<T>(
   table: Readonly<Record<string, T>>,
   name: string,

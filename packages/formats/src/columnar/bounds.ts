@@ -1,7 +1,9 @@
-// Converts the statistics of a column in a row group to the range of the values that its rows have (ADR 102).
+// Converts the statistics of a column in a row group to the range of the values that its rows have
+// (ADR 102).
 //
-// Only signed integers, days and times are used, because all writers agree on their order. Writers have ordered strings,
-// decimals, unsigned integers and INT96 wrongly, have corrupted the bounds of byte arrays (PARQUET-251), and leave out NaN.
+// Only signed integers, days and times are used, because all writers agree on their order. Writers
+// have ordered strings, decimals, unsigned integers and INT96 wrongly, have corrupted the bounds of
+// byte arrays (PARQUET-251), and leave out NaN.
 import type { ColumnRange } from '@lisping/core';
 import type { SchemaElement } from 'hyparquet';
 import { START_OF_1900 } from '../legacy-time/time-zone.ts';
@@ -29,7 +31,10 @@ export interface StoredBounds extends ColumnRange<bigint> {
   readonly isAdjusted: boolean;
 }
 
-/** Returns null if the bounds cannot be used, or if the rows must be read to report a value that does not fit. */
+/**
+ * Returns null if the bounds cannot be used, or if the rows must be read to report a value that
+ * does not fit.
+ */
 export function convertBounds(
   stored: StoredBounds,
   { type, isNullable }: Field,
@@ -43,7 +48,8 @@ export function convertBounds(
   const physical = bits === 32 ? Int32Array.from(ends, Number) : BigInt64Array.from(ends);
   const values = vectorValues(element, type, physical);
   if (values === null) return null;
-  const [min, max] = Array.from(values, (end) => type.pageForm?.fromPage(end as never) ?? end); // a vector holds the page form
+  // A vector holds the page form.
+  const [min, max] = Array.from(values, (end) => type.pageForm?.fromPage(end as never) ?? end);
   return { min, max, mayBeNull };
 }
 
@@ -54,8 +60,9 @@ function keepsOrder(kind: string, typeName: string): boolean {
 }
 
 /**
- * Returns bounds that hold after any adjustment. Adjusting the bounds themselves would be wrong, since clocks are
- * sometimes set back. The result is null before 1900, where the calendar may matter.
+ * Returns bounds that hold after any adjustment. Adjusting the bounds themselves would be wrong,
+ * since clocks are sometimes set back. The result is null before 1900, where the calendar may
+ * matter.
  */
 function widenForAdjustment({ element, min, max }: StoredBounds): bigint[] | null {
   const kind = kindOf(element);

@@ -1,7 +1,8 @@
-// Tells the host which chunks of the next row groups a reader will probably fetch, so that it can fetch them early.
+// Tells the host which chunks of the next row groups a reader will probably fetch, so that it can
+// fetch them early.
 //
-// A reader opens a group's tested columns first, and the others only if a row passes. So the others are announced only
-// while the latest group has had such a row.
+// A reader opens a group's tested columns first, and the others only if a row passes. So the others
+// are announced only while the latest group has had such a row.
 import type { ByteRange, FormatContext } from '@lisping/core';
 import { joinAdjacent, type RowGroup } from './row-groups.ts';
 

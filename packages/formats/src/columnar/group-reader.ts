@@ -1,8 +1,8 @@
 // Builds and emits the rows of row groups, from the cursors that a format opens on their columns.
 //
-// A column test predicts from one column that the program's filters will drop a row. With a filter such as
-// `row.country === 'DE'`, the reader first fetches only `country`, and the group's other columns only if a row may
-// pass.
+// A column test predicts from one column that the program's filters will drop a row. With a filter
+// such as `row.country === 'DE'`, the reader first fetches only `country`, and the group's other
+// columns only if a row may pass.
 import {
   assert,
   isLispingError,
@@ -34,7 +34,10 @@ interface FileScan<Column> {
   readonly context: FormatContext;
 }
 
-/** Takes the position of a row after the first row of its run. Returns undefined for a row that is skipped. */
+/**
+ * Takes the position of a row after the first row of its run. Returns undefined for a row that is
+ * skipped.
+ */
 type BuildRow = (row: number, offset: number) => object | undefined;
 
 /** Reads the groups of one file. */
@@ -44,7 +47,10 @@ export class GroupReader<Column> {
   readonly #rangeTest: RangeTest | undefined;
   /** The columns whose statistics can rule out a group. */
   readonly #ranged: readonly { readonly column: Column; readonly field: Field }[];
-  /** The cursors of the current group's columns that have been fetched, by their position in `columns`. */
+  /**
+   * The cursors of the current group's columns that have been fetched, by their position in
+   * `columns`.
+   */
   readonly #cursors = new Map<number, ColumnCursor>();
   /** Absent unless the host reads ahead. */
   #announcer: GroupAnnouncer<Column> | undefined;
@@ -52,7 +58,8 @@ export class GroupReader<Column> {
   constructor(scan: FileScan<Column>) {
     const { projection, emit, context } = scan;
     const { columnTests } = context;
-    // A format that wraps this reader may change its rows, so the tests apply only if `emit` is their own receiver.
+    // A format that wraps this reader may change its rows, so the tests apply only if `emit` is
+    // their own receiver.
     const takesTests = projection.mayDropRows === true && columnTests?.emit === emit;
     this.#scan = scan;
     this.#selector = new RowSelector(takesTests ? columnTests : undefined, projection.columns);
@@ -68,7 +75,10 @@ export class GroupReader<Column> {
     return this.#ranged.length > 0;
   }
 
-  /** Returns the groups in which a row may pass, and counts the rows of the others that are not deleted. */
+  /**
+   * Returns the groups in which a row may pass, and counts the rows of the others that are not
+   * deleted.
+   */
   selectGroups<Group extends RowGroup>(
     groups: readonly Group[],
     findBounds: (group: Group, column: Column) => StoredBounds | null,
@@ -100,7 +110,9 @@ export class GroupReader<Column> {
     return ranges;
   }
 
-  /** Takes the groups that will be read, in order, so that the host can fetch their chunks early. */
+  /**
+   * Takes the groups that will be read, in order, so that the host can fetch their chunks early.
+   */
   expect(groups: readonly ExpectedGroup<Column>[]): void {
     const { columns, context } = this.#scan;
     this.#announcer = context.willRead && new GroupAnnouncer(groups, columns, context.willRead);
@@ -166,7 +178,10 @@ function rowsBefore(rows: Int32Array, end: number): Int32Array {
   return rows.subarray(0, count);
 }
 
-/** Builds rows from whole vectors if all their values fit the schema, and otherwise one value at a time. */
+/**
+ * Builds rows from whole vectors if all their values fit the schema, and otherwise one value at a
+ * time.
+ */
 function createRowBuilder(
   file: string,
   byColumn: readonly Rows[],

@@ -1,16 +1,21 @@
-// The layout that Parquet and ORC share. A file is a sequence of row groups, which ORC calls stripes. A group stores
-// each column in separate chunks of bytes.
+// The layout that Parquet and ORC share. A file is a sequence of row groups, which ORC calls
+// stripes. A group stores each column in separate chunks of bytes.
 import type { ByteRange, Decoder, FormatContext, RangeReader } from '@lisping/core';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 
-/** Whole rows are about ten times as large as their file, but most programs use only some columns. */
+/**
+ * Whole rows are about ten times as large as their file, but most programs use only some columns.
+ */
 export const COMPRESSION_RATIO = 4;
 
 export interface RowGroup extends ByteRange {
   readonly rows: number;
 }
 
-/** Divides a file of `size` bytes. As in parquet-java, a group belongs to the split that would hold its middle. */
+/**
+ * Divides a file of `size` bytes. As in parquet-java, a group belongs to the split that would hold
+ * its middle.
+ */
 export function splitBetweenGroups(
   groups: readonly RowGroup[],
   size: number,

@@ -52,7 +52,10 @@ function decodeAll(codec: Compression, compressed: Uint8Array, bytesMax: number)
   return pieces.length === 1 ? pieces[0]! : plain(Buffer.concat(pieces));
 }
 
-/** Converts a Buffer to a Uint8Array that owns its memory. Small Buffers share theirs, and `slice` does not copy it. */
+/**
+ * Converts a Buffer to a Uint8Array that owns its memory. Small Buffers share theirs, and `slice`
+ * does not copy it.
+ */
 function plain(buffer: Buffer): Uint8Array {
   const isWhole = buffer.length === buffer.buffer.byteLength;
   return isWhole ? new Uint8Array(buffer.buffer) : new Uint8Array(buffer);

@@ -4,8 +4,8 @@ import { OUT_BYTES, TRUNCATED, type MemberDecoder } from './decoder.ts';
 
 const BLOCK_BYTES_MAX = 900_000;
 /**
- * The input to buffer before decoding a block, because the library cannot wait for more within one. A compressed block
- * takes at most 20 bits per byte, plus its Huffman tables.
+ * The input to buffer before decoding a block, because the library cannot wait for more within one.
+ * A compressed block takes at most 20 bits per byte, plus its Huffman tables.
  */
 const COMPRESSED_BLOCK_BYTES_MAX = 2_400_000;
 

@@ -1,5 +1,5 @@
-// A synchronous binding to the streaming decoder of libzstd. The WebAssembly comes from the package zstddec, whose own
-// binding starts asynchronously and ignores the library's error codes (ADR 25).
+// A synchronous binding to the streaming decoder of libzstd. The WebAssembly comes from the package
+// zstddec, whose own binding starts asynchronously and ignores the library's error codes (ADR 25).
 import { OUT_BYTES } from './decoder.ts';
 import { readZstddecText } from './zstddec-text.ts';
 
@@ -8,7 +8,9 @@ interface Library {
   readonly memory: { readonly buffer: ArrayBuffer };
   malloc(bytes: number): number;
   ZSTD_createDCtx(): number;
-  /** Returns 0 at the end of a frame, a negated error code, or the suggested size of the next input. */
+  /**
+   * Returns 0 at the end of a frame, a negated error code, or the suggested size of the next input.
+   */
   ZSTD_decompressStream(context: number, output: number, input: number): number;
 }
 
@@ -26,7 +28,10 @@ const IN_BYTES = 128 * 1024;
 const BUFFER_OFFSETS = { data: 0, size: 4, position: 8 } as const;
 const BUFFER_STRUCT_BYTES = 12;
 
-/** `ZSTD_error_maxCode`. A status below its negation is a size of 2 GiB or more, as in a large skippable frame. */
+/**
+ * `ZSTD_error_maxCode`. A status below its negation is a size of 2 GiB or more, as in a large
+ * skippable frame.
+ */
 const ERROR_CODE_MAX = 120;
 /** The messages for the values of `ZSTD_ErrorCode` that tell a user more than "invalid". */
 const ERRORS: Readonly<Record<number, string>> = {
@@ -57,7 +62,10 @@ interface DecodeResult {
   readonly isFrameComplete: boolean;
 }
 
-/** Decodes one frame after another. Each decoder has its own memory, which the garbage collector frees. */
+/**
+ * Decodes one frame after another. Each decoder has its own memory, which the garbage collector
+ * frees.
+ */
 export class ZstdDecoder {
   readonly #library = instantiateLibrary();
   readonly #context = this.#library.ZSTD_createDCtx();
@@ -72,7 +80,10 @@ export class ZstdDecoder {
     return this.#memory.length;
   }
 
-  /** Decodes the start of `bytes`, at most to the end of a frame. After an error, the decoder is unusable. */
+  /**
+   * Decodes the start of `bytes`, at most to the end of a frame. After an error, the decoder is
+   * unusable.
+   */
   decode(bytes: Uint8Array): DecodeResult {
     const library = this.#library;
     const chunk = bytes.subarray(0, IN_BYTES);

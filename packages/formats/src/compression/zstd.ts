@@ -1,12 +1,19 @@
-// Decodes Zstandard frames (RFC 8878) with libzstd, which verifies their checksums and refuses a window above 128 MiB.
-// A columnar file has thousands of small frames, so consecutive frames share a decoder.
+// Decodes Zstandard frames (RFC 8878) with libzstd, which verifies their checksums and refuses a
+// window above 128 MiB. A columnar file has thousands of small frames, so consecutive frames share
+// a decoder.
 import { TRUNCATED, type ByteQueue, type Decoding } from './decoder.ts';
 import { ZstdDecoder } from './libzstd.ts';
 
-/** A decoder with more memory is not kept. This is enough for the windows of the levels up to 19, which reach 8 MiB. */
+/**
+ * A decoder with more memory is not kept. This is enough for the windows of the levels up to 19,
+ * which reach 8 MiB.
+ */
 const IDLE_BYTES_MAX = 32 * 1024 * 1024;
 
-/** A decoder that has completed its frame. One that has failed, or whose reader has stopped early, is never reused. */
+/**
+ * A decoder that has completed its frame. One that has failed, or whose reader has stopped early,
+ * is never reused.
+ */
 let idle: ZstdDecoder | undefined;
 
 /** Decodes or skips one frame, and skips any padding after it. */
@@ -14,7 +21,8 @@ export function* decodeZstdFrame(
   input: ByteQueue,
   write: (bytes: Uint8Array) => void,
 ): Decoding<void> {
-  // The frame takes the decoder for itself, since another file may be decoded during `write` or a wait for input.
+  // The frame takes the decoder for itself, since another file may be decoded during `write` or a
+  // wait for input.
   const decoder = idle ?? new ZstdDecoder();
   idle = undefined;
   for (;;) {

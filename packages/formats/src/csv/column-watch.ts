@@ -1,7 +1,7 @@
 // Notices that the job reads a column that its file lacks (ADR 54).
 //
-// Without a schema, a misspelled `row.pirce` is just undefined. So some rows are watched for reads of missing
-// properties, which become a warning.
+// Without a schema, a misspelled `row.pirce` is just undefined. So some rows are watched for reads
+// of missing properties, which become a warning.
 import type { FormatContext } from '@lisping/core';
 import { missingColumnError } from '../schema/read-row.ts';
 
@@ -13,8 +13,8 @@ const PROBED = /^(toJSON|then|length|nodeType|inspect)$|^(__|\$\$|@@)/;
 type Emit = (row: Record<string, unknown>, offset: number) => void;
 
 /**
- * Wraps `emit`. While the job has a watched row, the row's prototype is a proxy of `Object.prototype`,
- * which sees only the reads of missing properties.
+ * Wraps `emit`. While the job has a watched row, the row's prototype is a proxy of
+ * `Object.prototype`, which sees only the reads of missing properties.
  */
 export function watchColumns(
   emit: Emit,

@@ -38,24 +38,26 @@ import { textFormat } from '../text/text-format.ts';
  * Reads CSV (RFC 4180). A record is an array of strings, or an object keyed by column name if
  * `header` or `columns` is set. Blank lines are skipped.
  *
- * With `header` and no `schema`, it is a warning if the job reads a column that a file lacks, or if the
- * files have different columns. List the columns that files may lack in `optional`.
+ * With `header` and no `schema`, it is a warning if the job reads a column that a file lacks, or if
+ * the files have different columns. List the columns that files may lack in `optional`.
  *
- * With a `schema`, a record has those columns, with their types. A field that does not fit its column is
- * malformed, and a file that lacks a column without `?` is an error. The same format writes such rows.
- * To read with a schema, `header` must be given: it finds the columns by name, or else by position.
+ * With a `schema`, a record has those columns, with their types. A field that does not fit its
+ * column is malformed, and a file that lacks a column without `?` is an error. The same format
+ * writes such rows. To read with a schema, `header` must be given: it finds the columns by name, or
+ * else by position.
  *
- * A dataset divides a large file among its tasks. In a `job()`, and if malformed
- * records are skipped or rejected, that needs `quotedNewlines: false`, or `quote: false` without `escape`.
+ * A dataset divides a large file among its tasks. In a `job()`, and if malformed records are
+ * skipped or rejected, that needs `quotedNewlines: false`, or `quote: false` without `escape`.
  *
  * Invalid CSV, or a record whose number of fields differs from the number of named columns, fails
  * the task with `LISPING_E_RECORD`. See `relaxQuotes`, `relaxColumnCount` and `malformed`.
  *
- * As a job's `output`, it takes `columns`, `header`, `delimiter`, `quote` and `escape`, and writes one row per pair:
- * the fields of the key, then those of the value. An array is several fields, and the properties of
- * an object go to the columns of the same names. With `header`, every part that has rows starts with
- * the column names. A row that does not fit `columns` fails the task with `LISPING_E_VALUE`. So does
- * a delimiter or a line break in a field, with `quote: false` and no `escape`.
+ * As a job's `output`, it takes `columns`, `header`, `delimiter`, `quote` and `escape`, and writes
+ * one row per pair: the fields of the key, then those of the value. An array is several fields, and
+ * the properties of an object go to the columns of the same names. With `header`, every part that
+ * has rows starts with the column names. A row that does not fit `columns` fails the task with
+ * `LISPING_E_VALUE`. So does a delimiter or a line break in a field, with `quote: false` and no
+ * `escape`.
  *
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  *
@@ -90,7 +92,10 @@ export function csv<const C extends string>(
 export function csv(
   options?: CsvDialect & { readonly header?: false },
 ): InputFormat<string[]> & OutputFormat;
-/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/**
+ * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
+ * names the mistake.
+ */
 export function csv<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & CsvTableOptions & CsvDialect,
 ): never;
@@ -133,7 +138,10 @@ function fileSchemaOf(options: CheckedCsvOptions, columns: DeclaredColumns | nul
   return { format: 'csv', columns, hasHeader: header, delimiter, quote, escape, nulls };
 }
 
-/** Throws unless `header` is set. A wrong default would either read a header as a row, or lose the first row. */
+/**
+ * Throws unless `header` is set. A wrong default would either read a header as a row, or lose the
+ * first row.
+ */
 function assertHeaderIsGiven({ header }: CsvOptions): void {
   if (header !== undefined) return;
   const hint =

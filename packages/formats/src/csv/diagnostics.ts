@@ -11,7 +11,10 @@ import type { CsvFields } from './rows.ts';
 /** This many rows at the start of a split must be passed to `checkDelimiter`. */
 export const DELIMITER_ROWS = 2;
 
-/** A row of the wrong length among this many first rows gets the hint that a title may have been read as the header. */
+/**
+ * A row of the wrong length among this many first rows gets the hint that a title may have been
+ * read as the header.
+ */
 const TITLE_ROWS_MAX = 20;
 const TITLE_HINT = 'If there is a title above the header, skip its lines with `skipLines`.';
 const REFUSED_SURPLUS_HINT =
@@ -122,7 +125,10 @@ export class CsvDiagnostics {
     });
   }
 
-  /** Reports a row with a column that the schema lacks, by its name or number. Returns only if the row is to be skipped. */
+  /**
+   * Reports a row with a column that the schema lacks, by its name or number. Returns only if the
+   * row is to be skipped.
+   */
   reportUnknown(column: string | number, row: CsvFields, offset: number): void {
     const record = { input: this.#input, offset, text: textOfRow(row, this.#options) };
     this.#onMalformed(describeUnknown(column, record));
@@ -180,8 +186,9 @@ function describeWidth(expected: number, actual: number): string {
 }
 
 /**
- * Returns the hint for a row that has one empty field more than its header, or null for any other row. The field cannot
- * just be dropped: a row looks the same if an unquoted delimiter has shifted its fields, and its last column is empty.
+ * Returns the hint for a row that has one empty field more than its header, or null for any other
+ * row. The field cannot just be dropped: a row looks the same if an unquoted delimiter has shifted
+ * its fields, and its last column is empty.
  */
 function trailingDelimiterHint(
   expected: number,
@@ -195,7 +202,10 @@ function trailingDelimiterHint(
   return `If every row ends with a delimiter, ${removal}${advice}. Otherwise check for an unquoted delimiter in a field.`;
 }
 
-/** Says how to read `columns` by position. The option `columns` can be combined with neither a schema nor a header. */
+/**
+ * Says how to read `columns` by position. The option `columns` can be combined with neither a
+ * schema nor a header.
+ */
 function byPositionAdvice(
   { header, table, skipLines, comment }: CheckedCsvOptions,
   columns: string,

@@ -1,5 +1,5 @@
-// The dialect with `escape` and without quotes, which is the text format of PostgreSQL, MySQL and Redshift.
-// csv-parse knows escapes only within quotes, so this dialect has its own parser.
+// The dialect with `escape` and without quotes, which is the text format of PostgreSQL, MySQL and
+// Redshift. csv-parse knows escapes only within quotes, so this dialect has its own parser.
 import { ByteWindow } from './byte-window.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import type { CsvRow, CsvRows } from './rows.ts';
@@ -26,7 +26,10 @@ const LETTERS = new Map([
   ['\n', 'n'],
   ['\r', 'r'],
 ]);
-/** An octal or hexadecimal escape, which is refused: PostgreSQL would read it as a byte, and MySQL as plain text. */
+/**
+ * An octal or hexadecimal escape, which is refused: PostgreSQL would read it as a byte, and MySQL
+ * as plain text.
+ */
 const NUMERIC_ESCAPE = /^(?:[1-7]|x[\da-fA-F])/;
 
 /** The options of this dialect. */
@@ -39,7 +42,10 @@ export function isEscapedText(options: CheckedCsvOptions): options is EscapedDia
   return options.quote === false && options.escape !== false;
 }
 
-/** Returns a function that escapes a field. A reader would drop a byte order mark that is not escaped. */
+/**
+ * Returns a function that escapes a field. A reader would drop a byte order mark that is not
+ * escaped.
+ */
 export function createEscaper({ delimiter, escape }: EscapedDialect): (text: string) => string {
   const special = [...new Set([escape, ...LETTERS.keys(), '\uFEFF', ...Array.from(delimiter)])];
   // The escape is replaced first, so that the added ones are not escaped again.
@@ -50,7 +56,10 @@ export function createEscaper({ delimiter, escape }: EscapedDialect): (text: str
     );
 }
 
-/** Parses records that end with an LF or a CRLF. Any other CR is data, because MySQL does not escape it. */
+/**
+ * Parses records that end with an LF or a CRLF. Any other CR is data, because MySQL does not escape
+ * it.
+ */
 export class EscapedRows implements CsvRows {
   readonly #options: EscapedDialect;
   readonly #onRow: (row: CsvRow) => void;
@@ -83,7 +92,10 @@ export class EscapedRows implements CsvRows {
     if (length > 0) this.#readRecord(length);
   }
 
-  /** Returns the length of the current record or comment with its line break, or null if it is incomplete. */
+  /**
+   * Returns the length of the current record or comment with its line break, or null if it is
+   * incomplete.
+   */
   #findLength(): number | null {
     const bytes = this.#window.from(this.#start);
     if (this.#isComment(bytes)) {
@@ -156,7 +168,9 @@ function splitEscaped(text: string, { delimiter, escape }: EscapedDialect): stri
   return spellings;
 }
 
-/** Returns the text of a field. The field `\N` is kept as it is, since `N` is never what it means. */
+/**
+ * Returns the text of a field. The field `\N` is kept as it is, since `N` is never what it means.
+ */
 function unescapeField(spelling: string, escape: string): string {
   if (spelling === `${escape}N`) return spelling;
   let text = '';

@@ -1,5 +1,5 @@
-// The hint for a CSV field that does not fit its column. It names one change, after which the field is read
-// with its value. Other rows may need a further change, but the types only get wider.
+// The hint for a CSV field that does not fit its column. It names one change, after which the field
+// is read with its value. Other rows may need a further change, but the types only get wider.
 import { parseDecimal } from '@lisping/core';
 import type { ScalarType } from '../types/column-type.ts';
 import { printsAs } from '../types/exact.ts';
@@ -9,7 +9,10 @@ import { canWiden, widenDecimal, widerTypesOf } from '../types/widen.ts';
 import { isEscapedText } from './escaped-text.ts';
 import type { CheckedCsvOptions, CsvColumn } from './options.ts';
 
-/** Only these are offered as spellings of null. Any other word may be a value, which `nulls` would lose. */
+/**
+ * Only these are offered as spellings of null. Any other word may be a value, which `nulls` would
+ * lose.
+ */
 const USUAL_NULL = /^(?:|#?n\/?a|null|\(null\)|nil|none|missing|unknown|\\N|-+|\?|\.)$/i;
 
 /** A field that does not fit. `spelling` differs from `text` if the field has escapes. */

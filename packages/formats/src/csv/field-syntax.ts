@@ -1,4 +1,5 @@
-// How a writer keeps the characters of a field from being read as syntax: by quotes, by escapes, or not at all.
+// How a writer keeps the characters of a field from being read as syntax: by quotes, by escapes, or
+// not at all.
 import { InvalidValueError, shorten } from '@lisping/core';
 import { createEscaper, isEscapedText } from './escaped-text.ts';
 import type { CheckedCsvOptions } from './options.ts';
@@ -42,7 +43,10 @@ function createQuotedSyntax(delimiter: string, quote: string, escape: string): F
   return { isOneField, spell: (text) => (isOneField(text) ? text : quoted(text)), quoted };
 }
 
-/** @throws `LISPING_E_VALUE` if a reader would drop the start of the line, should it be the first of a file. */
+/**
+ * @throws `LISPING_E_VALUE` if a reader would drop the start of the line, should it be the first of
+ * a file.
+ */
 export function assertNoLeadingBom(line: string): void {
   if (line.startsWith('\ufeff'))
     throw new InvalidValueError('the row starts with a byte order mark', ESCAPE_HINT);

@@ -5,7 +5,8 @@ import { DECLINED, isRow, type CsvLineReader } from './line-reader.ts';
 import type { CheckedCsvOptions } from './options.ts';
 
 /**
- * Returns the position after the skipped lines and the header, or null if they do not end in `head`.
+ * Returns the position after the skipped lines and the header, or null if they do not end in
+ * `head`.
  */
 export function csvHeaderLength(options: CheckedCsvOptions, head: Uint8Array): number | null {
   const { header, skipLines, quote, quotedNewlines } = options;

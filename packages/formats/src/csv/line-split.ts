@@ -1,5 +1,5 @@
-// Reads a split of CSV with one record per line. The scanner gets each line in the bytes of its block,
-// and only a line that it declines is decoded for the reader.
+// Reads a split of CSV with one record per line. The scanner gets each line in the bytes of its
+// block, and only a line that it declines is decoded for the reader.
 import type { FormatContext, OpenSplit, RecordParser } from '@lisping/core';
 import { createLineSplitter, lineEnd } from '../lines/line-splitter.ts';
 import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';

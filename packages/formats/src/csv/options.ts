@@ -22,9 +22,9 @@ export interface CsvDialect extends TextOptions, MalformedOption {
    */
   readonly quotedNewlines?: boolean;
   /**
-   * The character that escapes a quote, or itself, inside a quoted field. With `quote: false`, it escapes
-   * any character in any field, as in the text of PostgreSQL, MySQL and Redshift: `\n` is a line break,
-   * `\t` a tab, and `\\` a backslash. [default: the quote, doubled]
+   * The character that escapes a quote, or itself, inside a quoted field. With `quote: false`, it
+   * escapes any character in any field, as in the text of PostgreSQL, MySQL and Redshift: `\n` is a
+   * line break, `\t` a tab, and `\\` a backslash. [default: the quote, doubled]
    */
   readonly escape?: string;
   /** Reads a quote that neither opens nor closes a field as text. [default: false] */
@@ -51,13 +51,14 @@ export interface CsvDialect extends TextOptions, MalformedOption {
 /** The options of `csv()` that apply only with a schema. */
 export interface CsvTableOptions extends UnknownOption {
   /**
-   * Whether files start with the column names. Input must set it: the columns are then found by name, or
-   * else by position. [default for output: false]
+   * Whether files start with the column names. Input must set it: the columns are then found by
+   * name, or else by position. [default for output: false]
    */
   readonly header?: boolean;
   /**
-   * The fields that mean null in a `?` column, unless they are quoted in a `string` or `bytes` column.
-   * The first is also written. [default: `['']`, or `['\\N']` with `quote: false` and a backslash as `escape`]
+   * The fields that mean null in a `?` column, unless they are quoted in a `string` or `bytes`
+   * column. The first is also written. [default: `['']`, or `['\\N']` with `quote:
+   * false` and a backslash as `escape`]
    */
   readonly nulls?: readonly string[];
 }
@@ -225,7 +226,10 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
   };
 }
 
-/** Checks the options that go with `escape` and `quote: false`. An escaped letter or digit has its own meaning. */
+/**
+ * Checks the options that go with `escape` and `quote: false`. An escaped letter or digit has its
+ * own meaning.
+ */
 function assertEscapedText(escape: string, delimiter: string, trim: boolean): void {
   if (!/^[!-~]$/.test(escape) || /[a-z\d]/i.test(escape))
     throw optionError('csv', 'without quotes, "escape" must be ASCII punctuation', ESCAPE_HINT);

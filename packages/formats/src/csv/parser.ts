@@ -23,7 +23,8 @@ export function textOfRow(row: CsvFields, { delimiter, quote, escape }: CheckedC
 /** Returns the message of a syntax error, or undefined for any other error. */
 export function csvProblem(error: unknown): string | undefined {
   if (error instanceof EscapeError) return error.message;
-  // The line numbers of csv-parse count from where the parser started, which need not be the start of the file.
+  // The line numbers of csv-parse count from where the parser started, which need not be the start
+  // of the file.
   return error instanceof CsvError ? error.message.replace(/ at line \d+/, '') : undefined;
 }
 
@@ -33,7 +34,8 @@ export function createCsvRows(
   onRow: (row: CsvRow) => void,
 ): CsvRows {
   if (isEscapedText(options)) return new EscapedRows(options, options.bom, onRow);
-  // With both options, csv-parse rejects `"Old" Town`. It is then left to trim only the start of a field.
+  // With both options, csv-parse rejects `"Old" Town`. It is then left to trim only the start of a
+  // field.
   const trimsEnds = options.trim && options.relaxQuotes;
   const unread = new ByteWindow();
   let start = 0; // of the next row

@@ -1,8 +1,8 @@
 // Finds the boundaries of records in CSV whose quoted fields may contain line breaks. In valid CSV,
 // a line break ends a record if the number of quotes before it is even.
 //
-// For example, in `1,"a LF b" LF`, the first LF follows one quote and is data. The second follows two and ends the
-// record.
+// For example, in `1,"a LF b" LF`, the first LF follows one quote and is data. The second follows
+// two and ends the record.
 import { HEADER_BYTES_MAX, planSplits, type ByteRange, type RangeReader } from '@lisping/core';
 import { csvHeaderLength } from './header.ts';
 import type { CheckedCsvOptions } from './options.ts';
@@ -17,11 +17,12 @@ export function hasPairedQuotes(options: CheckedCsvOptions): boolean {
 }
 
 /**
- * Divides a file at the multiples of `splitBytes`, like a file of lines. A parser starts after the first LF in its
- * range, so a cut whose next LF lies within quotes moves to the end of that record. The scan reads most of the file.
+ * Divides a file at the multiples of `splitBytes`, like a file of lines. A parser starts after the
+ * first LF in its range, so a cut whose next LF lies within quotes moves to the end of that record.
+ * The scan reads most of the file.
  *
- * A cut moves only if a parser would otherwise fail. So a tentative pass, which skips the scan, has had exactly these
- * ranges if it succeeds (ADR 84).
+ * A cut moves only if a parser would otherwise fail. So a tentative pass, which skips the scan, has
+ * had exactly these ranges if it succeeds (ADR 84).
  */
 export function* scanSplits(
   options: CheckedCsvOptions,
@@ -53,7 +54,10 @@ export function* scanSplits(
   return cuts.map((start, index) => ({ start, length: (cuts[index + 1] ?? size) - start }));
 }
 
-/** Moves forward through a file from the start of a record, and tracks whether it is within a quoted field. */
+/**
+ * Moves forward through a file from the start of a record, and tracks whether it is within a quoted
+ * field.
+ */
 class QuoteScanner {
   readonly #quote: number | null;
   readonly #fileSize: number;
@@ -69,8 +73,9 @@ class QuoteScanner {
   }
 
   /**
-   * Returns `wanted`, unless the next LF from there lies within quotes. It then returns the offset of the next LF outside
-   * quotes, or else the size of the file. `wanted` must exceed the previous result.
+   * Returns `wanted`, unless the next LF from there lies within quotes. It then returns the offset
+   * of the next LF outside quotes, or else the size of the file. `wanted` must exceed the previous
+   * result.
    */
   *findCut(wanted: number): RangeReader<number> {
     yield* this.#moveToLineFeed(wanted);
@@ -109,7 +114,10 @@ function parityOf(bytes: Uint8Array, byte: number): number {
   return odd & 1;
 }
 
-/** A test sets the high bit of each byte that differs from the pattern (Warren, "Hacker's Delight", 6-1). */
+/**
+ * A test sets the high bit of each byte that differs from the pattern (Warren, "Hacker's Delight",
+ * 6-1).
+ */
 function xorOfTests(words: Int32Array, pattern: number): number {
   let all = 0;
   for (let at = 0, length = words.length | 0, mask = pattern | 0; at < length; at++) {

@@ -14,7 +14,9 @@ import { shortcutOf, type Shortcut } from './shortcuts.ts';
 export interface TypedRecords {
   /** Reports a field that does not fit its column. Returns undefined if the row is then skipped. */
   fromFields(row: CsvFields, offset: number): Record<string, unknown> | undefined;
-  /** Takes a row with all of the file's columns. Returns undefined if it is left to `fromFields`. */
+  /**
+   * Takes a row with all of the file's columns. Returns undefined if it is left to `fromFields`.
+   */
   fromScanned(row: ScannedRecord): Record<string, unknown> | undefined;
 }
 
@@ -32,8 +34,8 @@ export function createTypedRecords(
   onMalformed: OnMalformed,
 ): TypedRecords {
   const { nulls, escape } = options;
-  // A null that is spelled with an escape, such as `\N`, must not be read as text in a column that forbids null. `NA`
-  // could be text there, but the text `\N` would be spelled `\\N`.
+  // A null that is spelled with an escape, such as `\N`, must not be read as text in a column that
+  // forbids null. `NA` could be text there, but the text `\N` would be spelled `\\N`.
   const isEscapedNull = (spelling: string | undefined): boolean =>
     spelling !== undefined &&
     escape !== false &&

@@ -79,7 +79,10 @@ export function openCsvOutput(
   };
 }
 
-/** Passes on the lines of a file, unless they start it in a way that a reader refuses as not UTF-8 text. */
+/**
+ * Passes on the lines of a file, unless they start it in a way that a reader refuses as not UTF-8
+ * text.
+ */
 function createStartCheck(headerLine: string): (line: string) => string {
   let start = headerLine;
   return (line) => {
@@ -93,7 +96,9 @@ function createStartCheck(headerLine: string): (line: string) => string {
   };
 }
 
-/** Adds the line break. A reader skips a blank line, so an empty field that is alone gets quotes. */
+/**
+ * Adds the line break. A reader skips a blank line, so an empty field that is alone gets quotes.
+ */
 function endLine(line: string, { quoted }: FieldSyntax): string {
   if (quoted !== null) return `${line || quoted('')}\n`;
   assertNoLeadingBom(line);
@@ -104,7 +109,9 @@ function endLine(line: string, { quoted }: FieldSyntax): string {
   );
 }
 
-/** Writes a row so that a reader with the same options tells each value from null, or else fails. */
+/**
+ * Writes a row so that a reader with the same options tells each value from null, or else fails.
+ */
 function createTypedLine(
   output: OutputColumns,
   { delimiter, nulls }: CheckedCsvOptions,
@@ -154,7 +161,9 @@ function unnamedFields(items: readonly unknown[]): unknown[] {
   return items.flatMap(spread);
 }
 
-/** Places the properties of objects by name. The other fields fill the remaining columns in order. */
+/**
+ * Places the properties of objects by name. The other fields fill the remaining columns in order.
+ */
 function namedFields(items: readonly unknown[], columns: readonly string[]): unknown[] {
   const hint = (): string =>
     `Emit one field per column: ${columns.join(', ')}. Use null for an empty field.`;

@@ -1,6 +1,8 @@
-// Finds the Parquet outputs that have a table's columns and types, but that Hive or Impala would not read right.
+// Finds the Parquet outputs that have a table's columns and types, but that Hive or Impala would
+// not read right.
 //
-// For example, Hive stores a `decimal(9,2)` as bytes, and throws at the INT32 that `parquet()` writes for it.
+// For example, Hive stores a `decimal(9,2)` as bytes, and throws at the INT32 that `parquet()`
+// writes for it.
 import type { SchemaElement } from 'hyparquet';
 import { FIRST_GREGORIAN_DAY } from '../legacy-time/hybrid-calendar.ts';
 import { WRITER_ZONE_KEY } from '../legacy-time/stored-time.ts';
@@ -50,12 +52,18 @@ function isInt64Time({ logical_type: logical }: Partial<SchemaElement>): boolean
   return logical?.type === 'TIMESTAMP';
 }
 
-/** Returns true if Hive or `hive()` wrote a file, and may have counted its days in the hybrid calendar. */
+/**
+ * Returns true if Hive or `hive()` wrote a file, and may have counted its days in the hybrid
+ * calendar.
+ */
 export function hasHiveCalendar({ writer }: Footer): boolean {
   return writer.rootName === HIVE_ROOT_NAME && findCalendar(writer, 'DateTime') !== 'gregorian';
 }
 
-/** Finds a column whose statistics show a day such as 0001-01-01. From `parquet()`, Hive would read it as 0001-01-03. */
+/**
+ * Finds a column whose statistics show a day such as 0001-01-01. From `parquet()`, Hive would read
+ * it as 0001-01-03.
+ */
 export function findJulianDays({ columns, groups }: Footer): Misfit | undefined {
   const kinds = columns.flatMap(leavesOf).map(({ element }) => kindOf(element));
   const dayChunks = groups.flatMap(({ chunks }) =>
@@ -73,7 +81,10 @@ function hasJulianDay({ meta }: Chunk): boolean {
   return days < FIRST_GREGORIAN_DAY;
 }
 
-/** Checks the zone of `hive()` against the one that a file names. Hive 2 and Spark show all files in one zone. */
+/**
+ * Checks the zone of `hive()` against the one that a file names. Hive 2 and Spark show all files in
+ * one zone.
+ */
 export function findOtherZone(
   { writer }: Footer,
   columns: readonly Field[],
@@ -90,7 +101,10 @@ export function findOtherZone(
   };
 }
 
-/** Checks the order of an output's columns, if Impala wrote the file. By default, Impala finds a column by its position. */
+/**
+ * Checks the order of an output's columns, if Impala wrote the file. By default, Impala finds a
+ * column by its position.
+ */
 export function findMovedForImpala(footer: Footer, columns: readonly Field[]): Misfit | undefined {
   if (!footer.writer.createdBy.startsWith('impala')) return undefined;
   const names = footer.columns.map(({ element }) => element.name.toLowerCase());

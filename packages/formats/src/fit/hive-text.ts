@@ -1,7 +1,8 @@
 // Finds the times that Hive would read as null from a load of `csv()` into one of its text tables.
 //
-// Hive spells a time as `2016-01-15 23:30:00`, and `csv()` as `2016-01-15T23:30:00.000000`. Other programs also write a
-// space, but read both. So a file counts as Hive's only if it has Hive's delimiter, or a name such as `000000_0`.
+// Hive spells a time as `2016-01-15 23:30:00`, and `csv()` as `2016-01-15T23:30:00.000000`. Other
+// programs also write a space, but read both. So a file counts as Hive's only if it has Hive's
+// delimiter, or a name such as `000000_0`.
 import type { InputFile, RangeReader } from '@lisping/core';
 import type { Field } from '../types/column-type.ts';
 import { readCsvStart, type CsvSchema } from './csv.ts';

@@ -1,7 +1,7 @@
 // Finds out whether an output fits a file of the table that it is loaded into (ADR 76).
 //
-// Old and new files must stay readable with one schema. For example, if a file has the columns `id` and `price`, an
-// output that adds a nullable `note` fits it, and one that lacks `price` does not.
+// Old and new files must stay readable with one schema. For example, if a file has the columns `id`
+// and `price`, an output that adds a nullable `note` fits it, and one that lacks `price` does not.
 import {
   assert,
   compressionOf,
@@ -87,8 +87,9 @@ export function* compareWithFile(
 }
 
 /**
- * Compares the types of the columns `names`, by default all that a Parquet file has, with those in that file. Returns
- * the first misfit, or else the names of the columns whose type the file does not show.
+ * Compares the types of the columns `names`, by default all that a Parquet file has, with those in
+ * that file. Returns the first misfit, or else the names of the columns whose type the file does
+ * not show.
  */
 export function compareTypes(
   { columns, dialect }: ParquetSchema,
@@ -98,7 +99,9 @@ export function compareTypes(
   return compareParquetTypes(size, parseColumns(columns), dialect, names);
 }
 
-/** Compares only the zone of `hive()` with the one that a file names. The file may have any format. */
+/**
+ * Compares only the zone of `hive()` with the one that a file names. The file may have any format.
+ */
 export function* compareZone(
   { columns, timeZone }: ParquetSchema,
   { size }: InputFile,
@@ -153,7 +156,9 @@ function* compareText(
   return yield* compareJson(file, parseColumns(schema.columns), comparison);
 }
 
-/** Lines have no columns to compare, so only the name of a file can say that it has another format. */
+/**
+ * Lines have no columns to compare, so only the name of a file can say that it has another format.
+ */
 function compareLines({ path }: InputFile): Fit {
   if (/\.[ct]sv(\.\w+)?$/i.test(path)) return otherFormat(FORMAT_NAMES.csv, FORMAT_NAMES.text);
   if (/\.(nd)?jsonl?(\.\w+)?$/i.test(path))
@@ -180,8 +185,9 @@ function parseColumns(columns: DeclaredColumns): Field[] {
 }
 
 /**
- * Passes the columns that the rows of a text file have, for an output that declares none: the paths of the
- * properties in JSON, or the numbers of the fields in CSV. `onColumn` returns whether to go on.
+ * Passes the columns that the rows of a text file have, for an output that declares none: the paths
+ * of the properties in JSON, or the numbers of the fields in CSV. `onColumn` returns whether to go
+ * on.
  *
  * @returns The number of visited lines whose JSON value is not an object.
  */

@@ -22,7 +22,10 @@ import {
   type Misfit,
 } from './misfit.ts';
 
-/** How many objects are read to learn a file's columns. One is not enough, since some writers leave out a null. */
+/**
+ * How many objects are read to learn a file's columns. One is not enough, since some writers leave
+ * out a null.
+ */
 const SAMPLE_OBJECTS = 100;
 
 export function* compareJson(
@@ -49,7 +52,10 @@ export function* compareJson(
   return count === 0 ? 'unknown' : (misfit ?? findRequired([...unseen], comparison) ?? 'fits');
 }
 
-/** Passes the lines of a file that `jsonLines()` has written, if they are not objects. `onLine` returns whether to go on. */
+/**
+ * Passes the lines of a file that `jsonLines()` has written, if they are not objects. `onLine`
+ * returns whether to go on.
+ */
 export function* visitNonObjects(
   file: InputFile,
   onLine: (line: string) => boolean,
@@ -62,8 +68,8 @@ export function* visitNonObjects(
 }
 
 /**
- * Passes the path of every property in a file, such as `stops[].name`, until `onPath` returns false. Returns the number
- * of lines so far whose value is not an object.
+ * Passes the path of every property in a file, such as `stops[].name`, until `onPath` returns
+ * false. Returns the number of lines so far whose value is not an object.
  */
 export function visitPaths(
   file: InputFile,
@@ -83,8 +89,8 @@ export function visitPaths(
 /**
  * Skips the records that are not objects, and returns how many lines have one.
  *
- * `onObject` returns whether to go on, and may get an object twice: if a line of
- * a whole file is no object, the program may read that file with `json()`, so its records are visited too.
+ * `onObject` returns whether to go on, and may get an object twice: if a line of a whole file is no
+ * object, the program may read that file with `json()`, so its records are visited too.
  */
 function* visitObjects(
   file: InputFile,
@@ -116,8 +122,8 @@ function* visitObjects(
 }
 
 /**
- * `typed` has the fields that have had a value. Only the first must have the field's type: a later one of another
- * type is a dirty record, which the program may reject.
+ * `typed` has the fields that have had a value. Only the first must have the field's type: a later
+ * one of another type is a dirty record, which the program may reject.
  */
 function compareValue(value: unknown, field: Field, typed: Set<Field>): Misfit | undefined {
   if (value === null) return undefined;
@@ -132,7 +138,10 @@ function compareValue(value: unknown, field: Field, typed: Set<Field>): Misfit |
   return undefined;
 }
 
-/** Pairs the values within `value` with their fields, or with their paths if the output has no field. */
+/**
+ * Pairs the values within `value` with their fields, or with their paths if the output has no
+ * field.
+ */
 function partsOf(value: unknown, { type, path }: Field): (readonly [unknown, Field | string])[] {
   const items: readonly unknown[] = Array.isArray(value) ? value : [];
   const members = isRow(value) ? Object.entries(value) : [];
@@ -156,7 +165,8 @@ function hasFormOf(type: ColumnType, value: unknown): boolean {
   if (type.kind === 'map') return Array.isArray(value) || (isRow(value) && isWrittenAsObject(type));
   if (type.kind === 'struct') return isRow(value);
   if (type.json === 'embedded') return true;
-  // A quoted int or number does not fit: the table's column may be a string, which could not read the new files.
+  // A quoted int or number does not fit: the table's column may be a string, which could not read
+  // the new files.
   if (typeof value === 'string') return type.json !== 'bare' && type.fromText(value) !== undefined;
   if (typeof value === 'boolean') return type.name === 'boolean';
   if (typeof value !== 'number' || type.json === 'quoted' || type.name === 'boolean') return false;

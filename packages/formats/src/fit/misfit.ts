@@ -1,4 +1,5 @@
-// The ways in which an output can differ from a file of its table, and the rules that all formats share.
+// The ways in which an output can differ from a file of its table, and the rules that all formats
+// share.
 import type { Field } from '../types/column-type.ts';
 
 /** A difference that would make the table unreadable, or would lose data. */

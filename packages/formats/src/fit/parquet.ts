@@ -15,11 +15,15 @@ import {
   type Misfit,
 } from './misfit.ts';
 
-/** The Parquet types that Lisping can read only as another type, and so cannot write as the table has them. */
+/**
+ * The Parquet types that Lisping can read only as another type, and so cannot write as the table
+ * has them.
+ */
 const UNWRITABLE = /^(UUID|FLOAT16|TIME|TIME_\w+|INTERVAL|BSON|GEOMETRY|GEOGRAPHY|VARIANT)$/;
 /**
- * The narrow and unsigned integers, which Lisping writes as wider types. While an old file with such a type stays in
- * the table, readers convert the values of new files to that type, and fail if one does not fit.
+ * The narrow and unsigned integers, which Lisping writes as wider types. While an old file with
+ * such a type stays in the table, readers convert the values of new files to that type, and fail if
+ * one does not fit.
  */
 const NARROW = /^(INT_(8|16)|UINT_\d+)$/;
 const NANOSECONDS = /^(TIMESTAMP_NANOS|INT96)$/;
@@ -59,8 +63,9 @@ function hasName({ element }: SchemaTree, name: string, { dialect }: ParquetComp
 }
 
 /**
- * Compares the types of the columns `names`, by default all that the file has. Returns the first misfit, or else the
- * names of the columns that the file leaves undecided: it lacks them, or gives them or a part of them the null type.
+ * Compares the types of the columns `names`, by default all that the file has. Returns the first
+ * misfit, or else the names of the columns that the file leaves undecided: it lacks them, or gives
+ * them or a part of them the null type.
  */
 export function* compareParquetTypes(
   size: number,

@@ -1,4 +1,5 @@
-// Tells the format of a file in a Hive table from its bytes, since a name such as `000000_0` says nothing.
+// Tells the format of a file in a Hive table from its bytes, since a name such as `000000_0` says
+// nothing.
 import type { RangeReader } from '@lisping/core';
 import { assertText, AVRO, HEAD_BYTES, PARQUET, SEQUENCE_FILE } from '../text/signatures.ts';
 
@@ -19,7 +20,10 @@ export function* detectFileFormat(path: string, size: number): RangeReader<FileF
   return 'text';
 }
 
-/** Tells ORC from text that starts with a word such as ORCHARD. An ORC file has its magic number again before its last byte. */
+/**
+ * Tells ORC from text that starts with a word such as ORCHARD. An ORC file has its magic number
+ * again before its last byte.
+ */
 function* isOrc(head: string, size: number): RangeReader<boolean> {
   if (head.includes('\0') || size === ORC_MAGIC.length) return true;
   const tail = yield* readLatin1(size - ORC_MAGIC.length - 1, ORC_MAGIC.length + 1);

@@ -20,30 +20,37 @@ import { withStringLengths } from './string-lengths.ts';
 /** The options of `hive()`. */
 interface HiveOptions<S extends Schema = Schema> extends SchemaOptions<S>, MalformedOption {
   /**
-   * The zone of Hive's servers, such as `America/New_York`. Hive stores a time in Parquet and Avro as UTC, so it is
-   * needed to write a `datetime`, and to read one from such a file that names no zone. There is no default.
+   * The zone of Hive's servers, such as `America/New_York`. Hive stores a time in Parquet and Avro
+   * as UTC, so it is needed to write a `datetime`, and to read one from such a file that names no
+   * zone. There is no default.
    */
   readonly timeZone?: string;
 }
 
 /**
- * Reads a Hive table with the rows that Hive shows. Its files may be text, SequenceFiles, Avro, ORC and Parquet, also mixed.
+ * Reads a Hive table with the rows that Hive shows. Its files may be text, SequenceFiles, Avro, ORC
+ * and Parquet, also mixed.
  *
- * Columns match by name, ignoring case, and one that an old file lacks is null. Text and the ORC of Hive 1 have no
- * names. So for a table that is given by its path, the schema must list all columns in their order. A field of text
- * that Hive cannot parse is null, with `LISPING_W_INVALID_FIELD`. Hive's `TIMESTAMP` is a `datetime`.
+ * Columns match by name, ignoring case, and one that an old file lacks is null. Text and the ORC of
+ * Hive 1 have no names. So for a table that is given by its path, the schema must list all columns
+ * in their order. A field of text that Hive cannot parse is null, with `LISPING_W_INVALID_FIELD`.
+ * Hive's `TIMESTAMP` is a `datetime`.
  *
- * As output, it writes Parquet that Hive 2.3 or later and Spark read alike. `LISPING_W_CALENDAR` reports a value from
- * before 1900 that Hive 3.1 will show wrongly, and a day before 1582-10-15 in an input that does not name its calendar.
+ * As output, it writes Parquet that Hive 2.3 or later and Spark read alike. `LISPING_W_CALENDAR`
+ * reports a value from before 1900 that Hive 3.1 will show wrongly, and a day before 1582-10-15 in
+ * an input that does not name its calendar.
  *
- * @throws `LISPING_E_FORMAT` for an unknown or invalid option, or if a time needs `timeZone`. A task fails with
- * `LISPING_E_INPUT_READ` for a corrupt file, `LISPING_E_RECORD` for a row that does not fit the schema, and
- * `LISPING_E_VALUE` for such a row in the output.
+ * @throws `LISPING_E_FORMAT` for an unknown or invalid option, or if a time needs `timeZone`. A
+ * task fails with `LISPING_E_INPUT_READ` for a corrupt file, `LISPING_E_RECORD` for a row that does
+ * not fit the schema, and `LISPING_E_VALUE` for such a row in the output.
  * @example
  * read('sales', hive({ schema: { id: 'bigint?', seen: 'datetime?', dt: 'string' }, timeZone: 'America/New_York' }));
  */
 export function hive<const S extends Schema>(options: HiveOptions<S>): Table<S>;
-/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/**
+ * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
+ * names the mistake.
+ */
 export function hive<const S extends DiagnosedSchema<S>>(
   options: Omit<HiveOptions, 'schema' | 'optional'> & {
     readonly schema: S;

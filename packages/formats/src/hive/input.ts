@@ -1,4 +1,5 @@
-// The input half of hive(). It finds out the format of each file, and passes the file to that format's reader.
+// The input half of hive(). It finds out the format of each file, and passes the file to that
+// format's reader.
 import {
   compressionOf,
   planSplits,
@@ -27,7 +28,8 @@ export function hiveInput(read: HiveRead): InputFormat<unknown> {
     name: 'hive',
     splittable: true,
     hiveColumns: declareColumns(read.schema),
-    // As for Parquet and ORC. Text is less dense, but too high an estimate only gives smaller tasks.
+    // As for Parquet and ORC. Text is less dense, but too high an estimate only gives smaller
+    // tasks.
     compressionRatio: COMPRESSION_RATIO,
     *planSplits(file, splitBytes) {
       if (file.size <= splitBytes) return [{ start: 0, length: file.size }];

@@ -1,7 +1,7 @@
 // Matches the columns of an ORC file with those of its table, as Hive does.
 //
-// Hive 1 names the columns of every file `_col0`, `_col1` and so on, so those match by position. All other names, and
-// the fields of structs, match by name, ignoring case.
+// Hive 1 names the columns of every file `_col0`, `_col1` and so on, so those match by position.
+// All other names, and the fields of structs, match by name, ignoring case.
 import { LispingError, plural } from '@lisping/core';
 import { declaredParts, matchFields } from '../binary/dialect.ts';
 import type { OrcDialect } from '../orc/reader.ts';
@@ -55,8 +55,9 @@ function nameByPosition(
 }
 
 /**
- * Refuses a column that the file lacks, if the file has a column at its position that the table lacks. Spark reads null
- * there, while Trino and some versions of Hive read that other column, so neither answer is safe.
+ * Refuses a column that the file lacks, if the file has a column at its position that the table
+ * lacks. Spark reads null there, while Trino and some versions of Hive read that other column, so
+ * neither answer is safe.
  */
 function assertNotRenamed(
   column: Field,

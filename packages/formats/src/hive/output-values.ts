@@ -1,11 +1,13 @@
-// Stores decimals, days and times in Parquet as Hive 2 does. All other types are stored as by `parquet()`.
+// Stores decimals, days and times in Parquet as Hive 2 does. All other types are stored as by
+// `parquet()`.
 //
-// A decimal has the fewest bytes that hold its precision. A day is counted in the hybrid calendar. A time is an INT96,
-// which has a Julian day number and the nanoseconds since midnight, in UTC. For example, the datetime 2016-01-15T23:30
-// in New York is stored as the day 2,457,404 and four and a half hours.
+// A decimal has the fewest bytes that hold its precision. A day is counted in the hybrid calendar.
+// A time is an INT96, which has a Julian day number and the nanoseconds since midnight, in UTC. For
+// example, the datetime 2016-01-15T23:30 in New York is stored as the day 2,457,404 and four and a
+// half hours.
 //
-// Hive 3.1 reads all files with the Gregorian calendar and the zone rules of `java.time`. So for some old values, no
-// bytes suit both versions, and storing one gives a warning.
+// Hive 3.1 reads all files with the Gregorian calendar and the zone rules of `java.time`. So for
+// some old values, no bytes suit both versions, and storing one gives a warning.
 import { assert, InvalidValueError, type FormatContext } from '@lisping/core';
 import { toHybridTime } from '../legacy-time/hybrid-calendar.ts';
 import { findTimeZone, START_OF_1900 } from '../legacy-time/time-zone.ts';
@@ -41,7 +43,10 @@ interface Rebase {
   readonly readInHive3: (stored: number) => number;
 }
 
-/** Rebases `time`, the milliseconds of `value`. @throws `LISPING_E_VALUE` if Hive has no such day or time. */
+/**
+ * Rebases `time`, the milliseconds of `value`. @throws `LISPING_E_VALUE` if Hive has no such day or
+ * time.
+ */
 type RebaseValue = (time: number, value: string | Date, path: string) => number;
 
 const REPLACE_HINT = 'Replace the value in map(), with another one or with null.';
@@ -90,7 +95,8 @@ function createRebases(timeZone: string): Record<'day' | 'local' | 'instant', Re
     if (hybrid === undefined) return skippedDay;
     return legacyZone.toInstant(hybrid) ?? skippedTime;
   };
-  // An instant before 1900 keeps its local time, as in Spark. From then on, both calendars and zone rules agree.
+  // An instant before 1900 keeps its local time, as in Spark. From then on, both calendars and zone
+  // rules agree.
   const storeInstant: Rebase['toStored'] = (instant) =>
     instant >= START_OF_1900 ? instant : storeLocal(zone.toLocal(instant));
   return {

@@ -1,7 +1,8 @@
 // The output of `hive()`: Parquet as Hive 2 writes it, with the marks that tell later readers so.
 //
-// Hive 2 ignores the marks, and always assumes the hybrid calendar and the zone rules of `java.util`. Spark 3 and
-// Hive 4 assume those only if the footer says so, and Hive 3.1 never does. `output-values.ts` converts the values.
+// Hive 2 ignores the marks, and always assumes the hybrid calendar and the zone rules of
+// `java.util`. Spark 3 and Hive 4 assume those only if the footer says so, and Hive 3.1 never does.
+// `output-values.ts` converts the values.
 import { withOverrides, type OutputFormat, type PartFormatter } from '@lisping/core';
 import { WRITER_ZONE_KEY } from '../legacy-time/stored-time.ts';
 import { optionError } from '../options.ts';
@@ -19,8 +20,8 @@ import { asTableColumn } from './stored-columns.ts';
 import { fitToHiveTable } from './target.ts';
 
 /**
- * Returns the output half of `hive()`. `timeZone` must be valid. A schema that can be read but not written is refused
- * only by `openOutput`, with `LISPING_E_FORMAT`.
+ * Returns the output half of `hive()`. `timeZone` must be valid. A schema that can be read but not
+ * written is refused only by `openOutput`, with `LISPING_E_FORMAT`.
  */
 export function hiveOutput(columns: readonly Column[], timeZone: string | undefined): OutputFormat {
   const inDirectory = outputOf('hive', columns, (output) => {
@@ -40,8 +41,8 @@ export function hiveOutput(columns: readonly Column[], timeZone: string | undefi
 }
 
 /**
- * Checks the order of the columns at the first row. `openOutput` would be too early, since it also validates a format
- * that is written to a table, whose metastore gives the order.
+ * Checks the order of the columns at the first row. `openOutput` would be too early, since it also
+ * validates a format that is written to a table, whose metastore gives the order.
  */
 function withOrderCheck(part: PartFormatter, columns: readonly Field[]): PartFormatter {
   let isChecked = false;
@@ -60,7 +61,10 @@ function withOrderCheck(part: PartFormatter, columns: readonly Field[]): PartFor
   });
 }
 
-/** Returns a format whose conversions warn the task that opens it. They are compiled once for all files of that task. */
+/**
+ * Returns a format whose conversions warn the task that opens it. They are compiled once for all
+ * files of that task.
+ */
 function createFormat(output: OutputColumns, timeZone: string | undefined): OutputFormat {
   const silent = parquetOutput(
     output,
@@ -100,7 +104,10 @@ function createDialect(timeZone: string | undefined, warn: Warn): WriterDialect 
   };
 }
 
-/** Returns a name that both of Java's libraries know: `Europe/Oslo` for `europe/oslo`, and `GMT+05:30` for `+5:30`. */
+/**
+ * Returns a name that both of Java's libraries know: `Europe/Oslo` for `europe/oslo`, and
+ * `GMT+05:30` for `+5:30`.
+ */
 function spellForJava(timeZone: string): string {
   if (timeZone === 'Z') return 'UTC';
   const offset = /^(?:GMT|UTC)?([+-])(\d+)(:.+)?$/.exec(timeZone);

@@ -1,5 +1,6 @@
-// The columns of a file that does not name them, such as text. They are the table's columns in their order, without
-// those of its partitions. For a table that is read by its path, the schema stands for the table.
+// The columns of a file that does not name them, such as text. They are the table's columns in
+// their order, without those of its partitions. For a table that is read by its path, the schema
+// stands for the table.
 import type { FileBase, TableColumn } from '@lisping/core';
 import { assertOrderIsKnown } from '../schema/column-order.ts';
 import { lookUpName, type ColumnName } from '../schema/names.ts';
@@ -10,8 +11,9 @@ import { childrenOf, type Field } from '../types/column-type.ts';
 export interface StoredColumns {
   readonly columns: readonly TableColumn[];
   /**
-   * Where the columns come from. A schema may skip a column or have a wrong type, which would shift or change values
-   * without a sign. So with a schema, readers report some things that Hive passes over.
+   * Where the columns come from. A schema may skip a column or have a wrong type, which would shift
+   * or change values without a sign. So with a schema, readers report some things that Hive passes
+   * over.
    */
   readonly source: 'metastore' | 'schema';
 }

@@ -1,5 +1,6 @@
-// Gives strings the lengths of Hive's CHAR(n) and VARCHAR(n), which only the metastore knows. The formats differ: for a
-// CHAR(4), ORC stores `ab` with two spaces, and Parquet without. Hive and Spark show both with the spaces.
+// Gives strings the lengths of Hive's CHAR(n) and VARCHAR(n), which only the metastore knows. The
+// formats differ: for a CHAR(4), ORC stores `ab` with two spaces, and Parquet without. Hive and
+// Spark show both with the spaces.
 import type { FileBase } from '@lisping/core';
 import { findTableField } from '../schema/read-row.ts';
 import type { Column } from '../schema/column.ts';
@@ -12,7 +13,10 @@ export function parseStringLength(type: string): { length: number; isPadded: boo
   return kind === undefined ? undefined : { length: Number(digits), isPadded: kind === 'char' };
 }
 
-/** Returns the function that cuts or pads a value of a table's type, or undefined if that type has no length. */
+/**
+ * Returns the function that cuts or pads a value of a table's type, or undefined if that type has
+ * no length.
+ */
 export function createLengthEnforcer(type: string): ((text: string) => string) | undefined {
   const parsed = parseStringLength(type);
   if (parsed === undefined) return undefined;
@@ -24,7 +28,10 @@ export function createLengthEnforcer(type: string): ((text: string) => string) |
   };
 }
 
-/** Returns a CHAR as Hive stores it in Parquet. Hive's filters miss a value that is stored with trailing spaces. */
+/**
+ * Returns a CHAR as Hive stores it in Parquet. Hive's filters miss a value that is stored with
+ * trailing spaces.
+ */
 export function removePadding(text: string): string {
   let end = text.length;
   while (text[end - 1] === ' ') end--;

@@ -1,6 +1,7 @@
-// Fits the files of `hive()` to a table in a metastore. The files get all of the table's columns, in its order, since
-// Impala finds columns by position. A type that schemas lack, such as TINYINT, is written as a wider one. Its values
-// are checked, since readers would silently wrap or cut one that is too large.
+// Fits the files of `hive()` to a table in a metastore. The files get all of the table's columns,
+// in its order, since Impala finds columns by position. A type that schemas lack, such as TINYINT,
+// is written as a wider one. Its values are checked, since readers would silently wrap or cut one
+// that is too large.
 import {
   assert,
   describeValue,
@@ -71,7 +72,10 @@ export function findByName<C extends { readonly name: string }>(
   return columns.find((column) => column.name.toLowerCase() === name.toLowerCase());
 }
 
-/** Returns the format that writes rows with these `fields` to a table. The driver has checked their names and types. */
+/**
+ * Returns the format that writes rows with these `fields` to a table. The driver has checked their
+ * names and types.
+ */
 export function fitToHiveTable(
   fields: readonly Field[],
   target: TableTarget,
@@ -94,7 +98,9 @@ export function fitToHiveTable(
   return withNulls(format, omitted);
 }
 
-/** Returns the field for a column that the program leaves out, or none if no schema has its type. */
+/**
+ * Returns the field for a column that the program leaves out, or none if no schema has its type.
+ */
 function declareOmitted(column: TableColumn): Field[] {
   const declaration = toDeclaration(column);
   if (declaration === null) return [];
@@ -128,7 +134,10 @@ function applyLimit(type: ScalarType, column: TableColumn): ScalarType {
   };
 }
 
-/** Returns a format that adds the `omitted` columns to each row. An array is no row, since the columns have moved. */
+/**
+ * Returns a format that adds the `omitted` columns to each row. An array is no row, since the
+ * columns have moved.
+ */
 function withNulls(format: OutputFormat, omitted: readonly Field[]): OutputFormat {
   const nulls = Object.fromEntries(omitted.map(({ name }) => [name, null]));
   const complete = (row: unknown): object => {

@@ -1,5 +1,6 @@
-// Hive's TIMESTAMP is a local time, and so a `datetime`. Text and ORC store it as such. For Parquet and Avro, Hive
-// converts it from the server's zone to UTC, and converts it back when it reads the file.
+// Hive's TIMESTAMP is a local time, and so a `datetime`. Text and ORC store it as such. For Parquet
+// and Avro, Hive converts it from the server's zone to UTC, and converts it back when it reads the
+// file.
 import { LispingError } from '@lisping/core';
 import { createToGregorian, type AdjustTime } from '../legacy-time/file-calendar.ts';
 import {
@@ -12,7 +13,10 @@ import {
 } from '../legacy-time/stored-time.ts';
 import type { Field } from '../types/column-type.ts';
 
-/** Creates the rule of `hive()`. `timeZone` is its option, which applies to the files that name no zone. */
+/**
+ * Creates the rule of `hive()`. `timeZone` is its option, which applies to the files that name no
+ * zone.
+ */
 export function createTimeRule(timeZone: string | undefined): TimeRule {
   return (found, declared) => {
     // In a table of Hive, Avro without any mark is most likely from Hive 2.
@@ -35,7 +39,10 @@ function createToLocal(stored: StoredTime, zoneName: string): AdjustTime {
   return (instant) => toGregorian(zone.toLocal(instant));
 }
 
-/** Refuses to read a stored time as a string, which would not be spelled as in the table's text files. */
+/**
+ * Refuses to read a stored time as a string, which would not be spelled as in the table's text
+ * files.
+ */
 export function assertNotString(file: string, { path, type }: Field): void {
   if (type.name !== 'string') return;
   throw new LispingError(
@@ -51,7 +58,10 @@ export function isInstant({ type }: Field): boolean {
   return type.name === 'timestamp' || type.name === 'date';
 }
 
-/** The error for a local time in a column that is declared as an instant, which would be off by the cluster's zone. */
+/**
+ * The error for a local time in a column that is declared as an instant, which would be off by the
+ * cluster's zone.
+ */
 export function localTimeError(file: string, { path, type }: Field): LispingError {
   return new LispingError(
     'LISPING_E_FORMAT',

@@ -1,4 +1,5 @@
-// The codes of JSON's punctuation and white space, which are the same as bytes and as UTF-16 code units.
+// The codes of JSON's punctuation and white space, which are the same as bytes and as UTF-16 code
+// units.
 const TAB = 0x09;
 const CR = 0x0d;
 export const LF = 0x0a;

@@ -1,7 +1,9 @@
-// The text of `json` fields within JSON. It is the value as written, without the white space between its tokens.
+// The text of `json` fields within JSON. It is the value as written, without the white space
+// between its tokens.
 //
-// `JSON.parse` does not give the text of a value, so the general path turns each such value into a string first. With
-// the schema `{ a: 'json' }`, the record `{"a": [1.0, 2]}` becomes `{"a":"[1.0,2]"}`.
+// `JSON.parse` does not give the text of a value, so the general path turns each such value into a
+// string first. With the schema `{ a: 'json' }`, the record `{"a": [1.0, 2]}` becomes
+// `{"a":"[1.0,2]"}`.
 import { findJsonStringEnd, findJsonTokens } from '@lisping/core';
 import { childrenOf, type Field } from '../types/column-type.ts';
 import { isWhiteSpace, QUOTE } from './characters.ts';
@@ -30,12 +32,17 @@ export function hasEmbedded(field: Field): boolean {
   return type.kind === 'scalar' ? type.json === 'embedded' : childrenOf(field).some(hasEmbedded);
 }
 
-/** Replaces each value of a `json` field, other than null, by a string with its text. The record must be valid JSON. */
+/**
+ * Replaces each value of a `json` field, other than null, by a string with its text. The record
+ * must be valid JSON.
+ */
 export function quoteEmbedded(record: string, columns: readonly Field[]): string {
   return new Quoter(record).copyStruct(columns);
 }
 
-/** Copies a record along its schema. A value of another shape than its field's is copied unchanged. */
+/**
+ * Copies a record along its schema. A value of another shape than its field's is copied unchanged.
+ */
 class Quoter {
   readonly #tokens: readonly string[];
   #at = 0;

@@ -1,4 +1,5 @@
-// Finds the columns and nested fields of a schema that no record of a file has. Their names may be misspelled.
+// Finds the columns and nested fields of a schema that no record of a file has. Their names may be
+// misspelled.
 import type { FormatContext } from '@lisping/core';
 import { reportMissing } from '../schema/read-row.ts';
 import type { Column } from '../schema/column.ts';
@@ -6,8 +7,9 @@ import { childrenOf, type Field } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 
 /**
- * Tracks which columns and nested fields the records of a file have had. Within structs, it tracks only the fields that
- * allow null, because a record that lacks any other field is reported as malformed anyway.
+ * Tracks which columns and nested fields the records of a file have had. Within structs, it tracks
+ * only the fields that allow null, because a record that lacks any other field is reported as
+ * malformed anyway.
  */
 export class MissingFields {
   readonly #columns: readonly Column[];
@@ -15,7 +17,10 @@ export class MissingFields {
   readonly #unseen: Set<Field>;
   /** The names in the first record. */
   #firstNames: readonly string[] | undefined;
-  /** By field: the paths in the first struct that lacked it. A struct that is always null says nothing of its fields. */
+  /**
+   * By field: the paths in the first struct that lacked it. A struct that is always null says
+   * nothing of its fields.
+   */
   readonly #foundInstead = new Map<Field, readonly string[]>();
 
   /** `inPath` are the columns to which the file's path gives a value. */
@@ -46,7 +51,10 @@ export class MissingFields {
     }
   }
 
-  /** Reports each column and field that all records so far have lacked. `searched` describes those lines. */
+  /**
+   * Reports each column and field that all records so far have lacked. `searched` describes those
+   * lines.
+   */
   report(searched: string, context: FormatContext): void {
     if (this.#firstNames === undefined) return;
     for (const column of this.#columns) {

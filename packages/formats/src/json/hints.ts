@@ -1,4 +1,5 @@
-// The hints for JSON that cannot be read. Each names a change after which the value is read as it was written.
+// The hints for JSON that cannot be read. Each names a change after which the value is read as it
+// was written.
 import { parseDecimal } from '@lisping/core';
 import { childrenOf, type ColumnType, type Field, type ScalarType } from '../types/column-type.ts';
 import { allowNullHint, isRow } from '../types/convert.ts';
@@ -16,8 +17,8 @@ export const INVALID_JSON_HINT =
 const WITHOUT_SCHEMA = 'use the format without a schema, and convert the values in map().';
 
 /**
- * Returns the hint for a value that does not fit `field`, which is within one of `columns`. Returns undefined if the
- * type's own hint applies, as for a misspelled time.
+ * Returns the hint for a value that does not fit `field`, which is within one of `columns`. Returns
+ * undefined if the type's own hint applies, as for a misspelled time.
  */
 export function mismatchHint(
   field: Field,
@@ -50,7 +51,10 @@ function nonTextTimeHint(field: Field, value: unknown): string | undefined {
   return `To read a number, declare it as ${spell(name, field)}. If it counts milliseconds since 1970, convert it in map() with \`${conversion}\`. Multiply seconds by 1000 first.`;
 }
 
-/** Says how to declare a value that is not of the field's kind. Returns undefined for a number that no type holds. */
+/**
+ * Says how to declare a value that is not of the field's kind. Returns undefined for a number that
+ * no type holds.
+ */
 function otherKindHint(field: Field, value: unknown): string | undefined {
   if (Array.isArray(value))
     return "To read an array, declare a list with the type of its items, as in ['string'].";
@@ -67,8 +71,9 @@ function otherKindHint(field: Field, value: unknown): string | undefined {
 }
 
 /**
- * Names a type that holds a number exactly, and also the values of `current`, so that the next hint does not lead
- * back. Returns undefined if there is none, or if the value is neither a number nor the text of one.
+ * Names a type that holds a number exactly, and also the values of `current`, so that the next hint
+ * does not lead back. Returns undefined if there is none, or if the value is neither a number nor
+ * the text of one.
  */
 function numericTypeFor(value: unknown, current: ColumnType): string | undefined {
   if (typeof value !== 'number' && typeof value !== 'string' && !(value instanceof Numeral))

@@ -30,11 +30,12 @@ const LINES: Framing = { readsWholeFile: false, currentLine: () => undefined, pa
  * fails the task with `LISPING_E_RECORD`.
  *
  * With a `schema`, each line must be an object, and a record has those columns, with their types. A
- * missing property is null. A numeric column also reads a number in quotes. A map is read from an object or from a
- * list of pairs, and is written as an object if its keys have the type `string`.
+ * missing property is null. A numeric column also reads a number in quotes. A map is read from an
+ * object or from a list of pairs, and is written as an object if its keys have the type `string`.
  *
- * As output, it writes a bigint or a Decimal as bare digits and a Date in ISO 8601. NaN and infinities are errors. A
- * job's pair is written as `[key, value]`, unless it has no value or there is a schema.
+ * As output, it writes a bigint or a Decimal as bare digits and a Date in ISO 8601. NaN and
+ * infinities are errors. A job's pair is written as `[key, value]`, unless it has no value or there
+ * is a schema.
  *
  * @typeParam T - The type of the records. It is not checked at run time.
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
@@ -47,7 +48,10 @@ export function jsonLines<const S extends Schema>(
 export function jsonLines<T = unknown>(
   options?: JsonLinesOptions,
 ): InputFormat<T> & OutputFormat<T>;
-/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/**
+ * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
+ * names the mistake.
+ */
 export function jsonLines<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & Omit<
       JsonLinesOptions,
@@ -100,7 +104,10 @@ function parseLine(
   }
 }
 
-/** Explains a line that is not one JSON value. `losesRecords` is true if skipping the line would drop valid data. */
+/**
+ * Explains a line that is not one JSON value. `losesRecords` is true if skipping the line would
+ * drop valid data.
+ */
 function diagnoseInvalid(
   text: string,
   offset: number,

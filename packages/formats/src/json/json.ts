@@ -1,4 +1,5 @@
-// The format for JSON that is not divided into lines. It reads the text of each record as JSON Lines reads a line.
+// The format for JSON that is not divided into lines. It reads the text of each record as JSON
+// Lines reads a line.
 import {
   json as jsonCodec,
   type Codec,
@@ -39,18 +40,20 @@ const TOO_LARGE = {
 };
 
 /**
- * Reads JSON: each item of a top-level array is a record, and so is every other top-level value. A file may have any
- * number of such values, with or without white space between them. Each file is streamed by one task, and a record may
- * have up to 64 MiB.
+ * Reads JSON: each item of a top-level array is a record, and so is every other top-level value. A
+ * file may have any number of such values, with or without white space between them. Each file is
+ * streamed by one task, and a record may have up to 64 MiB.
  *
- * The options and the records are those of `jsonLines()`, which is also the format for writing. `malformed: 'skip'` and
- * `tryRead()` apply to a record that does not fit the schema. Invalid JSON always fails the task with
- * `LISPING_E_RECORD`, because the start of the next record is then unknown.
+ * The options and the records are those of `jsonLines()`, which is also the format for writing.
+ * `malformed: 'skip'` and `tryRead()` apply to a record that does not fit the schema. Invalid JSON
+ * always fails the task with `LISPING_E_RECORD`, because the start of the next record is then
+ * unknown.
  *
- * Without options, it is also the codec for JSON data, and the default for a job's values. Anything that JSON would
- * silently change, such as NaN, a Date, a Map or a nested undefined, fails the task with `LISPING_E_KEY` or
- * `LISPING_E_VALUE`. The properties of a key are sorted by name, so equal objects form one group. With
- * `output: json()`, a job prints key and value as JSON, with a TAB between them.
+ * Without options, it is also the codec for JSON data, and the default for a job's values. Anything
+ * that JSON would silently change, such as NaN, a Date, a Map or a nested undefined, fails the task
+ * with `LISPING_E_KEY` or `LISPING_E_VALUE`. The properties of a key are sorted by name, so equal
+ * objects form one group. With `output: json()`, a job prints key and value as JSON, with a TAB
+ * between them.
  *
  * @typeParam T - The type of the records. It is not checked at run time.
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
@@ -63,7 +66,10 @@ export function json<const S extends Schema>(
   options: SchemaOptions<S> & Omit<JsonLinesOptions, 'bigints'>,
 ): InputFormat<RowOf<S>>;
 export function json<T = unknown>(options?: JsonLinesOptions): InputFormat<T>;
-/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/**
+ * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
+ * names the mistake.
+ */
 export function json<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & Omit<
       JsonLinesOptions,

@@ -25,7 +25,10 @@ const TOKEN = /["[\]{}]|[\w.+-]+/g;
 type Member = readonly [name: string, value: unknown];
 const writtenMembers = new WeakMap<object, readonly Member[]>();
 
-/** Parses valid JSON. Each number becomes a `Numeral`, and `membersOf` gives each object as it was written. */
+/**
+ * Parses valid JSON. Each number becomes a `Numeral`, and `membersOf` gives each object as it was
+ * written.
+ */
 export function parseExactly(json: string): unknown {
   // An explicit stack allows any depth. The items of an object are its names and values in turn.
   const enclosing: unknown[][] = [];
@@ -53,7 +56,9 @@ function createObject(items: readonly unknown[]): object {
   return object;
 }
 
-/** Returns the members of an object from `parseExactly` in their written order, with repeated names. */
+/**
+ * Returns the members of an object from `parseExactly` in their written order, with repeated names.
+ */
 export function membersOf(object: object): readonly Member[] {
   return writtenMembers.get(object) ?? Object.entries(object);
 }
@@ -61,7 +66,9 @@ export function membersOf(object: object): readonly Member[] {
 /** A double keeps any 15 digits, unless the number is tiny. */
 const MAY_BE_ROUNDED = /[\d.]{16}|e-\d{3}/i;
 
-/** Returns the numbers in valid JSON that would be printed with another value after `JSON.parse`. */
+/**
+ * Returns the numbers in valid JSON that would be printed with another value after `JSON.parse`.
+ */
 export function findRoundedNumbers(json: string): string[] {
   if (!MAY_BE_ROUNDED.test(json)) return [];
   const numerals = findJsonTokens(json, JSON_STRING_OR_NUMBER).filter(

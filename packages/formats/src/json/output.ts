@@ -41,7 +41,10 @@ function untypedLine(key: unknown, value: unknown): string {
   }
 }
 
-/** Returns whether a row has a value that `JSON.stringify` would refuse or write differently from `jsonOf`. */
+/**
+ * Returns whether a row has a value that `JSON.stringify` would refuse or write differently from
+ * `jsonOf`.
+ */
 function needsOwnJson(value: unknown): boolean {
   if (typeof value === 'number') return !Number.isFinite(value);
   if (typeof value !== 'object' || value === null) return typeof value === 'bigint';
@@ -60,13 +63,19 @@ const TO_JSON: Encoder = (field) => {
   return type.json === 'quoted' ? (value, path) => `"${toText(value, path)}"` : toText;
 };
 
-/** Returns the text of a `json` field on one line. The text `null` is read back as null, so the field must allow null. */
+/**
+ * Returns the text of a `json` field on one line. The text `null` is read back as null, so the
+ * field must allow null.
+ */
 function embed(json: string, field: Field): string {
   const text = compactJson(json);
   return text === 'null' && !field.isNullable ? refuseValue(field, null) : text;
 }
 
-/** Matches a control character, a quote, a backslash or any surrogate. Only a lone one needs an escape. */
+/**
+ * Matches a control character, a quote, a backslash or any surrogate. Only a lone one needs an
+ * escape.
+ */
 const MAY_NEED_ESCAPE = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
 
 /** Returns the same as `JSON.stringify`, which takes several times as long for a short string. */
@@ -94,7 +103,10 @@ export function jsonView(output: OutputColumns): OutputFormat {
   return { builtIn: 'jsonLines', openOutput: () => ({ header: '', format }) };
 }
 
-/** Returns whether a map is written as an object, as Spark and DuckDB expect. Any other is a list of pairs. */
+/**
+ * Returns whether a map is written as an object, as Spark and DuckDB expect. Any other is a list of
+ * pairs.
+ */
 export function isWrittenAsObject({ key }: MapType): boolean {
   return key.type === STRING;
 }

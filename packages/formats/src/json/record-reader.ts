@@ -1,5 +1,5 @@
-// Turns the text of each JSON record into a value or a typed row. `json()` and `jsonLines()` share this reader and its
-// options, and differ in their `Framing`.
+// Turns the text of each JSON record into a value or a typed row. `json()` and `jsonLines()` share
+// this reader and its options, and differ in their `Framing`.
 import {
   findInfinity,
   mayHaveBigExponent,
@@ -31,7 +31,10 @@ import { createJsonRowReader, HEAD_BYTES } from './rows.ts';
 import { ShapeCache } from './shape.ts';
 import type { UnknownPolicy } from './unknown.ts';
 
-/** The hint for a run that replaces its input. The usual one, `bigints: 'string'`, would write numbers back as strings. */
+/**
+ * The hint for a run that replaces its input. The usual one, `bigints: 'string'`, would write
+ * numbers back as strings.
+ */
 const EXACT_SCHEMA_HINT =
   "Give the format a schema that declares its column as 'bigint' or as a decimal, such as 'decimal(38,18)'.";
 
@@ -88,7 +91,10 @@ export type OpenReader<R> = (
   framing: Framing,
 ) => LineReader;
 
-/** Returns null without a schema. @throws `LISPING_E_FORMAT` for an unknown option or an invalid schema. */
+/**
+ * Returns null without a schema. @throws `LISPING_E_FORMAT` for an unknown option or an invalid
+ * schema.
+ */
 export function checkJsonOptions(
   format: string,
   options: JsonLinesOptions & Partial<SchemaOptions>,
@@ -155,7 +161,8 @@ function readTyped(source: RecordSource, { matcher, policy }: RowType): LineRead
 
 function readUntyped(source: RecordSource, bigints: 'fail' | 'string'): LineReader {
   const { input, emit, context, onMalformed, framing } = source;
-  // A number that cannot be read exactly is valid JSON, so `malformed: 'skip'` does not drop its line.
+  // A number that cannot be read exactly is valid JSON, so `malformed: 'skip'` does not drop its
+  // line.
   const onInexact = context.reject === undefined ? withLine(fail, framing) : onMalformed;
   const shapes = new ShapeCache();
   const accept = (value: unknown, text: string, offset: number): void => {
@@ -189,8 +196,8 @@ function readUntyped(source: RecordSource, bigints: 'fail' | 'string'): LineRead
 }
 
 /**
- * Throws if parsing the line rounds a number, which a run that replaces the file would then write back changed. Plain
- * integers are not checked here, because the option `bigints` covers them.
+ * Throws if parsing the line rounds a number, which a run that replaces the file would then write
+ * back changed. Plain integers are not checked here, because the option `bigints` covers them.
  */
 function assertNoneRounded(file: string, line: string): void {
   const rounded = findRoundedNumbers(line).find((numeral) => /[.e]/i.test(numeral));

@@ -16,8 +16,8 @@ import { createLineScanner, type Member } from './scanner.ts';
 import { findUnknown, type UnknownPolicy } from './unknown.ts';
 
 /**
- * A column is reported as missing if no line within this many bytes of the file's start has it. Only the first split is
- * searched, so that the result does not depend on the number of workers.
+ * A column is reported as missing if no line within this many bytes of the file's start has it.
+ * Only the first split is searched, so that the result does not depend on the number of workers.
  */
 export const HEAD_BYTES: number = 1024 * 1024;
 
@@ -32,7 +32,9 @@ const FROM_JSON: Conversion = {
     membersOf(object).map(([name, value]): unknown[] => [new PropertyName(name), value]),
 };
 
-/** For `tryRead()`. JSON can escape half of a surrogate pair, which would fail the run in an output. */
+/**
+ * For `tryRead()`. JSON can escape half of a surrogate pair, which would fail the run in an output.
+ */
 const FROM_WELL_FORMED_JSON: Conversion = {
   ...FROM_JSON,
   scalar:
@@ -46,7 +48,10 @@ function hasLoneSurrogate(value: unknown): boolean {
   return typeof text === 'string' && !text.isWellFormed();
 }
 
-/** Returns undefined if the value does not fit. A number may be in quotes, as BigQuery exports integers, and a boolean may be 1 or 0, as in SQLite. */
+/**
+ * Returns undefined if the value does not fit. A number may be in quotes, as BigQuery exports
+ * integers, and a boolean may be 1 or 0, as in SQLite.
+ */
 function fromJson(type: ScalarType, value: unknown): unknown {
   if (typeof value === 'string') return type.fromText(value);
   if (value instanceof PropertyName)
@@ -54,7 +59,8 @@ function fromJson(type: ScalarType, value: unknown): unknown {
   if (type === BOOLEAN && typeof value === 'number') return type.fromText(String(value));
   if (type === BOOLEAN && value instanceof Numeral) return type.fromText(value.text);
   if (type.json === 'quoted' || value === Infinity || value === -Infinity) return undefined;
-  // A float32 is compared with the digits: 0.1 is written back as 0.1, although it is another double.
+  // A float32 is compared with the digits: 0.1 is written back as 0.1, although it is another
+  // double.
   if (type.refusesRounding && typeof value === 'number' && value !== 0)
     return type.fromText(String(value));
   if (!(value instanceof Numeral)) return type.fromValue(value);
@@ -69,7 +75,8 @@ function isFraction({ text }: Numeral): boolean {
 }
 
 /**
- * Returns true if a field has a decimal, which `JSON.parse` would round, or a map, whose keys it may reorder or drop.
+ * Returns true if a field has a decimal, which `JSON.parse` would round, or a map, whose keys it
+ * may reorder or drop.
  */
 function needsExactParse(field: Field): boolean {
   const { type } = field;
@@ -97,16 +104,23 @@ function shown(value: unknown, depth = 0): unknown {
 }
 
 export interface JsonRowReader {
-  /** The fast path. Returns the row of a line, or undefined if the line needs `JSON.parse` and `read`. */
+  /**
+   * The fast path. Returns the row of a line, or undefined if the line needs `JSON.parse` and
+   * `read`.
+   */
   scan(text: string, offset: number): unknown;
   /** The general path. Returns undefined for a line that is skipped as malformed. */
   read(value: unknown, text: string, offset: number): unknown;
-  /** Reports the columns and the nested fields that no object has had. `searched` describes the lines so far. */
+  /**
+   * Reports the columns and the nested fields that no object has had. `searched` describes the
+   * lines so far.
+   */
   reportMissing(searched: string): void;
 }
 
 /**
- * Creates the reader for one file. A property that a line lacks is null, unless the file's path gives it a value.
+ * Creates the reader for one file. A property that a line lacks is null, unless the file's path
+ * gives it a value.
  */
 export function createJsonRowReader(
   matcher: ColumnMatcher,
@@ -146,7 +160,8 @@ export function createJsonRowReader(
   return {
     scan(text, offset) {
       const row = scanLine(text);
-      // A row does not tell a null from an absent property, so the search for missing fields needs the line.
+      // A row does not tell a null from an absent property, so the search for missing fields needs
+      // the line.
       if (row !== undefined && offset < HEAD_BYTES && missing.hasUnseen)
         missing.add(JSON.parse(text));
       return row;

@@ -1,9 +1,10 @@
-// The fast path of JSON Lines without a schema. Most files repeat one shape, and a regular expression with a
-// compiled object literal reads it faster than JSON.parse, which interns every key and every short string.
-// The expression matches only lines for which both give the same value.
+// The fast path of JSON Lines without a schema. Most files repeat one shape, and a regular
+// expression with a compiled object literal reads it faster than JSON.parse, which interns every
+// key and every short string. The expression matches only lines for which both give the same value.
 //
-// A shape is the names and nesting of an object's properties. For example, the sample `{"id":1,"tag":"a"}` gives an
-// expression for lines with a scalar `id` and then a scalar `tag`. A line that matches is a hit, and any other a miss.
+// A shape is the names and nesting of an object's properties. For example, the sample
+// `{"id":1,"tag":"a"}` gives an expression for lines with a scalar `id` and then a scalar `tag`. A
+// line that matches is a hit, and any other a miss.
 import { detach } from '@lisping/core';
 import { compile, escapeAll, objectLiteral } from '../compile.ts';
 

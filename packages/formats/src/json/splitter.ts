@@ -1,9 +1,11 @@
-// Finds the records in a stream of JSON: the items of each top-level array, and every other top-level value.
+// Finds the records in a stream of JSON: the items of each top-level array, and every other
+// top-level value.
 //
 // For example, `[{"a":"]"}, [2]] 3{}` has the records `{"a":"]"}`, `[2]`, `3` and `{}`.
 //
-// The splitter checks the syntax between records. Within a record it only follows strings and counts brackets to find
-// the end, and leaves the rest to the receiver, which parses the record anyway.
+// The splitter checks the syntax between records. Within a record it only follows strings and
+// counts brackets to find the end, and leaves the rest to the receiver, which parses the record
+// anyway.
 import { copyOf, type RecordParser } from '@lisping/core';
 import {
   BACKSLASH,
@@ -52,7 +54,10 @@ export class JsonSplitter implements RecordParser {
   /** The number of bytes at the start of the file that match a byte order mark. */
   #bomBytes = 0;
   #gap: Gap = 'top';
-  /** The kind of the current record. A `word` is a number or a literal, which has no closing character. */
+  /**
+   * The kind of the current record. A `word` is a number or a literal, which has no closing
+   * character.
+   */
   #record: 'none' | 'word' | 'enclosed' = 'none';
   /** The bytes of the current record from earlier chunks. */
   #pieces: Uint8Array[] = [];
@@ -103,7 +108,10 @@ export class JsonSplitter implements RecordParser {
       this.#receiver.invalid('expected a value', '\uFFFD');
   }
 
-  /** Takes one byte between records, or starts a record at it. Returns the position at which to continue. */
+  /**
+   * Takes one byte between records, or starts a record at it. Returns the position at which to
+   * continue.
+   */
   #readGap(chunk: Uint8Array, at: number): number {
     const byte = chunk[at]!;
     if (byte === LF) this.#lineBreaks++;
@@ -125,7 +133,10 @@ export class JsonSplitter implements RecordParser {
     return at;
   }
 
-  /** Continues the current record, and emits it if it ends. Returns the position at which to continue. */
+  /**
+   * Continues the current record, and emits it if it ends. Returns the position at which to
+   * continue.
+   */
   #readRecord(chunk: Uint8Array, from: number): number {
     const end = this.#record === 'word' ? findWordEnd(chunk, from) : this.#findClose(chunk, from);
     const to = end ?? chunk.length;
@@ -142,7 +153,10 @@ export class JsonSplitter implements RecordParser {
     return to;
   }
 
-  /** Returns the position after the record's closing quote or bracket, or null if that is in a later chunk. */
+  /**
+   * Returns the position after the record's closing quote or bracket, or null if that is in a later
+   * chunk.
+   */
   #findClose(chunk: Uint8Array, from: number): number | null {
     const { length } = chunk;
     let depth = this.#depth;
@@ -184,7 +198,10 @@ export class JsonSplitter implements RecordParser {
   }
 }
 
-/** Returns the place after a bracket or comma of a top-level array, or null if `byte` is none that may come here. */
+/**
+ * Returns the place after a bracket or comma of a top-level array, or null if `byte` is none that
+ * may come here.
+ */
 function advanceGap(gap: Gap, byte: number): Gap | null {
   if (byte === COMMA && gap === 'after-item') return 'after-comma';
   if (byte === OPEN_LIST && gap === 'top') return 'after-bracket';
@@ -192,7 +209,10 @@ function advanceGap(gap: Gap, byte: number): Gap | null {
   return null;
 }
 
-/** Returns the position of the next unescaped quote, or else the chunk's length, plus 1 if it ends within an escape. */
+/**
+ * Returns the position of the next unescaped quote, or else the chunk's length, plus 1 if it ends
+ * within an escape.
+ */
 function findQuote(chunk: Uint8Array, from: number): number {
   const { length } = chunk;
   let at = from;

@@ -1,14 +1,21 @@
 // Finds a property that a schema lacks, in parsed JSON or in a row in memory. For the schema
-// `{ stops: [{ name: 'string' }] }`, the record `{"stops":[{"name":"Quay","zone":2}]}` gives `stops[].zone`.
+// `{ stops: [{ name: 'string' }] }`, the record `{"stops":[{"name":"Quay","zone":2}]}` gives
+// `stops[].zone`.
 import type { Field, MapType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { membersOf } from './numerals.ts';
 
-/** What a reader does with unknown properties. `schema` is complete, even if only some columns are read. */
+/**
+ * What a reader does with unknown properties. `schema` is complete, even if only some columns are
+ * read.
+ */
 export type UnknownPolicy =
   { readonly kind: 'ignore' } | { readonly kind: 'fail'; readonly schema: readonly Field[] };
 
-/** Returns the path of the first unknown property. It does not search a value of another shape than its field's. */
+/**
+ * Returns the path of the first unknown property. It does not search a value of another shape than
+ * its field's.
+ */
 export function findUnknown(
   struct: unknown,
   fields: readonly Field[],

@@ -1,7 +1,8 @@
-// Converts the days and times of a Parquet, Avro or ORC file from its calendar, and warns if that is only assumed.
+// Converts the days and times of a Parquet, Avro or ORC file from its calendar, and warns if that
+// is only assumed.
 //
-// For example, the stored day -719,162 is 0001-01-01 if Hive 3.1 wrote it, and 0001-01-03 if Spark 2 did. Their ORC
-// files have no mark that tells them apart.
+// For example, the stored day -719,162 is 0001-01-01 if Hive 3.1 wrote it, and 0001-01-03 if Spark
+// 2 did. Their ORC files have no mark that tells them apart.
 import type { FormatContext } from '@lisping/core';
 import { hasFourDigitYear, printDate } from '../types/time-text.ts';
 import { fromHybridTime } from './hybrid-calendar.ts';
@@ -21,7 +22,10 @@ export interface FileCalendar {
 const USE_HIVE =
   'If Hive before 3.1 or Spark 2 wrote the file, read it with hive(). If its writer follows the Avro specification, the day is right.';
 
-/** Returns the conversion to Lisping's calendar, or undefined if the file is known to have that calendar. */
+/**
+ * Returns the conversion to Lisping's calendar, or undefined if the file is known to have that
+ * calendar.
+ */
 export function createToGregorian({
   file,
   calendar,

@@ -1,8 +1,9 @@
 // Undoes what the writer of a Parquet or Avro file has done to its days and times.
 //
-// For example, Hive 2 in New York stores the time 0001-01-01 00:00 as the instant five hours later, and counts that
-// instant in the hybrid calendar. The file's metadata says how it counts, and a `TimeRule` decides what a format makes
-// of that. `parquet()` only corrects the calendar, while `hive()` also returns to the local time.
+// For example, Hive 2 in New York stores the time 0001-01-01 00:00 as the instant five hours later,
+// and counts that instant in the hybrid calendar. The file's metadata says how it counts, and a
+// `TimeRule` decides what a format makes of that. `parquet()` only corrects the calendar, while
+// `hive()` also returns to the local time.
 import { millisecondOf } from '../binary/exact-values.ts';
 import type { Field } from '../types/column-type.ts';
 import { DAY_MS } from '../types/time-text.ts';
@@ -17,7 +18,10 @@ import { findTimeZone, START_OF_1900, type TimeZone, type ZoneRules } from './ti
 /** A `local` time is stored as a clock showed it, and an `instant` has been converted to UTC. */
 export type TimeKind = 'day' | 'local' | 'instant';
 
-/** The key-value metadata of a file. Hive and Spark use the same keys for zones in Parquet and in Avro. */
+/**
+ * The key-value metadata of a file. Hive and Spark use the same keys for zones in Parquet and in
+ * Avro.
+ */
 export type FileProperties = ReadonlyMap<string, string>;
 
 /** How one file stores one column of days or times. */
@@ -26,7 +30,10 @@ export interface StoredTime extends FileCalendar {
   readonly properties: FileProperties;
 }
 
-/** Returns undefined if the stored values are right. `declared` is absent for a column that no schema names. */
+/**
+ * Returns undefined if the stored values are right. `declared` is absent for a column that no
+ * schema names.
+ */
 export type TimeRule = (stored: StoredTime, declared: Field | undefined) => AdjustTime | undefined;
 
 /** The zone of the Hive server that wrote a file. Hive records it from version 3.1.2. */
@@ -56,7 +63,10 @@ export function chooseZoneRules({ calendar, properties }: StoredTime): ZoneRules
   return calendar === 'gregorian' || properties.has(WRITER_ZONE_KEY) ? 'java.time' : 'java.util';
 }
 
-/** Finds a zone that a file names. Throws a plain `Error`, as for other corrupt metadata, if it is unknown. */
+/**
+ * Finds a zone that a file names. Throws a plain `Error`, as for other corrupt metadata, if it is
+ * unknown.
+ */
 export function resolveStoredZone(name: string, rules: ZoneRules): TimeZone {
   const zone = findTimeZone(name, rules);
   if (zone === undefined) throw new Error(`its time zone ${JSON.stringify(name)} is unknown`);
@@ -64,8 +74,9 @@ export function resolveStoredZone(name: string, rules: ZoneRules): TimeZone {
 }
 
 /**
- * Returns the calendar of a file that names the version of Spark that wrote it. Spark moved to the Gregorian calendar
- * in version 3.0, and for INT96 in 3.1. Later versions add a key if they were told to keep the old one.
+ * Returns the calendar of a file that names the version of Spark that wrote it. Spark moved to the
+ * Gregorian calendar in version 3.0, and for INT96 in 3.1. Later versions add a key if they were
+ * told to keep the old one.
  */
 export function findSparkCalendar(
   properties: FileProperties,
@@ -78,8 +89,8 @@ export function findSparkCalendar(
 }
 
 /**
- * Returns the calendar of a file from Hive 3.1.2 or later. Hive 4 names its calendar under `prolepticKey`. Hive 3.1 has
- * the Gregorian one, and names only its zone.
+ * Returns the calendar of a file from Hive 3.1.2 or later. Hive 4 names its calendar under
+ * `prolepticKey`. Hive 3.1 has the Gregorian one, and names only its zone.
  */
 export function findHiveCalendar(
   properties: FileProperties,

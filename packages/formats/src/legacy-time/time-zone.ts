@@ -1,12 +1,14 @@
-// Converts between instants and local times in a named zone, as Java does. It never uses the machine's own zone.
+// Converts between instants and local times in a named zone, as Java does. It never uses the
+// machine's own zone.
 //
-// All times are milliseconds since 1970. A local time is counted as if it were UTC: in New York, the instant
-// 2016-01-16T04:30Z has the local time 2016-01-15T23:30, which is five hours less.
+// All times are milliseconds since 1970. A local time is counted as if it were UTC: in New York,
+// the instant 2016-01-16T04:30Z has the local time 2016-01-15T23:30, which is five hours less.
 import { DAY_MS } from '../types/time-text.ts';
 
 /**
- * Which of Java's two libraries to follow. They differ only before 1900, where `java.time` knows a zone's history, and
- * `java.util` takes today's standard time. In 1800, New York is 4:56:02 behind UTC in the first, and 5:00 in the second.
+ * Which of Java's two libraries to follow. They differ only before 1900, where `java.time` knows a
+ * zone's history, and `java.util` takes today's standard time. In 1800, New York is 4:56:02 behind
+ * UTC in the first, and 5:00 in the second.
  */
 export type ZoneRules = 'java.time' | 'java.util';
 
@@ -23,7 +25,9 @@ export const START_OF_1900 = -2_208_988_800_000;
 const START_OF_10001 = 253_433_923_200_000;
 /** No zone has changed its offset before this time. */
 const START_OF_1800 = -5_364_662_400_000;
-/** A winter and a summer of the same recent year. The smaller of their offsets is the standard time. */
+/**
+ * A winter and a summer of the same recent year. The smaller of their offsets is the standard time.
+ */
 const JANUARY_2025 = 1_735_689_600_000;
 const JULY_2025 = 1_751_328_000_000;
 const CACHED_DAYS_MAX = 65_536;
@@ -32,7 +36,10 @@ export const UTC: TimeZone = { toLocal: (instant) => instant, toInstant: (local)
 
 const offsetsByZone = new Map<string, OffsetAt | undefined>();
 
-/** Finds a zone such as `Europe/Oslo` or `GMT+08:00`. Returns undefined if there is none, and `UTC` for a fixed offset of 0. */
+/**
+ * Finds a zone such as `Europe/Oslo` or `GMT+08:00`. Returns undefined if there is none, and `UTC`
+ * for a fixed offset of 0.
+ */
 export function findTimeZone(name: string, rules: ZoneRules): TimeZone | undefined {
   const fixed = parseOffset(name);
   if (fixed !== undefined) return fixed === 0 ? UTC : createZone(() => fixed);
@@ -44,7 +51,10 @@ export function findTimeZone(name: string, rules: ZoneRules): TimeZone | undefin
   return createZone((instant) => (instant < START_OF_1900 ? standard : offsetAt(instant)));
 }
 
-/** Returns true if two zones agree in a recent winter and summer, as `US/Eastern` and `America/New_York` do. */
+/**
+ * Returns true if two zones agree in a recent winter and summer, as `US/Eastern` and
+ * `America/New_York` do.
+ */
 export function haveSameOffsets(a: string, b: string): boolean {
   const first = findTimeZone(a, 'java.time');
   const second = findTimeZone(b, 'java.time');
@@ -93,14 +103,20 @@ function loadOffsets(timeZone: string): OffsetAt | undefined {
   return (instant) => offsetAt(Math.min(Math.max(instant, START_OF_1800), START_OF_10001));
 }
 
-/** The offsets within one day of UTC. `before` applies until the instant `change`, and `after` from then on. */
+/**
+ * The offsets within one day of UTC. `before` applies until the instant `change`, and `after` from
+ * then on.
+ */
 interface DayOffsets {
   readonly before: number;
   readonly change: number;
   readonly after: number;
 }
 
-/** Caches `lookUp`, which takes several microseconds. A zone changes its offset at most once in a day. */
+/**
+ * Caches `lookUp`, which takes several microseconds. A zone changes its offset at most once in a
+ * day.
+ */
 function cachedByDay(lookUp: OffsetAt): OffsetAt {
   const days = new Map<number, DayOffsets>();
   return (instant) => {

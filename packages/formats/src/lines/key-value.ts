@@ -6,10 +6,12 @@ import { textFormat } from '../text/text-format.ts';
 import { lineFormat } from './line-format.ts';
 
 /**
- * Reads each line as a `[key, value]` pair of strings, split at the first `separator` (default: TAB).
- * A line without a separator has the value `''`. This matches Hadoop's `KeyValueTextInputFormat`.
+ * Reads each line as a `[key, value]` pair of strings, split at the first `separator` (default:
+ * TAB). A line without a separator has the value `''`. This matches Hadoop's
+ * `KeyValueTextInputFormat`.
  *
- * @throws `LISPING_E_FORMAT` for an unknown option, or a separator that is empty or has a line break.
+ * @throws `LISPING_E_FORMAT` for an unknown option, or a separator that is empty or has a line
+ * break.
  * @example
  * job({ input: keyValue(), map([word, count], emit) { emit(word, Number(count)); } });
  */

@@ -2,7 +2,8 @@
 // LineRecordReader. LF, CR and CRLF end a line. A byte order mark at the start of the file is
 // dropped. A split that does not start at 0 skips its first line, which the previous split reads.
 //
-// For example, the chunks `a LF b` and `c LF` give the blocks `a LF` and `bc LF`. In between, `b` is carried over.
+// For example, the chunks `a LF b` and `c LF` give the blocks `a LF` and `bc LF`. In between, `b`
+// is carried over.
 import type { RecordParser } from '@lisping/core';
 
 const LF = 0x0a;

@@ -92,7 +92,8 @@ function offsetAt(view: DataView, at: number, digits: number, length: number): n
   }
   for (; from < end; from += 4) {
     const tens = view.getInt32(from, true) - FOUR_ZEROS;
-    invalid |= tens | (tens + 0x7676_7676); // 9 + 0x76 is 0x7f, so anything above 9 sets the high bit
+    // 9 + 0x76 is 0x7f, so anything above 9 sets the high bit.
+    invalid |= tens | (tens + 0x7676_7676);
     const pairs = (tens * 10 + (tens >>> 8)) & 0x00ff_00ff; // two two-digit numbers
     number = number * 10_000 + (pairs & 0xff) * 100 + (pairs >>> 16);
   }

@@ -21,8 +21,8 @@ export function createTextLines(
 }
 
 /**
- * Emits the lines of a block, and returns false once a line starts beyond the split. A position named `…Char` is in the
- * decoded text, `…Byte` in the block's bytes, and `…Offset` in the file.
+ * Emits the lines of a block, and returns false once a line starts beyond the split. A position
+ * named `…Char` is in the decoded text, `…Byte` in the block's bytes, and `…Offset` in the file.
  */
 function emitLines(
   block: LineBlock,

@@ -1,5 +1,6 @@
-// The run-length encoding of bytes and booleans. A signed header of 0 or more repeats the next byte 3 or more times,
-// and a negative one counts literal bytes. So `01 07 fe 08 09` is 7, 7, 7, 7, 8, 9.
+// The run-length encoding of bytes and booleans. A signed header of 0 or more repeats the next byte
+// 3 or more times, and a negative one counts literal bytes. So `01 07 fe 08 09` is 7, 7, 7, 7,
+// 8, 9.
 import type { Stream } from './stream.ts';
 
 /** The shortest run of a repeated value, in all of ORC's encodings. */
@@ -24,7 +25,9 @@ export function openBytes(input: Stream): () => number {
   };
 }
 
-/** Returns a function that reads the next boolean. A byte holds eight, from its highest bit down. */
+/**
+ * Returns a function that reads the next boolean. A byte holds eight, from its highest bit down.
+ */
 export function openBooleans(input: Stream): () => boolean {
   const nextByte = openBytes(input);
   let byte = 0;

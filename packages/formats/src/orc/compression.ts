@@ -1,11 +1,14 @@
-// ORC's compression. A stream or a footer is a sequence of chunks, which are compressed separately. A chunk starts with
-// three bytes that hold twice its length, plus 1 if the chunk is stored as it is. So `0b 00 00` precedes 5 plain bytes.
+// ORC's compression. A stream or a footer is a sequence of chunks, which are compressed separately.
+// A chunk starts with three bytes that hold twice its length, plus 1 if the chunk is stored as it
+// is. So `0b 00 00` precedes 5 plain bytes.
 import { Cursor } from '../binary/cursor.ts';
 import { decompressBlock } from '../compression/block.ts';
 import { lz4 } from '../libraries.ts';
 import { COPY_HINT, unsupportedError } from './unsupported.ts';
 
-/** Decompresses one chunk. Null if the file is not compressed, and so has no chunk headers either. */
+/**
+ * Decompresses one chunk. Null if the file is not compressed, and so has no chunk headers either.
+ */
 export type Codec = ((chunk: Uint8Array) => Uint8Array) | null;
 
 /** In the order of their numbers in the postscript. */
@@ -67,8 +70,8 @@ export function decompressMetadata(stored: Uint8Array, codec: Codec): Uint8Array
 }
 
 /**
- * Returns the decompressed length of an LZ4 block, which the library needs and ORC does not record. A block alternates
- * between literals and matches, and a token has the lengths of both.
+ * Returns the decompressed length of an LZ4 block, which the library needs and ORC does not record.
+ * A block alternates between literals and matches, and a token has the lengths of both.
  */
 function measureLz4(block: Uint8Array, bytesMax: number): number {
   const cursor = new Cursor(block);
@@ -83,7 +86,9 @@ function measureLz4(block: Uint8Array, bytesMax: number): number {
   throw new Error('a compressed chunk is too long');
 }
 
-/** A length of 15 in a token continues with the next bytes, up to the first that is less than 255. */
+/**
+ * A length of 15 in a token continues with the next bytes, up to the first that is less than 255.
+ */
 function readLz4Length(cursor: Cursor, inToken: number): number {
   if (inToken < 15) return inToken;
   for (let length = inToken; ; length += 255) {

@@ -1,5 +1,5 @@
-// The position in one column of a stripe. Streams can only be read in order, so the cursor passes through every page,
-// but it creates the values of only those that are asked for.
+// The position in one column of a stripe. Streams can only be read in order, so the cursor passes
+// through every page, but it creates the values of only those that are asked for.
 import { assert } from '@lisping/core';
 import type { ColumnCursor, Rows } from '../columnar/column-cursor.ts';
 import type { Vector } from '../schema/vectors.ts';

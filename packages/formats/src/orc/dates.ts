@@ -1,5 +1,6 @@
-// Decodes a DATE column. ORC has no dictionaries of dates, but converting each value would cost more than decoding it.
-// So a range of consecutive days serves as one: with the range from 8,192, the days 8,200 and 8,193 have the keys 8 and 1.
+// Decodes a DATE column. ORC has no dictionaries of dates, but converting each value would cost
+// more than decoding it. So a range of consecutive days serves as one: with the range from 8,192,
+// the days 8,200 and 8,193 have the keys 8 and 1.
 import type { SchemaElement } from 'hyparquet';
 import type { AdjustTime } from '../legacy-time/file-calendar.ts';
 import { adjustDay } from '../legacy-time/stored-time.ts';
@@ -9,7 +10,10 @@ import type { NextValues, PhysicalValues } from './physical.ts';
 import type { ColumnStreams } from './stripe.ts';
 
 export const DATE: SchemaElement = { name: '', type: 'INT32', converted_type: 'DATE' };
-/** The range grows in steps of so many days, since it is converted again each time. A shorter page does not use it. */
+/**
+ * The range grows in steps of so many days, since it is converted again each time. A shorter page
+ * does not use it.
+ */
 const RANGE_STEP = 1024;
 /** The range stays within so many days of 1970. Both calendars agree there. */
 const DISTANCE_MAX = 32_768;
@@ -30,7 +34,9 @@ class DayRange {
   #last = -DISTANCE_MAX;
   #values = new Int32Array(0);
 
-  /** Overwrites `days` with their keys. Returns null if they are few, or if one is far from 1970. */
+  /**
+   * Overwrites `days` with their keys. Returns null if they are few, or if one is far from 1970.
+   */
   encode(days: Int32Array): PhysicalValues | null {
     if (days.length < RANGE_STEP) return null;
     let min = this.#first;

@@ -1,5 +1,5 @@
-// Decodes a DECIMAL column. Each value has its own scale, since Hive drops trailing zeros. In a `decimal(9,2)`, 12.50
-// is stored as 125 with the scale 1, and is decoded to 1250.
+// Decodes a DECIMAL column. Each value has its own scale, since Hive drops trailing zeros. In a
+// `decimal(9,2)`, 12.50 is stored as 125 with the scale 1, and is decoded to 1250.
 import type { SchemaElement } from 'hyparquet';
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { openIntegers } from './integer-runs.ts';
@@ -78,7 +78,10 @@ function rescaleSafely(
   return { element: elementWith(scale), values: new BigInt64Array(longs.buffer) };
 }
 
-/** Gives all values the column's scale. If a value is finer, as Hive 0.11 allows, they get its scale, so none is rounded. */
+/**
+ * Gives all values the column's scale. If a value is finer, as Hive 0.11 allows, they get its
+ * scale, so none is rounded.
+ */
 function rescale(
   integers: readonly Unscaled[],
   scales: Int32Array,

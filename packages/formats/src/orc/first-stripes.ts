@@ -6,8 +6,8 @@ import { MAGIC, readTail } from './footer.ts';
 import { FOOTER, Message, POSTSCRIPT, STRIPE } from './message.ts';
 
 /**
- * Returns the footer and the postscript for the first `length` bytes of a valid file, which end with a stripe. They have
- * only the fields that `orc()` needs.
+ * Returns the footer and the postscript for the first `length` bytes of a valid file, which end
+ * with a stripe. They have only the fields that `orc()` needs.
  */
 export function* footerOfFirstStripes(
   file: string,

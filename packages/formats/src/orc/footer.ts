@@ -1,5 +1,5 @@
-// Reads the end of an ORC file. The last byte is the length of the postscript, which gives the compression and the
-// length of the footer before it. The footer lists the types and the stripes.
+// Reads the end of an ORC file. The last byte is the length of the postscript, which gives the
+// compression and the length of the footer before it. The footer lists the types and the stripes.
 import type { ByteRange, RangeReader } from '@lisping/core';
 import type { RowGroup } from '../columnar/row-groups.ts';
 import type { Calendar } from '../legacy-time/file-calendar.ts';
@@ -27,7 +27,10 @@ export interface Footer {
   readonly codec: Codec;
   readonly calendar: Calendar;
   readonly zoneRules: ZoneRules;
-  /** The number of the program that wrote the file, and a version that says which of its bugs were fixed. */
+  /**
+   * The number of the program that wrote the file, and a version that says which of its bugs were
+   * fixed.
+   */
   readonly writer: { readonly id: number; readonly version: number };
   /** The section with the statistics of the stripes. */
   readonly metadata: ByteRange;
@@ -49,7 +52,10 @@ interface Tail {
   readonly codec: Codec;
 }
 
-/** @throws `LISPING_E_INPUT_READ` for a feature that is not supported, and a plain `Error` for a corrupt file. */
+/**
+ * @throws `LISPING_E_INPUT_READ` for a feature that is not supported, and a plain `Error` for a
+ * corrupt file.
+ */
 export function* readFooter(file: string, size: number): RangeReader<Footer> {
   const { postscript, footer, footerStart, codec } = yield* readTail(file, size);
   const root = parseTypes(footer.messages(FOOTER.types));
@@ -84,7 +90,8 @@ export function* readFooter(file: string, size: number): RangeReader<Footer> {
 function findCalendar(mark: number, writer: Footer['writer']): Calendar {
   if (mark !== CALENDAR.unknown) return mark === CALENDAR.hybrid ? 'hybrid' : 'gregorian';
   if (writer.id !== JAVA_WRITER) return 'gregorian';
-  // Hive 3.1 passes Gregorian days to the same versions of the library to which Spark 2 passes hybrid days.
+  // Hive 3.1 passes Gregorian days to the same versions of the library to which Spark 2 passes
+  // hybrid days.
   return writer.version < FIRST_VERSION_OF_HIVE_3_1 ? 'hybrid' : 'assumed-hybrid';
 }
 
@@ -98,7 +105,8 @@ export function* readTail(file: string, size: number): RangeReader<Tail> {
   const postscriptBytes = (end.at(-1) ?? 0) + 1;
   const postscript = parsePostscript(end.subarray(-postscriptBytes, -1));
   const [major = 0, minor = 0] = postscript.numbers(POSTSCRIPT.version);
-  // A later version ends with the magic number. Without that, other bytes have only looked like a postscript.
+  // A later version ends with the magic number. Without that, other bytes have only looked like a
+  // postscript.
   if (major > 0 && !endsWithMagic) throw new Error(TRUNCATED);
   if (major > 0) throw unsupportedError(file, `it has version ${major}.${minor} of ORC`, COPY_HINT);
   const codec = findCodec(

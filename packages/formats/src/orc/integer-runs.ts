@@ -1,6 +1,7 @@
-// The two run-length encodings of integers, as https://orc.apache.org/specification/ORCv1 defines them. A stream is a
-// sequence of runs, and the header of each says how it is encoded. In version 2, `0a 27 10` is a short repeat: the
-// header announces two bytes and five values, so the run is 10,000 five times.
+// The two run-length encodings of integers, as https://orc.apache.org/specification/ORCv1 defines
+// them. A stream is a sequence of runs, and the header of each says how it is encoded. In version
+// 2, `0a 27 10` is a short repeat: the header announces two bytes and five values, so the run is
+// 10,000 five times.
 import { REPEATS_MIN, toSignedByte } from './byte-runs.ts';
 import {
   add,
@@ -35,7 +36,10 @@ export function openIntegers(
   return (count) => decoder.read(count);
 }
 
-/** Reads the lengths of strings or lists as offsets, of which there is one more. The lengths 2 and 1 give 0, 2 and 3. */
+/**
+ * Reads the lengths of strings or lists as offsets, of which there is one more. The lengths 2 and 1
+ * give 0, 2 and 3.
+ */
 export function openOffsets(streams: ColumnStreams): Next<Int32Array> {
   const nextLengths = openIntegers(streams, 'length', 'unsigned');
   return (count) => {
@@ -55,7 +59,10 @@ class RunDecoder {
   readonly #input: Stream;
   readonly #version: 1 | 2;
   readonly #isSigned: boolean;
-  /** The current run. Its words from `#usedWords` to before `#filledWords` have not been returned yet. */
+  /**
+   * The current run. Its words from `#usedWords` to before `#filledWords` have not been returned
+   * yet.
+   */
   readonly #run: Longs = new Int32Array(2 * RUN_MAX);
   #usedWords = 0;
   #filledWords = 0;
@@ -83,7 +90,10 @@ class RunDecoder {
     return longs;
   }
 
-  /** Decodes literal varints, or a first value and a small constant step. Returns the length of the run. */
+  /**
+   * Decodes literal varints, or a first value and a small constant step. Returns the length of the
+   * run.
+   */
   #decodeVersion1(): number {
     const header = toSignedByte(this.#input.byte());
     if (header < 0) {
@@ -114,7 +124,10 @@ class RunDecoder {
     return count;
   }
 
-  /** Continues the first value to `count` values, with the constant step whose words are `low` and `high`. */
+  /**
+   * Continues the first value to `count` values, with the constant step whose words are `low` and
+   * `high`.
+   */
   #extend(count: number, low: number, high: number): void {
     const run = this.#run;
     const isConstant = low === 0 && high === 0;
@@ -128,7 +141,10 @@ class RunDecoder {
     if (this.#isSigned) for (let at = 0; at < count; at++) unzigzag(run, at);
   }
 
-  /** Decodes a first value, a first step, and the sizes of the other steps, which have the sign of the first. */
+  /**
+   * Decodes a first value, a first step, and the sizes of the other steps, which have the sign of
+   * the first.
+   */
   #decodeDeltas(count: number, width: number): void {
     const run = this.#run;
     readVarint(this.#input, run, 0, this.#isSigned);
@@ -144,7 +160,10 @@ class RunDecoder {
     for (let at = 1; at < count; at++) add(run, at, at - 1, run[2 * at]!, run[2 * at + 1]!);
   }
 
-  /** Decodes a base, narrow distances from it, and patches with the upper bits of the few distances that are wider. */
+  /**
+   * Decodes a base, narrow distances from it, and patches with the upper bits of the few distances
+   * that are wider.
+   */
   #decodePatched(count: number, width: number): void {
     const third = this.#input.byte();
     const fourth = this.#input.byte();

@@ -1,7 +1,11 @@
-// Reads and adds integers of 64 bits without creating bigints, which would take most of the reader's time.
+// Reads and adds integers of 64 bits without creating bigints, which would take most of the
+// reader's time.
 import type { Stream } from './stream.ts';
 
-/** Each integer is two words, the lower first, as in the memory of a BigInt64Array. So 5 and -2 are `[5, 0, -2, -1]`. */
+/**
+ * Each integer is two words, the lower first, as in the memory of a BigInt64Array. So 5 and -2 are
+ * `[5, 0, -2, -1]`.
+ */
 export type Longs = Int32Array;
 
 const WORD_VALUES = 0x1_0000_0000;
@@ -67,7 +71,10 @@ export function negate(longs: Longs, at: number): void {
   add(longs, at, at, 1, 0);
 }
 
-/** Decodes the zigzag encoding of a signed integer, in which 0, 1, 2 and 3 stand for 0, -1, 1 and -2. */
+/**
+ * Decodes the zigzag encoding of a signed integer, in which 0, 1, 2 and 3 stand for 0, -1, 1 and
+ * -2.
+ */
 export function unzigzag(longs: Longs, at: number): void {
   const low = longs[2 * at]!;
   const high = longs[2 * at + 1]!;

@@ -1,5 +1,6 @@
-// The Protocol Buffers in which ORC stores its metadata. The field numbers are those of orc_proto.proto in
-// apache/orc-format. pbf decodes the wire format, but trusts lengths, so they are checked here.
+// The Protocol Buffers in which ORC stores its metadata. The field numbers are those of
+// orc_proto.proto in apache/orc-format. pbf decodes the wire format, but trusts lengths, so they
+// are checked here.
 import { pbf } from '../libraries.ts';
 
 export const POSTSCRIPT = {
@@ -37,7 +38,9 @@ export const BOUNDS = { min: 1, max: 2 } as const;
 export const UTC_BOUNDS = { min: 3, max: 4 } as const;
 
 const WIRE_TYPE = { varint: 0, bytes: 2 } as const;
-/** Bounds the memory for a corrupt message. A valid one has a few values for each column or stripe. */
+/**
+ * Bounds the memory for a corrupt message. A valid one has a few values for each column or stripe.
+ */
 const VALUES_MAX = 1_000_000;
 const CORRUPT = 'its metadata is corrupt';
 

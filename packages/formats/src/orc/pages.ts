@@ -1,8 +1,9 @@
-// Decodes a column a page at a time, and assembles nested values. ORC itself has no pages: here, a page is as many rows
-// as the caller asks for.
+// Decodes a column a page at a time, and assembles nested values. ORC itself has no pages: here, a
+// page is as many rows as the caller asks for.
 //
-// A part has an entry only where its parent is not null. For the lists [7, 8], null and [9], the list has the present
-// bits 101 and the lengths 2 and 1. So a page of these three rows takes a page of three entries from the item.
+// A part has an entry only where its parent is not null. For the lists [7, 8], null and [9], the
+// list has the present bits 101 and the lengths 2 and 1. So a page of these three rows takes a page
+// of three entries from the item.
 import type { DecodedArray } from 'hyparquet';
 import type { Rows } from '../columnar/column-cursor.ts';
 import { createFromGetters } from '../compile.ts';
@@ -18,7 +19,10 @@ import { openScalars } from './scalars.ts';
 import type { Next } from './stream.ts';
 import type { ColumnStreams } from './stripe.ts';
 
-/** The items of lists are read in steps of so many, so that a corrupt length fails before it claims memory. */
+/**
+ * The items of lists are read in steps of so many, so that a corrupt length fails before it claims
+ * memory.
+ */
 const ITEMS_STEP = 65_536;
 const PAGE_ITEMS_MAX = 50_000_000;
 
@@ -31,7 +35,10 @@ type Getter = (at: number) => unknown;
 interface Entries {
   /** Returns a value as the file has it. */
   readonly stored: Getter;
-  /** Returns a value with the type of the schema. Null if there is no schema, or if a value does not fit it. */
+  /**
+   * Returns a value with the type of the schema. Null if there is no schema, or if a value does not
+   * fit it.
+   */
   readonly typed: Getter | null;
 }
 
@@ -130,7 +137,8 @@ function lookUp(
   return (at) => {
     const index = indexes[at]!;
     if (index < 0) return null;
-    return convert === undefined ? values[index] : convert(values[index] as never); // it is made for these values
+    // It is made for these values.
+    return convert === undefined ? values[index] : convert(values[index] as never);
   };
 }
 
@@ -198,7 +206,10 @@ function withNulls(
   };
 }
 
-/** Reads parts that have equally many entries: the fields of a struct, or the key and the value of a map. */
+/**
+ * Reads parts that have equally many entries: the fields of a struct, or the key and the value of a
+ * map.
+ */
 function openTuples(
   parts: readonly (Part | AbsentPart)[],
   source: StripeSource,
@@ -241,7 +252,9 @@ function wrap({ stored, typed }: Entries, around: (get: Getter) => Getter): Entr
   return { stored: around(stored), typed: typed && around(typed) };
 }
 
-/** Finishes some pages, and joins their entries. The result fits the schema only if all of them do. */
+/**
+ * Finishes some pages, and joins their entries. The result fits the schema only if all of them do.
+ */
 function combine(pages: readonly (() => Entries)[], join: (getters: Getter[]) => Getter): Entries {
   const finished = pages.map((finish) => finish());
   const typed = finished.map((page) => page.typed);

@@ -1,14 +1,19 @@
-// Chooses the parts of a column to read, by matching its type in the file with its type in the schema.
+// Chooses the parts of a column to read, by matching its type in the file with its type in the
+// schema.
 //
-// For example, a file has `struct<id:int,name:string>`, and the schema says `{ id: 'int', age: 'int?' }`. The result is
-// a struct whose `id` is read and whose `age` is absent. The streams of `name` are never fetched.
+// For example, a file has `struct<id:int,name:string>`, and the schema says
+// `{ id: 'int', age: 'int?' }`. The result is a struct whose `id` is read and whose `age` is
+// absent. The streams of `name` are never fetched.
 import { assert } from '@lisping/core';
 import type { DeclaredColumn } from '../schema/typed-values.ts';
 import type { Field } from '../types/column-type.ts';
 import type { OrcScalar, OrcStruct, OrcType } from './types.ts';
 import { unsupportedError } from './unsupported.ts';
 
-/** A column, or something within a nested one. `field` is absent unless the schema has a type of the same shape. */
+/**
+ * A column, or something within a nested one. `field` is absent unless the schema has a type of the
+ * same shape.
+ */
 export type Part = { readonly id: number; readonly field: Field | undefined } & (
   | { readonly kind: 'scalar'; readonly type: OrcScalar }
   | { readonly kind: 'list'; readonly item: Part }

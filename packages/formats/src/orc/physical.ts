@@ -1,5 +1,6 @@
-// What the decoders of scalar columns take and return. They produce the physical values of the matching Parquet type,
-// so that both formats convert values to the types of a schema with the same code.
+// What the decoders of scalar columns take and return. They produce the physical values of the
+// matching Parquet type, so that both formats convert values to the types of a schema with the same
+// code.
 import type { Decoder } from '@lisping/core';
 import type { DecodedArray, SchemaElement } from 'hyparquet';
 import type { AdjustTime } from '../legacy-time/file-calendar.ts';
@@ -12,7 +13,9 @@ export interface StripeSource {
   readonly decodeText: Decoder;
   /** Converts from the file's calendar, unless that is the Gregorian one. */
   readonly toGregorian: AdjustTime | undefined;
-  /** Returns the writer's zone. It throws if that is unknown, so only a TIMESTAMP column calls it. */
+  /**
+   * Returns the writer's zone. It throws if that is unknown, so only a TIMESTAMP column calls it.
+   */
   readonly findZone: () => TimeZone;
 }
 
@@ -20,11 +23,16 @@ export interface StripeSource {
 export interface PhysicalValues {
   readonly element: SchemaElement;
   readonly values: DecodedArray;
-  /** Present if `values` is a dictionary. These are then the positions of the column's values in it. */
+  /**
+   * Present if `values` is a dictionary. These are then the positions of the column's values in it.
+   */
   readonly keys?: Int32Array;
 }
 
-/** Moves past `count` values. The result finishes decoding them, and is not called if a filter drops all their rows. */
+/**
+ * Moves past `count` values. The result finishes decoding them, and is not called if a filter drops
+ * all their rows.
+ */
 export type NextValues = (count: number) => () => PhysicalValues;
 
 /** Like `Array.from({ length }, …)`, which is several times slower. */

@@ -25,9 +25,15 @@ const FOOTERS_AHEAD = 32;
 
 /** How another format that reads ORC files differs from `orc()`. */
 export interface OrcDialect {
-  /** Renames or removes fields at any depth, before they are matched with the schema. Each type keeps its `id`. */
+  /**
+   * Renames or removes fields at any depth, before they are matched with the schema. Each type
+   * keeps its `id`.
+   */
   readonly renameColumns?: (root: OrcStruct, file: string, context: FormatContext) => OrcStruct;
-  /** Names the writer's zone. It is called only to read a TIMESTAMP from a stripe that names none. [default: UTC] */
+  /**
+   * Names the writer's zone. It is called only to read a TIMESTAMP from a stripe that names none.
+   * [default: UTC]
+   */
   readonly defaultZone?: (file: string) => string;
 }
 

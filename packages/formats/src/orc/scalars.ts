@@ -22,7 +22,10 @@ const DOUBLE: SchemaElement = { name: '', type: 'DOUBLE' };
 const BINARY: SchemaElement = { name: '', type: 'BYTE_ARRAY' };
 const TEXT: SchemaElement = { name: '', type: 'BYTE_ARRAY', converted_type: 'UTF8' };
 
-/** A dictionary is read in steps of so many entries, so that a corrupt size fails before it claims memory. */
+/**
+ * A dictionary is read in steps of so many entries, so that a corrupt size fails before it claims
+ * memory.
+ */
 const DICTIONARY_STEP = 4096;
 const DICTIONARY_SIZE_MAX = 50_000_000;
 

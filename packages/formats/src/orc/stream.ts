@@ -1,4 +1,5 @@
-// The bytes of one stream of a column. They are decompressed a chunk at a time, so memory holds only the compressed stripe.
+// The bytes of one stream of a column. They are decompressed a chunk at a time, so memory holds
+// only the compressed stripe.
 import { decompressChunks, type Codec } from './compression.ts';
 
 /** Returns the next `count` values of a stream or a column. */
@@ -33,7 +34,10 @@ export class Stream {
     return this.bytes.subarray(at, at + length);
   }
 
-  /** Joins the unread bytes with further chunks until there are `length`, since a value may span chunks. */
+  /**
+   * Joins the unread bytes with further chunks until there are `length`, since a value may span
+   * chunks.
+   */
   #fill(length: number): void {
     const unread = this.bytes.subarray(this.#at);
     const pieces = unread.length === 0 ? [] : [unread];

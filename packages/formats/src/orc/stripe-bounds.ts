@@ -1,4 +1,5 @@
-// Finds the bounds of a column in the statistics of a stripe. Those of all stripes lie just before the file's footer.
+// Finds the bounds of a column in the statistics of a stripe. Those of all stripes lie just before
+// the file's footer.
 import type { RangeReader } from '@lisping/core';
 import type { SchemaElement } from 'hyparquet';
 import type { StoredBounds } from '../columnar/bounds.ts';
@@ -11,7 +12,10 @@ import { INT64 } from './scalars.ts';
 import type { OrcScalar } from './types.ts';
 
 const MILLISECONDS: SchemaElement = { ...INT64, converted_type: 'TIMESTAMP_MILLIS' };
-/** The writer versions from which the maxima of stripes are right (HIVE-8732), and times are in UTC (ORC-135). */
+/**
+ * The writer versions from which the maxima of stripes are right (HIVE-8732), and times are in UTC
+ * (ORC-135).
+ */
 const FIRST_VERSION = { withBounds: 1, withTimes: 6 } as const;
 /** Apache's writers in Java and C++. Only their bounds of times are trusted. */
 const APACHE_WRITERS = [0, 1];
@@ -27,7 +31,10 @@ interface Layout extends Pick<StoredBounds, 'element' | 'isAdjusted'> {
 
 export const NO_BOUNDS: FindBounds = () => null;
 
-/** Reads the statistics of a file's stripes, and returns a function that looks up a top-level column in them. */
+/**
+ * Reads the statistics of a file's stripes, and returns a function that looks up a top-level column
+ * in them.
+ */
 export function* readStripeBounds(footer: Footer): RangeReader<FindBounds> {
   const { metadata, writer, codec } = footer;
   if (metadata.length === 0 || metadata.start < 0 || writer.version < FIRST_VERSION.withBounds)
@@ -69,7 +76,8 @@ function chooseLayout({ kind }: OrcScalar, { writer, calendar }: Footer): Layout
     };
   if (kind !== 'timestamp' && kind !== 'instant') return null;
   if (!APACHE_WRITERS.includes(writer.id) || writer.version < FIRST_VERSION.withTimes) return null;
-  // The margin of an adjusted time covers the writer's zone, and also the digits after the millisecond.
+  // The margin of an adjusted time covers the writer's zone, and also the digits after the
+  // millisecond.
   return { field: STATISTICS.times, ends: UTC_BOUNDS, element: MILLISECONDS, isAdjusted: true };
 }
 
@@ -89,7 +97,10 @@ function parseBounds(
   return { element, min, max, mayBeNull, isAdjusted };
 }
 
-/** Decodes a zigzag integer. Returns null if it is absent, or so large that `Message` has rounded it. */
+/**
+ * Decodes a zigzag integer. Returns null if it is absent, or so large that `Message` has rounded
+ * it.
+ */
 function parseSigned(message: Message, field: number): bigint | null {
   if (!message.has(field) || !Number.isSafeInteger(message.number(field))) return null;
   const zigzag = BigInt(message.number(field));

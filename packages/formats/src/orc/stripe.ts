@@ -1,5 +1,6 @@
-// Locates and fetches the streams of a stripe. A column has up to five, besides its indexes. For the strings 'ab', null
-// and 'c', `present` has the bits 101, `length` has 2 and 1, and `data` has `abc`.
+// Locates and fetches the streams of a stripe. A column has up to five, besides its indexes. For
+// the strings 'ab', null and 'c', `present` has the bits 101, `length` has 2 and 1, and `data` has
+// `abc`.
 import type { ByteRange, RangeReader } from '@lisping/core';
 import { readChunks } from '../columnar/row-groups.ts';
 import { decompressChunks, decompressMetadata, type Codec } from './compression.ts';
@@ -65,8 +66,9 @@ export function* readStripeFooter(stripe: Stripe, codec: Codec): RangeReader<Str
 }
 
 /**
- * Refuses more rows than the streams could encode. A program that only counts reads no column, and would otherwise never
- * finish with a corrupt number. Only a stripe of nearly constant values has to be decompressed for this.
+ * Refuses more rows than the streams could encode. A program that only counts reads no column, and
+ * would otherwise never finish with a corrupt number. Only a stripe of nearly constant values has
+ * to be decompressed for this.
  */
 function* assertRoomForRows(
   stripe: Stripe,
@@ -89,7 +91,9 @@ export function findStreams(footer: StripeFooter, ids: ReadonlySet<number>): Str
   return footer.streams.filter(({ column }) => ids.has(column));
 }
 
-/** Fetches the streams of the columns `ids`, and returns a function that finds those of one column. */
+/**
+ * Fetches the streams of the columns `ids`, and returns a function that finds those of one column.
+ */
 export function* fetchStreams(
   footer: StripeFooter,
   ids: ReadonlySet<number>,

@@ -1,7 +1,8 @@
 // Decodes a TIMESTAMP column to the local times that its writer was given.
 //
-// One stream has the seconds that have elapsed since 2015 began in the writer's zone, and another the nanoseconds. In
-// New York, 2015-07-01T00:00 is stored as 181 days less one hour, since the clocks went forward in between.
+// One stream has the seconds that have elapsed since 2015 began in the writer's zone, and another
+// the nanoseconds. In New York, 2015-07-01T00:00 is stored as 181 days less one hour, since the
+// clocks went forward in between.
 import type { SchemaElement } from 'hyparquet';
 import type { AdjustTime } from '../legacy-time/file-calendar.ts';
 import type { TimeZone } from '../legacy-time/time-zone.ts';
@@ -15,7 +16,10 @@ import type { ColumnStreams } from './stripe.ts';
 const START_OF_2015 = 1_420_070_400_000;
 /** The lowest three bits of the stored nanoseconds choose a factor for the other bits. */
 const NANOSECOND_FACTORS = [1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8];
-/** The types whose values do not depend on the unit from which they are converted. A string would show it. */
+/**
+ * The types whose values do not depend on the unit from which they are converted. A string would
+ * show it.
+ */
 const TIME_TYPES = ['datetime', 'timestamp', 'date'];
 
 interface Clock {
@@ -78,7 +82,10 @@ function decodeNanoseconds(stored: number): number {
   return nanoseconds;
 }
 
-/** A shortcut without bigints. Returns null if a time is finer than a microsecond, or centuries from 1970. */
+/**
+ * A shortcut without bigints. Returns null if a time is finer than a microsecond, or centuries
+ * from 1970.
+ */
 function toMicroseconds({ milliseconds, nanoseconds }: Times, clock: Clock): PhysicalValues | null {
   const longs = new Int32Array(2 * milliseconds.length);
   for (let at = 0; at < milliseconds.length; at++) {

@@ -1,5 +1,6 @@
-// The tree of types of an ORC file. The footer lists the types in preorder, and a type's position is the ID of its
-// column. In `struct<tags:array<string>,n:int>`, the struct is 0, the array 1, the string 2 and the int 3.
+// The tree of types of an ORC file. The footer lists the types in preorder, and a type's position
+// is the ID of its column. In `struct<tags:array<string>,n:int>`, the struct is 0, the array 1, the
+// string 2 and the int 3.
 import { TYPE, type Message } from './message.ts';
 
 /** In the order of their numbers in the footer. `instant` is TIMESTAMP WITH LOCAL TIME ZONE. */
@@ -63,7 +64,10 @@ export interface OrcField {
   readonly type: OrcType;
 }
 
-/** Returns the type of the rows. If the file's values are not structs, they become the column `value`. */
+/**
+ * Returns the type of the rows. If the file's values are not structs, they become the column
+ * `value`.
+ */
 export function parseTypes(messages: Iterator<Message, undefined>): OrcStruct {
   let nextId = 0;
   const parse = (id: number, depth: number): OrcType => {

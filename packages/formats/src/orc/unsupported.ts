@@ -1,4 +1,5 @@
-// The error for a valid ORC file that uses a feature which the reader lacks. A corrupt file gets a plain `Error` instead.
+// The error for a valid ORC file that uses a feature which the reader lacks. A corrupt file gets a
+// plain `Error` instead.
 import { LispingError } from '@lisping/core';
 
 export const COPY_HINT =

@@ -1,4 +1,5 @@
-// The fetched bytes of one column of a row group, which `flat-cursor.ts` or `nested/cursor.ts` decodes.
+// The fetched bytes of one column of a row group, which `flat-cursor.ts` or `nested/cursor.ts`
+// decodes.
 import type { Decoder } from '@lisping/core';
 import type { DeclaredColumn } from '../schema/typed-values.ts';
 import type { Chunk } from './footer.ts';

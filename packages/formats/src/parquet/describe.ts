@@ -1,4 +1,5 @@
-// Describes the columns of a Parquet file from its footer, for `lisping head` and for the check of a load.
+// Describes the columns of a Parquet file from its footer, for `lisping head` and for the check of
+// a load.
 import type { RangeReader } from '@lisping/core';
 import type { ColumnMetaData, SchemaElement, SchemaTree } from 'hyparquet';
 import {
@@ -18,7 +19,10 @@ type Statistics = ColumnMetaData['statistics'];
 
 /** What the footer says about the values of a file. */
 interface Evidence {
-  /** Returns the statistics of a leaf (a scalar column, or a scalar within a nested one) in each row group. */
+  /**
+   * Returns the statistics of a leaf (a scalar column, or a scalar within a nested one) in each row
+   * group.
+   */
   statisticsOf(leaf: SchemaTree): Statistics[];
   /** False if the table has other files, which may have nulls where this one has none. */
   readonly isWholeTable: boolean;
@@ -52,8 +56,9 @@ function describeField(node: SchemaTree, evidence: Evidence): Describe {
 }
 
 /**
- * Returns false if a field is required, or if the statistics show that the whole table has no null in it. Most writers
- * mark every field as optional, so that mark alone says little. A null in a nested field counts in all its leaves.
+ * Returns false if a field is required, or if the statistics show that the whole table has no null
+ * in it. Most writers mark every field as optional, so that mark alone says little. A null in a
+ * nested field counts in all its leaves.
  */
 function mayBeNull(node: SchemaTree, evidence: Evidence): boolean {
   if (node.element.repetition_type === 'REQUIRED') return false;

@@ -3,13 +3,16 @@ import type { RangeReader } from '@lisping/core';
 import { hyparquet, hyparquetThrift, hyparquetWriter } from '../libraries.ts';
 import { readFooterBytes } from './footer.ts';
 
-/** In Thrift's compact protocol, the header of a list of structs whose length follows as a varint. */
+/**
+ * In Thrift's compact protocol, the header of a list of structs whose length follows as a varint.
+ */
 const LONG_LIST = 0xfc;
 const STOP = 0;
 
 /**
  * Returns the footer for the first `length` bytes of a valid file, which end with a row group. It
- * copies the encoded fields, so that the schema stays exactly as it was. Its total of rows is stale.
+ * copies the encoded fields, so that the schema stays exactly as it was. Its total of rows is
+ * stale.
  */
 export function* footerOfFirstGroups(size: number, length: number): RangeReader<Uint8Array> {
   const bytes = yield* readFooterBytes(size);
@@ -25,7 +28,8 @@ export function* footerOfFirstGroups(size: number, length: number): RangeReader<
     const short = readByte() >> 4;
     return short === 15 ? readVarInt(reader) : short;
   };
-  // FileMetaData starts with its version, schema, rows and row groups, each after a header of one byte.
+  // FileMetaData starts with its version, schema, rows and row groups, each after a header of one
+  // byte.
   readByte();
   readVarInt(reader);
   readByte();

@@ -56,14 +56,18 @@ export function* readFooterBytes(size: number): RangeReader<Uint8Array> {
   return length > tail.length ? yield last(length) : tail.subarray(-length);
 }
 
-/** The planner and each task of a file need its footer, and parsing it can cost more than the rows that a filter leaves. */
+/**
+ * The planner and each task of a file need its footer, and parsing it can cost more than the rows
+ * that a filter leaves.
+ */
 let lastParsed:
   { readonly size: number; readonly bytes: Buffer; readonly footer: Footer } | undefined;
 
 export function* readFooter(size: number): RangeReader<Footer> {
   const tail = yield* readFooterBytes(size);
   if (lastParsed?.size !== size || !lastParsed.bytes.equals(tail)) {
-    lastParsed = undefined; // frees the old footer first, since a parsed one takes many times its bytes
+    // Frees the old footer first, since a parsed one takes many times its bytes.
+    lastParsed = undefined;
     const copy = new Uint8Array(tail);
     lastParsed = { size, bytes: Buffer.from(copy.buffer), footer: parseFooter(copy, size) };
   }

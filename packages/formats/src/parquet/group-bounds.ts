@@ -13,7 +13,8 @@ export function findGroupBounds(
   const holdsIntegers = element.type === 'INT32' || element.type === 'INT64';
   if (statistics === undefined || !holdsIntegers || element.repetition_type === 'REPEATED')
     return null;
-  // The deprecated `min` and `max` are in signed order, which is right for all types that `convertBounds` takes.
+  // The deprecated `min` and `max` are in signed order, which is right for all types that
+  // `convertBounds` takes.
   const { min_value: min = statistics.min, max_value: max = statistics.max } = statistics;
   if (!isInteger(min) || !isInteger(max)) return null;
   return {

@@ -1,4 +1,5 @@
-// Writes the pages of a column chunk, in either version of Parquet. See "Data Pages" in apache/parquet-format.
+// Writes the pages of a column chunk, in either version of Parquet. See "Data Pages" in
+// apache/parquet-format.
 import type { ByteWriter as FileWriter } from 'hyparquet-writer';
 import { hyparquetWriterPages } from '../libraries.ts';
 import type { FormatVersion } from './writer-dialect.ts';
@@ -92,7 +93,9 @@ export class PageWriter {
     this.#write({ type: 'DATA_PAGE_V2', data_page_header_v2: header }, levels, values);
   }
 
-  /** Writes a page, and compresses its body. Only version 2 has a prefix, which holds the levels. */
+  /**
+   * Writes a page, and compresses its body. Only version 2 has a prefix, which holds the levels.
+   */
   #write(
     header: Omit<PageHeader, 'uncompressed_page_size' | 'compressed_page_size'>,
     uncompressedPrefix: Uint8Array,

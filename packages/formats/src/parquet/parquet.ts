@@ -18,17 +18,17 @@ import { parquetOutput } from './writer.ts';
 /**
  * Reads or writes Parquet. Files are split between row groups, and page checksums are verified.
  *
- * With a `schema`, a row has those columns, with their types. A dataset needs one. A `job()` can read without: a
- * row has the file's columns, including nested ones, and then those of its `column=value` directories
- * as strings. No value is then rounded.
+ * With a `schema`, a row has those columns, with their types. A dataset needs one. A `job()` can
+ * read without: a row has the file's columns, including nested ones, and then those of its
+ * `column=value` directories as strings. No value is then rounded.
  *
  * As output, it writes `part-NNNNN.parquet` with Snappy, and no file for a task without rows. A
  * result without any rows has one file with its schema, unless it is partitioned.
  *
  * @typeParam T - The type of the rows. It is not checked at run time.
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option. A task fails with
- * `LISPING_E_INPUT_READ` for a corrupt file, `LISPING_E_RECORD` for a missing column or a value that
- * does not fit the schema, and `LISPING_E_VALUE` for such a value in the output.
+ * `LISPING_E_INPUT_READ` for a corrupt file, `LISPING_E_RECORD` for a missing column or a value
+ * that does not fit the schema, and `LISPING_E_VALUE` for such a value in the output.
  * @example
  * read('trips', parquet({ schema: { start: 'timestamp', fare: 'decimal(9,2)?', stops: ['string'] } }));
  * job({ input: parquet<{ tags: string[] }>({ columns: ['tags'] }), map(row, emit) { for (const tag of row.tags) emit(tag, 1); } });
@@ -37,7 +37,10 @@ export function parquet<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,
 ): Table<S>;
 export function parquet<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
-/** @hidden An overload that no call matches. It exists so that the type error for an invalid schema names the mistake. */
+/**
+ * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
+ * names the mistake.
+ */
 export function parquet<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & MalformedOption,
 ): never;

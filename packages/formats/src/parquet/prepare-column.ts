@@ -1,6 +1,7 @@
-// Prepares a column of a Parquet file for reading, by walking the stored column and the declared one side by side.
-// A struct keeps only the fields that the schema declares, with the schema's spelling, so the others are not even
-// fetched. Each leaf of days or times gets the adjustment that it needs.
+// Prepares a column of a Parquet file for reading, by walking the stored column and the declared
+// one side by side. A struct keeps only the fields that the schema declares, with the schema's
+// spelling, so the others are not even fetched. Each leaf of days or times gets the adjustment that
+// it needs.
 import type { FormatContext } from '@lisping/core';
 import { declaredParts, matchFields, type Dialect } from '../binary/dialect.ts';
 import type { Field } from '../types/column-type.ts';
@@ -45,7 +46,8 @@ function prepareChildren(
   const shape = shapeOf(node);
   switch (shape.kind) {
     case 'old list': {
-      // An old list may be recognized by its item's name, which is derived from the list's, and that may change.
+      // An old list may be recognized by its item's name, which is derived from the list's, and
+      // that may change.
       return [rename(prepareColumn(shape.repeated, declared, dialect), 'array')];
     }
     case 'list':
@@ -74,7 +76,8 @@ function prepareFields(
   const used = prepared.filter(
     (child, at) => matches[at] !== undefined && child.isDropped !== true,
   );
-  // A struct that lacks a declared field stays whole, since the warning about that lists its fields.
+  // A struct that lacks a declared field stays whole, since the warning about that lists its
+  // fields.
   return declared.length > 0 && used.length === declared.length ? used : prepared;
 }
 

@@ -1,4 +1,5 @@
-// Finds out from a Parquet file's footer how it stores days and times, and adjusts the values of its pages.
+// Finds out from a Parquet file's footer how it stores days and times, and adjusts the values of
+// its pages.
 import type { DecodedArray, SchemaElement } from 'hyparquet';
 import type { AdjustTime, Calendar } from '../legacy-time/file-calendar.ts';
 import {
@@ -13,7 +14,10 @@ import { DAY_NS, JULIAN_DAY_OF_1970, isLocalTime, kindOf } from './values.ts';
 
 /** The name that Hive gives to the root of a Parquet schema. */
 export const HIVE_ROOT_NAME = 'hive_schema';
-/** Hive 3.1 writes Gregorian days with this library, but Spark 3.0 and 3.1 use it for the hybrid days of Hive 2's serde. */
+/**
+ * Hive 3.1 writes Gregorian days with this library, but Spark 3.0 and 3.1 use it for the hybrid
+ * days of Hive 2's serde.
+ */
 const LIBRARY_OF_HIVE_3_1 = 'parquet-mr version 1.10.';
 
 const NANOSECONDS_PER_MILLISECOND = 1_000_000n;
@@ -31,12 +35,14 @@ export function describeTime(
   const kind = kindOf(element);
   if (kind === 'DATE') return { kind: 'day', calendar: findCalendar(writer, 'DateTime') };
   if (kind === 'INT96') {
-    // INT96 does not say whether it is in UTC. Hive decides by the writer's name, since Impala stores local times.
+    // INT96 does not say whether it is in UTC. Hive decides by the writer's name, since Impala
+    // stores local times.
     const isInUtc = writer.createdBy.startsWith('parquet-mr');
     return { kind: isInUtc ? 'instant' : 'local', calendar: findCalendar(writer, 'INT96') };
   }
   if (!Object.hasOwn(UNITS_PER_MILLISECOND, kind)) return undefined;
-  // Hive and Spark have written local times only since they left the hybrid calendar, and never rebase them.
+  // Hive and Spark have written local times only since they left the hybrid calendar, and never
+  // rebase them.
   if (isLocalTime(element)) return { kind: 'local', calendar: 'gregorian' };
   return { kind: 'instant', calendar: findCalendar(writer, 'DateTime') };
 }
@@ -55,7 +61,10 @@ export function findCalendar(
   return rootName === 'spark_schema' ? 'hybrid' : 'gregorian';
 }
 
-/** Returns the physical values of a page or a dictionary as a writer with Lisping's conventions would store them. */
+/**
+ * Returns the physical values of a page or a dictionary as a writer with Lisping's conventions
+ * would store them.
+ */
 export function adjustTimes(
   element: SchemaElement,
   values: DecodedArray,
@@ -72,7 +81,10 @@ export function adjustTimes(
   throw new Error(`column "${element.name}" stores its times in a wrong type`);
 }
 
-/** An INT96 has a Julian day number in its upper 32 bits, and the nanoseconds since midnight in the others. */
+/**
+ * An INT96 has a Julian day number in its upper 32 bits, and the nanoseconds since midnight in the
+ * others.
+ */
 function adjustInt96(value: bigint, adjust: AdjustTime): bigint {
   const sinceMidnight = BigInt.asUintN(64, value);
   if (sinceMidnight >= DAY_NS) return value; // the conversion reports it

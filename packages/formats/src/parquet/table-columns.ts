@@ -1,7 +1,9 @@
-// Gives the columns of a Parquet file the names that they now have in its table. A table can rename, drop and add
-// columns without rewriting its files, so it identifies a column by a field id or by a name that never changes.
+// Gives the columns of a Parquet file the names that they now have in its table. A table can
+// rename, drop and add columns without rewriting its files, so it identifies a column by a field id
+// or by a name that never changes.
 //
-// For example, if the file calls field 2 `cost` and the lake table now calls it `price`, the column is read as `price`.
+// For example, if the file calls field 2 `cost` and the lake table now calls it `price`, the column
+// is read as `price`.
 import type { TableColumn, TableFile } from '@lisping/core';
 import { shapeOf, type ColumnNode } from './values.ts';
 
@@ -10,7 +12,10 @@ const UUID_BYTES = 16;
 interface AppliedColumns {
   /** The file's columns, in their order. */
   readonly nodes: readonly ColumnNode[];
-  /** The file's metadata from its lake table, with a constant added for each column that the file lacks. */
+  /**
+   * The file's metadata from its lake table, with a constant added for each column that the file
+   * lacks.
+   */
   readonly table: TableFile | undefined;
 }
 
@@ -36,7 +41,10 @@ class Renamer {
     this.#hasIds = hasIds;
   }
 
-  /** Renames the columns of a file or the fields of a struct. `absent` has those that the table has added since. */
+  /**
+   * Renames the columns of a file or the fields of a struct. `absent` has those that the table has
+   * added since.
+   */
   renameFields(
     nodes: readonly ColumnNode[],
     columns: readonly TableColumn[],

@@ -1,5 +1,6 @@
-// Gives physical values the meaning of their logical types, as LogicalTypes.md in apache/parquet-format
-// defines it. hyparquet's own conversion rounds decimals and timestamps, so it is not used.
+// Gives physical values the meaning of their logical types, as LogicalTypes.md in
+// apache/parquet-format defines it. hyparquet's own conversion rounds decimals and timestamps, so
+// it is not used.
 import { fromUnscaled } from '@lisping/core';
 import type { SchemaElement, SchemaTree } from 'hyparquet';
 import {
@@ -40,7 +41,10 @@ export interface ColumnNode extends SchemaTree {
   readonly defaults?: readonly { readonly name: string; readonly text: string }[];
 }
 
-/** Converts one stored value. Its type depends on the column, so the parameter is `never`, and callers cast to that. */
+/**
+ * Converts one stored value. Its type depends on the column, so the parameter is `never`, and
+ * callers cast to that.
+ */
 export type Convert = (value: never) => unknown;
 
 const identity: Convert = (value) => value;
@@ -92,7 +96,10 @@ export function shapeOf({ element, children }: SchemaTree): GroupShape {
   return isOld ? { kind: 'old list', repeated: inner } : { kind: 'list', item: first };
 }
 
-/** Converts the values of a leaf. `wanted` is its type in a schema, which can save a detour through text. */
+/**
+ * Converts the values of a leaf. `wanted` is its type in a schema, which can save a detour through
+ * text.
+ */
 export function converterOf(element: SchemaElement, wanted?: ColumnType): Convert {
   const timestamp = (digits: 6 | 9): ((time: bigint) => unknown) => {
     if (wanted === STRING && isLocalTime(element)) return (time) => localTimeText(time, digits);

@@ -4,7 +4,10 @@ import type { Field, ScalarType } from '../types/column-type.ts';
 /** The type of a leaf in a file, and the conversion of its values to that type. */
 export type Storage = ScalarType['parquet'];
 
-/** The version of Parquet whose pages, encodings and statistics a file has. Old readers need version 1. */
+/**
+ * The version of Parquet whose pages, encodings and statistics a file has. Old readers need
+ * version 1.
+ */
 export type FormatVersion = 1 | 2;
 
 export interface WriterDialect {

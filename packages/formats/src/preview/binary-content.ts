@@ -1,4 +1,5 @@
-// Recognizes Parquet, ORC, Avro and SequenceFiles, and takes the columns from the file's own description.
+// Recognizes Parquet, ORC, Avro and SequenceFiles, and takes the columns from the file's own
+// description.
 import type { InputFile, RangeReader } from '@lisping/core';
 import { avro, avroColumns } from '../avro/avro.ts';
 import type { Describe, TypeNotes } from '../binary/description.ts';
@@ -27,7 +28,10 @@ interface DescribedRows {
   readonly isComplete: boolean;
 }
 
-/** Returns null if the file has none of these formats. `fileCount` is the number of files in its table. */
+/**
+ * Returns null if the file has none of these formats. `fileCount` is the number of files in its
+ * table.
+ */
 export function* readBinaryContent(
   file: InputFile,
   read: Read,
@@ -104,8 +108,8 @@ function toContent(format: string, { rows, described, isComplete }: DescribedRow
 }
 
 /**
- * Without a schema, a format reads a `datetime` as an instant, which the program will not see. `localTexts` names the
- * columns of local times that only a string holds.
+ * Without a schema, a format reads a `datetime` as an instant, which the program will not see.
+ * `localTexts` names the columns of local times that only a string holds.
  */
 function withoutZones(row: Row, columns: ColumnTypes, localTexts: ReadonlySet<string>): Row {
   const shown = Object.entries(row).map(([name, value]): [string, unknown] => {

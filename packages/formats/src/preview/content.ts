@@ -1,7 +1,8 @@
 // The result of `lisping head`: the first rows of an input, and the call of a format that reads it.
 //
-// For example, if `sales/year=2026/a.csv` has the lines `id` and `7`, its `Content` has the column `id`. The `Preview`
-// adds `year` from the path, and stands for the call `csv({ header: true, schema: { id: 'int', year: 'int' } })`.
+// For example, if `sales/year=2026/a.csv` has the lines `id` and `7`, its `Content` has the column
+// `id`. The `Preview` adds `year` from the path, and stands for the call
+// `csv({ header: true, schema: { id: 'int', year: 'int' } })`.
 import type { InputFile } from '@lisping/core';
 import { partitionsOf } from '../schema/partitions.ts';
 import { partitionValue } from '../schema/read-row.ts';
@@ -18,7 +19,10 @@ export interface Preview {
   readonly format: string;
   /** The options with which it reads the file. */
   readonly options: Readonly<Record<string, unknown>> & { readonly schema?: Schema };
-  /** Present if some of the checked records do not fit, so that the file needs `tryRead()` with this limit. */
+  /**
+   * Present if some of the checked records do not fit, so that the file needs `tryRead()` with this
+   * limit.
+   */
   readonly maxRejected?: number;
   /** Present for CSV and JSON. */
   readonly checked?: Checked;
@@ -53,7 +57,9 @@ export function toSchema(columns: ColumnTypes): Schema {
   );
 }
 
-/** Makes the preview from the content of `file`. `allPaths` has the path of every file of the input. */
+/**
+ * Makes the preview from the content of `file`. `allPaths` has the path of every file of the input.
+ */
 export function toPreview(
   content: Content,
   file: InputFile,
@@ -107,7 +113,9 @@ function guessPartitionTypes(names: readonly string[], paths: readonly string[])
   return types;
 }
 
-/** Leaves only the names in `columns`. The types become the option `schema`, if any column has one. */
+/**
+ * Leaves only the names in `columns`. The types become the option `schema`, if any column has one.
+ */
 function moveTypesToSchema(content: Content): Preview {
   const schema = toSchema(content.columns);
   const hasTypes = Object.keys(schema).length > 0;

@@ -11,8 +11,9 @@ export interface Dialect {
 }
 
 /**
- * Guesses the delimiter of a file, and how to skip the comments with which it starts. A header or a row may start with `#`
- * too, as in `#ff0000,red`, so a file has comments only if such a line has another number of fields than the rows.
+ * Guesses the delimiter of a file, and how to skip the comments with which it starts. A header or a
+ * row may start with `#` too, as in `#ff0000,red`, so a file has comments only if such a line has
+ * another number of fields than the rows.
  */
 export function guessDialect(lines: readonly string[]): Dialect {
   const isFilled = (line: string): boolean => line.trim() !== '';
@@ -28,7 +29,8 @@ export function guessDialect(lines: readonly string[]): Dialect {
   const isComment = (line: string): boolean =>
     isMarked(line) && (hasOtherWidth(line) || line.startsWith(`${COMMENT} `));
   const skipLines = lines.findIndex((line) => isFilled(line) && !isComment(line));
-  // Prefer `skipLines`, because `comment` would also drop a row beyond the sample that starts with `#`.
+  // Prefer `skipLines`, because `comment` would also drop a row beyond the sample that starts with
+  // `#`.
   const later = lines.slice(skipLines).filter(isMarked);
   const hasLaterComments = later.length > 0 && later.every(isComment);
   return hasLaterComments ? { delimiter, comment: COMMENT } : { delimiter, skipLines };

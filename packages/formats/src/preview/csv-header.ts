@@ -1,6 +1,7 @@
 // Guesses whether the first record of a CSV file is a header, by comparing it with the rows below.
 //
-// For example, `id,,id` above `1,a,b` is a header, since a word is above a number. So is `land,2025,2026` above `Peru,7,9`.
+// For example, `id,,id` above `1,a,b` is a header, since a word is above a number. So is
+// `land,2025,2026` above `Peru,7,9`.
 import { guessFromText } from './guess.ts';
 
 /** The usual spellings of null, other than an empty field. */
@@ -45,7 +46,10 @@ export function looksLikeHeader(first: Fields, others: readonly Fields[]): boole
   return (namesPeriods && isBeyondChance) || numbersColumns;
 }
 
-/** Returns true if several values are below the top field, and none has as many characters before its point. */
+/**
+ * Returns true if several values are below the top field, and none has as many characters before
+ * its point.
+ */
 function standsOut({ top, below }: Column): boolean {
   return (
     below.length > 1 &&
@@ -88,7 +92,10 @@ export function areDistinct(fields: Fields): boolean {
   return new Set(fields).size === fields.length;
 }
 
-/** Returns distinct names that keep their order in an object. `a,,a,2026` gives `a,column2,a_2,_2026`. */
+/**
+ * Returns distinct names that keep their order in an object. `a,,a,2026` gives
+ * `a,column2,a_2,_2026`.
+ */
 export function nameByPosition(header: Fields): string[] {
   const names = new Set<string>();
   for (const [at, field] of header.entries()) {

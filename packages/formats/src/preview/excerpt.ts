@@ -1,4 +1,5 @@
-// Holds the start of a text file in memory, so that several formats can be tried on it at the cost of one read.
+// Holds the start of a text file in memory, so that several formats can be tried on it at the cost
+// of one read.
 import {
   compressionOf,
   type FormatContext,
@@ -11,7 +12,9 @@ import { visitRecords } from './first-records.ts';
 
 const LF = 0x0a;
 const CHUNK_BYTES = 256 * 1024;
-/** A decoder may need this much input beyond the size of its output, since it decodes whole blocks. */
+/**
+ * A decoder may need this much input beyond the size of its output, since it decodes whole blocks.
+ */
 const BLOCK_BYTES = 1024 * 1024;
 /** Gives each chunk of a file as a record. */
 const CHUNKS: InputFormat<Uint8Array> = {
@@ -75,7 +78,10 @@ export function keepLines(excerpt: Excerpt, count: number): Excerpt {
   return { ...excerpt, bytes: excerpt.bytes.subarray(0, end), isWhole: false };
 }
 
-/** Parses an excerpt as `tryRead()` would. A record that the excerpt cuts is neither emitted nor rejected. */
+/**
+ * Parses an excerpt as `tryRead()` would. A record that the excerpt cuts is neither emitted nor
+ * rejected.
+ */
 export function visitExcerpt<R>(
   format: InputFormat<R>,
   { file, bytes, isWhole }: Excerpt,

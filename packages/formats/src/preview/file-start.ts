@@ -22,7 +22,10 @@ const BLOCK_BYTES_MAX = 64 * 1024 * 1024;
 export interface FileStart {
   /** Decompressed. */
   readonly bytes: Uint8Array;
-  /** About how many of the file's own bytes they stand for. It is less than its size if records are missing. */
+  /**
+   * About how many of the file's own bytes they stand for. It is less than its size if records are
+   * missing.
+   */
   readonly storedBytes: number;
 }
 

@@ -12,9 +12,13 @@ import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
 
 const CHUNK_BYTES = 256 * 1024;
-/** After this many bytes, reading continues only until the caller's minimum of records is reached. */
+/**
+ * After this many bytes, reading continues only until the caller's minimum of records is reached.
+ */
 const SAMPLE_BYTES = 4 * 1024 * 1024;
-/** Keeps a quote that is never closed, or a file without line breaks, from being read to its end. */
+/**
+ * Keeps a quote that is never closed, or a file without line breaks, from being read to its end.
+ */
 export const RECORD_BYTES_MAX: number = 16 * 1024 * 1024;
 /** Stops a parser. Formats pass on a LispingError, and would wrap any other. */
 const ENOUGH = new LispingError('LISPING_E_INTERRUPTED', 'Enough records were read');
@@ -22,7 +26,10 @@ const ENOUGH = new LispingError('LISPING_E_INTERRUPTED', 'Enough records were re
 /** Reads the first records of one file in a format. */
 export type Read = <R>(format: InputFormat<R>) => RangeReader<R[]>;
 
-/** Returns up to `max` records. After `SAMPLE_BYTES` of the file, it stops reading as soon as it has `min`. */
+/**
+ * Returns up to `max` records. After `SAMPLE_BYTES` of the file, it stops reading as soon as it has
+ * `min`.
+ */
 export function* firstRecords<R>(
   format: InputFormat<R>,
   file: InputFile,

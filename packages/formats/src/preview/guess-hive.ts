@@ -1,7 +1,8 @@
-// Guesses the columns of Hive's text from a sample of its lines. The text has neither names nor types.
+// Guesses the columns of Hive's text from a sample of its lines. The text has neither names nor
+// types.
 //
-// A column gets a type only if Hive spells that type so. For example, `2016-01-15T23:30:00` stays a string, since Hive
-// would read it as null in a TIMESTAMP.
+// A column gets a type only if Hive spells that type so. For example, `2016-01-15T23:30:00` stays a
+// string, since Hive would read it as null in a TIMESTAMP.
 import { plural, type RangeReader } from '@lisping/core';
 import { hive } from '../hive/hive.ts';
 import { createFindEnd, DEFAULT_TEXT_LAYOUT, splitFields } from '../hive/text/delimiters.ts';
@@ -30,7 +31,9 @@ export function looksLikeHiveText(lines: readonly string[]): boolean {
   return delimited.length > 0 && 2 * delimited.length >= filled.length;
 }
 
-/** Guesses the columns from `texts`, the first lines of a file, and reads its first rows with them. */
+/**
+ * Guesses the columns from `texts`, the first lines of a file, and reads its first rows with them.
+ */
 export function* readHiveContent(texts: readonly string[], read: Read): RangeReader<Content> {
   const { schema, optional } = guessHiveColumns(texts);
   const options = optional.length === 0 ? {} : { optional };

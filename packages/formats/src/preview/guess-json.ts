@@ -1,6 +1,8 @@
-// Guesses the types of JSON values. Every field gets a type, since `json` holds what no other type does.
+// Guesses the types of JSON values. Every field gets a type, since `json` holds what no other type
+// does.
 //
-// For example, `{"a":1}` and `{"a":2,"b":true}` give the struct `{ a: 'int', b: 'boolean?' }`, and `1` and `"x"` give `json`.
+// For example, `{"a":1}` and `{"a":2,"b":true}` give the struct `{ a: 'int', b: 'boolean?' }`, and
+// `1` and `"x"` give `json`.
 import { Numeral } from '../json/numerals.ts';
 import { isRow } from '../types/convert.ts';
 import { mapOf, orNull, type Declaration } from '../types/declaration.ts';

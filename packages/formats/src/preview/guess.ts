@@ -1,7 +1,7 @@
 // Guesses the type of a column from the texts of its values.
 //
-// A column gets the first type that holds all its sampled values. For example, `1` and `2.5` give `number`, but `007`
-// gives `string`, since a number would lose the zeros.
+// A column gets the first type that holds all its sampled values. For example, `1` and `2.5` give
+// `number`, but `007` gives `string`, since a number would lose the zeros.
 import { digitsOf, parseDecimal } from '@lisping/core';
 import type { ScalarType } from '../types/column-type.ts';
 import { decimalType, PORTABLE_PRECISION } from '../types/decimal.ts';
@@ -11,7 +11,10 @@ import { BIGINT, INT, NUMBER } from '../types/numbers.ts';
 import { parseTime } from '../types/time-text.ts';
 import { DATETIME, DAY, TIMESTAMP } from '../types/times.ts';
 
-/** Text that a numeric type would accept, but not preserve: a leading zero, or an integer with a plus sign. */
+/**
+ * Text that a numeric type would accept, but not preserve: a leading zero, or an integer with a
+ * plus sign.
+ */
 const LOSSY = /^[+-]?0\d|^\+\d+$/;
 /** A double keeps any 15 digits, and 17 tell any two doubles apart. */
 const SAFE_DIGITS = 15;
@@ -30,7 +33,10 @@ export function guessFromText(fields: readonly (string | null)[]): Guess {
   return texts.length < fields.length ? `${name}?` : name;
 }
 
-/** A single letter may be a name or a code, so `t` and `f` count only together, as PostgreSQL spells them. */
+/**
+ * A single letter may be a name or a code, so `t` and `f` count only together, as PostgreSQL spells
+ * them.
+ */
 function looksLikeBooleans(texts: readonly string[]): boolean {
   if (texts.every((text) => /^(?:true|false)$/i.test(text))) return true;
   return texts.every((text) => text === 't' || text === 'f') && new Set(texts).size === 2;
@@ -59,7 +65,10 @@ function areDoubles(texts: readonly string[]): boolean {
   return changed.length === 0 || (changed.every(isPrintedDouble) && !looksLikeMoney(texts));
 }
 
-/** Returns true for a double that is printed with more digits than it needs, such as 0.10000000000000001 for 0.1. */
+/**
+ * Returns true for a double that is printed with more digits than it needs, such as
+ * 0.10000000000000001 for 0.1.
+ */
 function isPrintedDouble(text: string): boolean {
   const digits = findSignificantDigits(text);
   if (digits === '' || digits.length > DOUBLE_DIGITS) return false;

@@ -24,7 +24,8 @@ export function guessJsonCall(sample: Sample): Candidate {
   const values = records.map(({ value }) => value);
   const properties = collectProperties(values.filter(isRow));
   const hasColumns = areMostlyObjects(values) && properties.byName.size > 0;
-  // A record cannot be a map. It is read without a schema instead, unless that would change its numbers.
+  // A record cannot be a map. It is read without a schema instead, unless that would change its
+  // numbers.
   if (!hasColumns || (areNamesData(properties) && !records.some(needsExactNumbers)))
     return guessUntypedCall(format, records, sample);
 
@@ -78,7 +79,10 @@ function guessUntypedCall(
   };
 }
 
-/** Returns the paths that the start of a file lacks. The reader warns of them, unless they are `optional`. */
+/**
+ * Returns the paths that the start of a file lacks. The reader warns of them, unless they are
+ * `optional`.
+ */
 function findLateFields(columns: readonly Column[], records: readonly JsonRecord[]): string[] {
   const missing = new MissingFields(columns, []);
   for (const { value, offset } of records) if (offset < HEAD_BYTES) missing.add(value);

@@ -1,4 +1,5 @@
-// Tells JSON from other text, and JSON Lines from the files that need `json()`, and parses the records of a sample.
+// Tells JSON from other text, and JSON Lines from the files that need `json()`, and parses the
+// records of a sample.
 import { isLispingError, parseJson, type InputFormat } from '@lisping/core';
 import { findRoundedNumbers, parseExactly } from '../json/numerals.ts';
 import { jsonTexts } from '../json/json.ts';
@@ -10,7 +11,10 @@ import type { Sample } from './sample.ts';
 /** The start of an object or of an array, but not of a log's line such as `[2026-03-02] ready`. */
 const JSON_START =
   /^\s*(?:\{\s*["}]|\[\s*(?:["[\]{]|(?:-?[\d.]+(?:e[+-]?\d+)?|true|false|null)\s*(?:,|\][ \t]*(?:\n|$))))/i;
-/** The first records of a file keep the spelling of their numbers, so that `1.0` gives `number`. That is too slow for all. */
+/**
+ * The first records of a file keep the spelling of their numbers, so that `1.0` gives `number`.
+ * That is too slow for all.
+ */
 const SPELLED_BYTES = 128 * 1024;
 
 export interface JsonRecord {
@@ -39,7 +43,10 @@ function parseLines(texts: readonly string[]): unknown[] {
   return texts.filter((text) => text.trim() !== '').map((text) => parseJson(text));
 }
 
-/** Returns the valid records of each excerpt. It prefers `jsonLines()`, whose files can be split, unless a file needs `json()`. */
+/**
+ * Returns the valid records of each excerpt. It prefers `jsonLines()`, whose files can be split,
+ * unless a file needs `json()`.
+ */
 export function parseJsonRecords({ excerpts, firstLines, textOptions }: Sample): {
   readonly format: 'json' | 'jsonLines';
   readonly files: readonly (readonly JsonRecord[])[];
@@ -58,7 +65,10 @@ export function parseJsonRecords({ excerpts, firstLines, textOptions }: Sample):
   };
 }
 
-/** Returns true if a file is valid for `json()`, and reading it by line would lose records or reject valid text. */
+/**
+ * Returns true if a file is valid for `json()`, and reading it by line would lose records or reject
+ * valid text.
+ */
 function needsDocuments(
   byLine: Parsed,
   documents: InputFormat<string>,
@@ -81,7 +91,10 @@ function needsDocuments(
   }
 }
 
-/** A single array, or an array of objects, holds records. But each of several lines such as `["a",1]` is a record. */
+/**
+ * A single array, or an array of objects, holds records. But each of several lines such as
+ * `["a",1]` is a record.
+ */
 function hasRecordPerLine(values: readonly unknown[]): boolean {
   const [first] = values;
   if (Array.isArray(first)) return values.length > 1 && !first.every(isRow);

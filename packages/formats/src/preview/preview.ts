@@ -1,7 +1,7 @@
 // Finds out the format and the columns of an input, and reads its first rows, for `lisping head`.
 //
-// A binary file describes its own columns. For text, the start of several files is read into memory. The call is guessed
-// from all their records, and then tested on them with the real reader.
+// A binary file describes its own columns. For text, the start of several files is read into
+// memory. The call is guessed from all their records, and then tested on them with the real reader.
 import type { FormatContext, InputFile, RangeReader } from '@lisping/core';
 import { lines } from '../lines/lines.ts';
 import { readBinaryContent } from './binary-content.ts';
@@ -16,7 +16,10 @@ export type { Preview } from './content.ts';
 
 /** The number of rows that are read of a binary file or of Hive's text, unless more are shown. */
 const SAMPLE_ROWS = 1000;
-/** The text to read of all files together, after decompression. More is read only for the rows to show. */
+/**
+ * The text to read of all files together, after decompression. More is read only for the rows to
+ * show.
+ */
 const BUDGET_BYTES = 4 * 1024 * 1024;
 /** The files after the first are read in rounds of concurrent requests. */
 const FILES_PER_ROUND = 7;
@@ -34,7 +37,10 @@ export interface Source {
   readonly run: <T>(reader: RangeReader<T>) => Promise<T>;
 }
 
-/** Returns the call that reads `sources`, and `count` rows of the first one that is not empty, which is `shown`. */
+/**
+ * Returns the call that reads `sources`, and `count` rows of the first one that is not empty, which
+ * is `shown`.
+ */
 export async function preview<S extends Source>(
   sources: readonly [S, ...S[]],
   count: number,

@@ -8,16 +8,25 @@ import { BIGINT, INT } from '../types/numbers.ts';
 import { STRING } from '../types/strings.ts';
 import { DATE } from '../types/times.ts';
 
-/** The types to try if the declared one fails: for large integers, for fine or distant times, and for distant days. */
+/**
+ * The types to try if the declared one fails: for large integers, for fine or distant times, and
+ * for distant days.
+ */
 const FALLBACKS: readonly ScalarType[] = [BIGINT, STRING, DATE];
 
 export interface Sample {
   readonly notes: TypeNotes;
-  /** Whether the values are all that the table has. A list or a struct without nulls then allows none. */
+  /**
+   * Whether the values are all that the table has. A list or a struct without nulls then allows
+   * none.
+   */
   readonly isComplete: boolean;
 }
 
-/** Returns a declaration of the field that fits `values`, its sampled values as they are read without a schema. */
+/**
+ * Returns a declaration of the field that fits `values`, its sampled values as they are read
+ * without a schema.
+ */
 export function refine(field: Field, values: readonly unknown[], sample: Sample): Declaration {
   const present = values.filter((value) => value !== null);
   const hasNulls = present.length < values.length;

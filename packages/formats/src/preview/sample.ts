@@ -49,7 +49,10 @@ export function createSample(excerpts: Sample['excerpts'], fileCount: number): S
   };
 }
 
-/** Limits the lines of a sample that is incomplete anyway, since short rows cost far more per byte than long ones. */
+/**
+ * Limits the lines of a sample that is incomplete anyway, since short rows cost far more per byte
+ * than long ones.
+ */
 export function limitLines(sample: Sample): Sample {
   if (sample.isComplete) return sample;
   const [first, ...others] = sample.excerpts;
@@ -57,7 +60,10 @@ export function limitLines(sample: Sample): Sample {
   return { ...sample, excerpts: [keepLines(first, LINES_MAX), ...later] };
 }
 
-/** Returns the option that keeps a schema from dropping a field that only the input beyond the sample has. */
+/**
+ * Returns the option that keeps a schema from dropping a field that only the input beyond the
+ * sample has.
+ */
 export function guardUnread({ isComplete }: Sample): { unknown?: 'fail' } {
   return isComplete ? {} : { unknown: 'fail' };
 }

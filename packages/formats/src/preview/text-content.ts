@@ -1,4 +1,5 @@
-// Chooses the format of a text input, tests the guessed call with the real reader, and says how far the test went.
+// Chooses the format of a text input, tests the guessed call with the real reader, and says how far
+// the test went.
 import { formatCount, isLispingError, plural, shorten, type FormatContext } from '@lisping/core';
 import { lines } from '../lines/lines.ts';
 import { withNote, type Checked, type Content } from './content.ts';
@@ -8,7 +9,10 @@ import { guessJsonCall } from './json-call.ts';
 import { looksLikeJson } from './json-records.ts';
 import { limitLines, type Candidate, type Sample } from './sample.ts';
 
-/** The values to suggest for `maxRejected`. If even more records are rejected, the format is taken for wrong. */
+/**
+ * The values to suggest for `maxRejected`. If even more records are rejected, the format is taken
+ * for wrong.
+ */
 const LIMITS = [0.01, 0.05, 0.1, 0.25, 0.5];
 const EXAMPLE_LENGTH = 60;
 const DIRTY_CSV_HINT =
@@ -17,7 +21,10 @@ const DIRTY_CSV_HINT =
 type Warn = FormatContext['warn'];
 type Verdict = { readonly content: Content } | { readonly problem: string };
 
-/** Returns a call for JSON or CSV, or else for lines. It has more than `count` rows, if the first excerpt does. */
+/**
+ * Returns a call for JSON or CSV, or else for lines. It has more than `count` rows, if the first
+ * excerpt does.
+ */
 export function guessTextContent(sample: Sample, count: number, warn: Warn): Content {
   const verdict = tryFormats(sample, count, warn);
   const content = 'content' in verdict ? verdict.content : showLines(sample, verdict.problem, warn);

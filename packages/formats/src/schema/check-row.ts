@@ -1,4 +1,5 @@
-// Checks a row in memory against a schema, and gives its values the form that a reader would give them.
+// Checks a row in memory against a schema, and gives its values the form that a reader would give
+// them.
 import { describeValue, InvalidValueError } from '@lisping/core';
 import { findUnknown } from '../json/unknown.ts';
 import type { Field } from '../types/column-type.ts';
@@ -8,7 +9,10 @@ import { refuseValue } from './write-row.ts';
 
 type InputColumn = Field & { readonly optional: readonly string[] };
 
-/** The result checks all columns of `schema`, and keeps those that are `read`. It throws `LISPING_E_VALUE`. */
+/**
+ * The result checks all columns of `schema`, and keeps those that are `read`. It throws
+ * `LISPING_E_VALUE`.
+ */
 export function createRowChecker(
   schema: readonly InputColumn[],
   read: readonly Field[],

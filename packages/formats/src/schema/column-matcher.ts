@@ -1,7 +1,7 @@
 // Decides where each column of a schema comes from in one file, so that a format only has to parse.
 //
-// A program reads `day`, `id` and `note` from `day=7/a.csv`, whose header is `shop,id`. The format is asked to parse
-// only field 1. In every row, `day` is 7, and `note` is null, with a warning.
+// A program reads `day`, `id` and `note` from `day=7/a.csv`, whose header is `shop,id`. The format
+// is asked to parse only field 1. In every row, `day` is 7, and `note` is null, with a warning.
 import type { FileBase, FormatContext } from '@lisping/core';
 import { createFromGetters } from '../compile.ts';
 import { createMalformedHandler } from '../malformed.ts';
@@ -19,8 +19,8 @@ export type AdaptColumn = (column: Column, base: FileBase | undefined) => Column
 /** How a format gets values from its records, such as lines. */
 interface RecordFields<R> {
   /**
-   * Is called once for each column that is read from the file. Its result parses that column in a record, and calls
-   * `refuseRead` if the value does not fit, as null does in a column without `?`.
+   * Is called once for each column that is read from the file. Its result parses that column in a
+   * record, and calls `refuseRead` if the value does not fit, as null does in a column without `?`.
    */
   createGetter(source: ColumnSource): (record: R) => unknown;
   /** Returns the text of a malformed record. */
@@ -31,7 +31,10 @@ interface RecordFields<R> {
 export interface MatchedFile {
   /** The columns of a row, in order. Each `index` refers to the file's names. */
   readonly sources: readonly ColumnSource[];
-  /** Returns a function that gives the whole row of a record, or undefined if it is skipped or rejected as malformed. */
+  /**
+   * Returns a function that gives the whole row of a record, or undefined if it is skipped or
+   * rejected as malformed.
+   */
   createRowBuilder<R>(fields: RecordFields<R>): (record: R, offset: number) => object | undefined;
 }
 
@@ -42,13 +45,18 @@ interface RecordColumn {
   readonly isInPath: boolean;
   /** False if that value replaces the one in a record. */
   readonly isRead: boolean;
-  /** Returns the value if none is read from a record, or undefined if such a record is malformed. */
+  /**
+   * Returns the value if none is read from a record, or undefined if such a record is malformed.
+   */
   readonly whenAbsent: () => unknown;
 }
 
 /** What `inputOf` gives to a format in place of the schema. */
 export interface ColumnMatcher {
-  /** The columns that the program reads, for checks of a file's header. Rows cannot be built from these alone. */
+  /**
+   * The columns that the program reads, for checks of a file's header. Rows cannot be built from
+   * these alone.
+   */
   readonly selected: readonly Field[];
   /** True with `malformed: 'skip'`. */
   readonly skipsMalformed: boolean;
@@ -58,7 +66,10 @@ export interface ColumnMatcher {
    * @throws `LISPING_E_RECORD` if a required column is neither in the file nor in its path.
    */
   matchFile(input: string, names: readonly string[], context: FormatContext): MatchedFile;
-  /** For a format such as JSON. It must call `reportMissing` for a column that no record has, unless `isInPath`. */
+  /**
+   * For a format such as JSON. It must call `reportMissing` for a column that no record has, unless
+   * `isInPath`.
+   */
   matchRecords(input: string, context: FormatContext): RecordColumn[];
 }
 

@@ -1,5 +1,6 @@
-// Refuses to go by position where a schema has lost its order. JavaScript lists the properties that are array indexes
-// first, in ascending order. So `{ shop, 2026, 2025 }` cannot be told from `{ 2025, 2026, shop }`.
+// Refuses to go by position where a schema has lost its order. JavaScript lists the properties that
+// are array indexes first, in ascending order. So `{ shop, 2026, 2025 }` cannot be told from
+// `{ 2025, 2026, shop }`.
 import { LispingError } from '@lisping/core';
 
 const ARRAY_INDEX_MAX = 2 ** 32 - 2;
@@ -27,7 +28,10 @@ interface PositionalUse {
   readonly alternative: string;
 }
 
-/** @throws `LISPING_E_FORMAT` if the columns, or their `children`, may not be in the order of their declaration. */
+/**
+ * @throws `LISPING_E_FORMAT` if the columns, or their `children`, may not be in the order of their
+ * declaration.
+ */
 export function assertOrderIsKnown(columns: readonly Named[], use: PositionalUse): void {
   for (const { children = [] } of columns) assertOrderIsKnown(children, use);
   const name = findReordered(columns);

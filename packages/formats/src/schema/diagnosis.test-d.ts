@@ -1,5 +1,5 @@
-// The type error for an unknown column type lists the valid types in a literal. This file fails to compile if the
-// literal in `Diagnosis` lacks a type.
+// The type error for an unknown column type lists the valid types in a literal. This file fails to
+// compile if the literal in `Diagnosis` lacks a type.
 import { expectTypeOf } from 'vitest';
 import type { SimpleScalarName } from '../types/declaration.ts';
 import type { DiagnosedSchema } from './schema.ts';

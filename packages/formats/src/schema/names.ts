@@ -22,7 +22,10 @@ export function lookUpName<T>(byName: ReadonlyMap<string, T>, column: ColumnName
   return byName.get(findName([...byName.keys()], column) ?? column.name);
 }
 
-/** Returns true for the columns of an ORC file from Hive 1, which are called `_col0`, `_col1` and so on. */
+/**
+ * Returns true for the columns of an ORC file from Hive 1, which are called `_col0`, `_col1` and so
+ * on.
+ */
 export function areUnnamed(names: readonly string[]): boolean {
   return names.length > 0 && names.every((name) => /^_col\d+$/.test(name));
 }

@@ -10,8 +10,8 @@ import { isRow } from '../types/convert.ts';
 import { overridingTexts, partitionsOf } from './partitions.ts';
 
 /**
- * The `InputFormat.table` of a text format without a schema. An object from `day=1/a.csv` gets `day: '1'`: the added
- * values are strings or null. Records other than objects stay as they are.
+ * The `InputFormat.table` of a text format without a schema. An object from `day=1/a.csv` gets
+ * `day: '1'`: the added values are strings or null. Records other than objects stay as they are.
  */
 export const UNTYPED_TEXT_TABLE: TableInput = {
   forDataset: (format) =>

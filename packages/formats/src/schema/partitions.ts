@@ -1,6 +1,7 @@
 // Hive's `column=value` directories, which hold the columns that a table's files leave out.
 //
-// For example, every row of `sales/day=2026-03-01/part-00000` has that `day`, although the file does not store it.
+// For example, every row of `sales/day=2026-03-01/part-00000` has that `day`, although the file
+// does not store it.
 import {
   describeValue,
   InvalidValueError,
@@ -37,8 +38,9 @@ export interface Partition {
 }
 
 /**
- * Returns the values that the directories of a file, or its lake table, give to columns. If several directories below
- * the input name one column, the outermost counts, so that a directory can be skipped without a look inside.
+ * Returns the values that the directories of a file, or its lake table, give to columns. If several
+ * directories below the input name one column, the outermost counts, so that a directory can be
+ * skipped without a look inside.
  */
 export function partitionsOf(path: string, base?: FileBase): Map<string, Partition> {
   if (base?.table !== undefined) {
@@ -75,7 +77,8 @@ export function overridingTexts({ path, base }: InputDirectory): Map<string, str
 }
 
 /**
- * Returns the values that all rows below a directory share, by column. It leaves out one that does not fit its type.
+ * Returns the values that all rows below a directory share, by column. It leaves out one that does
+ * not fit its type.
  */
 export function typedConstantsBelow(
   columns: readonly (Field & ColumnName)[],
@@ -92,8 +95,8 @@ export function typedConstantsBelow(
 }
 
 /**
- * Converts the minimum and maximum that a lake table records for a file's columns from text to values. It leaves out a
- * range whose type allows no skipping, or whose ends do not fit that type.
+ * Converts the minimum and maximum that a lake table records for a file's columns from text to
+ * values. It leaves out a range whose type allows no skipping, or whose ends do not fit that type.
  */
 export function typedRangesBelow(
   columns: readonly Field[],
@@ -117,7 +120,9 @@ export function parsePartitionValue(column: Field, text: string | null): unknown
   return isScalar(column) ? column.type.fromText(text) : undefined;
 }
 
-/** Returns the column and the value, as text, of a directory. Returns null if it is not a partition. */
+/**
+ * Returns the column and the value, as text, of a directory. Returns null if it is not a partition.
+ */
 export function parsePartitionName(name: string): { column: string; value: string | null } | null {
   const [, column, text] = /^([^=]+)=(.*)$/s.exec(name) ?? [];
   if (column === undefined || text === undefined) return null;
@@ -128,8 +133,8 @@ export function parsePartitionName(name: string): { column: string; value: strin
 }
 
 /**
- * Returns the name that Lisping would give to a directory that another program has written. That may
- * escape other characters, and write a typed value differently, such as `03` or `3.0` for 3.
+ * Returns the name that Lisping would give to a directory that another program has written. That
+ * may escape other characters, and write a typed value differently, such as `03` or `3.0` for 3.
  * `parseUntyped` reads the values of a column whose type is not known.
  */
 export function normalizePartitionName(
@@ -147,7 +152,10 @@ export function normalizePartitionName(
   return nameOf(column, field ? typedText(field.type, typed, column) : untypedText(typed, column));
 }
 
-/** Returns the text that Lisping would write for a directory's value, or undefined if it does not fit its column. */
+/**
+ * Returns the text that Lisping would write for a directory's value, or undefined if it does not
+ * fit its column.
+ */
 export function normalizePartitionValue(text: string, column: PartitionColumn): string | undefined {
   const type = fieldOf(column)?.type ?? STRING;
   const value = type.fromText(text);
@@ -206,7 +214,10 @@ function nameOf(column: string, text: string | null): string {
   return name.replace(/\._COPYING_$/, '._COPYING%5F'); // readers would skip an unfinished upload
 }
 
-/** Returns a value as the name of a directory spells it, before escaping. -0 becomes 0, since they are one key. */
+/**
+ * Returns a value as the name of a directory spells it, before escaping. -0 becomes 0, since they
+ * are one key.
+ */
 function typedText(type: ScalarType, value: unknown, path: string): string {
   if (isDate(value)) return dateText(value);
   const text = type.toText(value === 0 ? 0 : value, path);

@@ -1,5 +1,6 @@
-// Removes the fields of a struct that a program cannot observe, so that a columnar reader need not decode them. For
-// `(row) => row.geo.lat`, the column `geo: { lat, lon, city }` is read as `geo: { lat }`.
+// Removes the fields of a struct that a program cannot observe, so that a columnar reader need not
+// decode them. For `(row) => row.geo.lat`, the column `geo: { lat, lon, city }` is read as
+// `geo: { lat }`.
 import { projectionAt, WHOLE, type Projection } from '@lisping/core';
 import type { Field } from '../types/column-type.ts';
 
@@ -9,7 +10,8 @@ export function pruneFields<F extends Field>(field: F, parent: Projection): F {
   const observed = projectionAt(parent, field.name);
   if (type.kind !== 'struct' || observed === WHOLE) return field;
   const used = type.fields.filter(({ name }) => observed.has(name));
-  // If the program names a field that does not exist, keep all fields so that an error can show them.
+  // If the program names a field that does not exist, keep all fields so that an error can show
+  // them.
   if (used.length < observed.size) return field;
   // One field is needed to tell whether the struct is null.
   const kept = used.length > 0 ? used : type.fields.slice(0, 1);

@@ -15,7 +15,8 @@ import { parsePartitionValue, partitionsOf } from './partitions.ts';
 import type { Column } from './column.ts';
 
 /**
- * Returns the value that the directories of a file give to a column, or undefined if they give none.
+ * Returns the value that the directories of a file give to a column, or undefined if they give
+ * none.
  *
  * @throws `LISPING_E_RECORD` if it does not fit the column.
  */
@@ -62,7 +63,10 @@ export function reportMissing(
   });
 }
 
-/** Returns a remedy if the file has the column under another name, where `optional` would only hide the loss. */
+/**
+ * Returns a remedy if the file has the column under another name, where `optional` would only hide
+ * the loss.
+ */
 function suggestMatch({ name }: Column, found: readonly string[]): string | undefined {
   if (areUnnamed(found))
     return 'Hive matches such columns by position. Read the table with hive().';
@@ -104,7 +108,9 @@ export function missingColumnError(
   return new LispingError('LISPING_E_RECORD', `${file} has no column "${name}"`, { hint });
 }
 
-/** Ends the conversion of a row. The reader catches it, and reports the record with `mismatchOf`. */
+/**
+ * Ends the conversion of a row. The reader catches it, and reports the record with `mismatchOf`.
+ */
 export class MismatchError extends Error {
   readonly field: Field;
   readonly value: unknown;
@@ -120,7 +126,10 @@ export function refuseRead(field: Field, value: unknown): never {
   throw new MismatchError(field, value);
 }
 
-/** Describes a record with a value that does not fit its column. `value` is undefined if it is missing. */
+/**
+ * Describes a record with a value that does not fit its column. `value` is undefined if it is
+ * missing.
+ */
 export function mismatchOf(
   column: Field,
   value: unknown,

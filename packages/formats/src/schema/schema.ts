@@ -30,8 +30,8 @@ import type { OutputColumns } from './write-row.ts';
  * The columns that a job reads or writes, in this order, with their types. A `?` allows null. Other
  * columns are skipped in the input, and are an error in the output.
  *
- * A `column=value` directory below the input path gives the value of its column, even if the file has
- * one. Such a directory in the input path itself only fills a column that the file lacks.
+ * A `column=value` directory below the input path gives the value of its column, even if the file
+ * has one. Such a directory in the input path itself only fills a column that the file lacks.
  *
  * @example
  * const schema = { day: 'day', shop: 'string?', amount: 'decimal(15,2)' } satisfies Schema;
@@ -52,7 +52,9 @@ export type Table<S extends Schema> = InputFormat<RowOf<S>> &
   OutputFormat<RowOf<S>> &
   ColumnsOfSchema<keyof S>;
 
-/** A schema in which the type of each invalid column is replaced by a text that names the mistake. */
+/**
+ * A schema in which the type of each invalid column is replaced by a text that names the mistake.
+ */
 export type DiagnosedSchema<S> = {
   readonly [C in keyof S]: S[C] extends Declaration ? S[C] : Diagnosis<C & string, S[C]>;
 };
@@ -113,8 +115,9 @@ export function tableOf(
 }
 
 /**
- * The input half of `tableOf`. It promises the optimizer that rows have exactly the selected columns, with the values of
- * their partition, so `reader` must build them as its matcher says. `schema` has the columns before any `select`.
+ * The input half of `tableOf`. It promises the optimizer that rows have exactly the selected
+ * columns, with the values of their partition, so `reader` must build them as its matcher says.
+ * `schema` has the columns before any `select`.
  */
 export function inputOf(
   format: string,
@@ -139,8 +142,8 @@ export function inputOf(
       const selected = names.map((name) => pruneFields(find(name), observed));
       return inputOf(format, selected, reader, options, schema);
     },
-    // With `malformed: 'skip'`, a bad value in any column that is read removes its record. Reading fewer columns could
-    // then change the rows, so none may be pruned.
+    // With `malformed: 'skip'`, a bad value in any column that is read removes its record. Reading
+    // fewer columns could then change the rows, so none may be pruned.
     prunable: skips ? undefined : columns.map(({ name }) => name),
     columnNames: columns.map(({ name }) => name),
     typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
@@ -192,7 +195,9 @@ function openNumbered(
   return parser;
 }
 
-/** For a user's copy of a format with another parser, whose rows may have any columns and values. */
+/**
+ * For a user's copy of a format with another parser, whose rows may have any columns and values.
+ */
 const OPAQUE_TABLE: TableInput = {
   forDataset: (input) => input,
   select: null,

@@ -1,12 +1,16 @@
-// Skips a file whose partition the task rejects, as a join does if its other side lacks the partition's value (ADR 102).
+// Skips a file whose partition the task rejects, as a join does if its other side lacks the
+// partition's value (ADR 102).
 //
-// The file's rows still count as input, so that no counter depends on the strategy of a join. So the file is read
-// without any column. Parquet and ORC then need only the footer, and other formats only find the records.
+// The file's rows still count as input, so that no counter depends on the strategy of a join. So
+// the file is read without any column. Parquet and ORC then need only the footer, and other formats
+// only find the records.
 import { withOverrides, type FormatContext, type OnRecord, type RecordParser } from '@lisping/core';
 
 type OpenParser = (emit: OnRecord<unknown>, context: FormatContext) => RecordParser;
 
-/** Returns a parser that only counts the rows of a file, or null if the task may need some of them. */
+/**
+ * Returns a parser that only counts the rows of a file, or null if the task may need some of them.
+ */
 export function openIfSkipped(
   openWithoutColumns: OpenParser,
   emit: OnRecord<unknown>,

@@ -1,4 +1,5 @@
-// The `unknown` option, which decides whether a record may have a column or a field that its schema lacks.
+// The `unknown` option, which decides whether a record may have a column or a field that its schema
+// lacks.
 import { shorten } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
 import { assertChoice, optionError } from '../options.ts';
@@ -6,13 +7,17 @@ import { assertChoice, optionError } from '../options.ts';
 /** The option of the text formats that have a schema. */
 export interface UnknownOption {
   /**
-   * What to do with a column, or a field of a struct, that the schema lacks. With `'fail'`, its record is malformed,
-   * even if the value is null. It needs a `schema`, and has no effect on output. [default: `'ignore'`]
+   * What to do with a column, or a field of a struct, that the schema lacks. With `'fail'`, its
+   * record is malformed, even if the value is null. It needs a `schema`, and has no effect on
+   * output. [default: `'ignore'`]
    */
   readonly unknown?: 'ignore' | 'fail';
 }
 
-/** Returns true for `unknown: 'fail'`. @throws `LISPING_E_FORMAT` if the option is invalid, or lacks a schema. */
+/**
+ * Returns true for `unknown: 'fail'`. @throws `LISPING_E_FORMAT` if the option is invalid, or lacks
+ * a schema.
+ */
 export function refusesUnknown(
   format: string,
   { unknown = 'ignore', schema }: UnknownOption & { readonly schema?: unknown },

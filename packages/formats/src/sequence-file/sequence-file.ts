@@ -1,4 +1,5 @@
-// The input format for Hadoop's SequenceFiles, version 6, as the Javadoc of that class specifies them.
+// The input format for Hadoop's SequenceFiles, version 6, as the Javadoc of that class specifies
+// them.
 import type { InputFormat } from '@lisping/core';
 import { Cursor } from '../binary/cursor.ts';
 import {
@@ -54,12 +55,12 @@ interface Header {
 }
 
 /**
- * Reads Hadoop's SequenceFiles. A record is `[key, value]`. Files are split at their sync markers, and
- * may have record or block compression with deflate, gzip, bzip2, Snappy or zstd.
+ * Reads Hadoop's SequenceFiles. A record is `[key, value]`. Files are split at their sync markers,
+ * and may have record or block compression with deflate, gzip, bzip2, Snappy or zstd.
  *
  * Text is a string, BytesWritable a `Uint8Array`, NullWritable null, and BooleanWritable a boolean.
- * LongWritable and VLongWritable are bigints, and the other numeric Writables are numbers. Any other
- * class, or a corrupt file, fails the job with `LISPING_E_INPUT_READ`.
+ * LongWritable and VLongWritable are bigints, and the other numeric Writables are numbers. Any
+ * other class, or a corrupt file, fails the job with `LISPING_E_INPUT_READ`.
  *
  * @typeParam K - The type of the keys. Like `V`, it is not checked at run time.
  * @example
@@ -148,7 +149,9 @@ function vInt(cursor: Cursor): number {
   return value;
 }
 
-/** WritableUtils.readVLong: the first byte is a small value, or else gives the sign and the length. */
+/**
+ * WritableUtils.readVLong: the first byte is a small value, or else gives the sign and the length.
+ */
 function vLong(cursor: Cursor): bigint {
   const first = cursor.take(1).readInt8();
   if (first >= -112) return BigInt(first);

@@ -12,7 +12,10 @@ import {
   type SimpleScalarName,
 } from '../types/declaration.ts';
 
-/** The types that a lake table stores as another type. It has one type for integers of 64 bits, one for instants, and one for text. */
+/**
+ * The types that a lake table stores as another type. It has one type for integers of 64 bits, one
+ * for instants, and one for text.
+ */
 type AliasName = 'int' | 'date' | 'json';
 
 /** The scalar types, other than decimals, that both schemas and lake tables have. */
@@ -54,7 +57,10 @@ export function toTableColumn(name: string, declaration: unknown): TableColumn {
   return convert(parseColumn(name, declaration, invalid));
 }
 
-/** Returns the declaration with which a schema reads a column of a table, or null if no type holds its values. */
+/**
+ * Returns the declaration with which a schema reads a column of a table, or null if no type holds
+ * its values.
+ */
 export function toDeclaration(column: TableColumn): Declaration | null {
   const declared = declareType(column);
   return declared === null ? null : orNull(declared, column.isNullable);

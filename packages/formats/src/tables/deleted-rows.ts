@@ -1,13 +1,17 @@
-// The positions of a file's deleted rows, in the compact text in which they reach a task. The text is Base64 of varints:
-// the length of a gap, the length of a run of deleted rows, the next gap, and so on. A few bytes can stand for billions
-// of rows, so nothing here expands a run into its positions.
+// The positions of a file's deleted rows, in the compact text in which they reach a task. The text
+// is Base64 of varints: the length of a gap, the length of a run of deleted rows, the next gap, and
+// so on. A few bytes can stand for billions of rows, so nothing here expands a run into its
+// positions.
 //
 // For example, the deleted rows 3, 4, 5 and 9 are the varints 3, 3, 3, 1.
 
 const VARINT_BASE = 128;
 const VARINT_BYTES_MAX = 8;
 
-/** The rows from `start` up to, but not including, `end`. Positions count from the start of the file. */
+/**
+ * The rows from `start` up to, but not including, `end`. Positions count from the start of the
+ * file.
+ */
 interface Run {
   readonly start: number;
   readonly end: number;
@@ -22,7 +26,9 @@ export class DeletedRowsEncoder {
   #start = 0;
   #end = 0;
 
-  /** Adds the rows from `start` to before `end`. Runs must be added in the order of their starts. */
+  /**
+   * Adds the rows from `start` to before `end`. Runs must be added in the order of their starts.
+   */
   add(start: number, end: number): void {
     if (start > this.#end) {
       this.#writeRun();
@@ -97,7 +103,10 @@ function* decodeRuns(encoded: string): Generator<Run, undefined> {
   }
 }
 
-/** Decodes the text for one row group at a time. For groups in ascending order, it decodes each run once. */
+/**
+ * Decodes the text for one row group at a time. For groups in ascending order, it decodes each run
+ * once.
+ */
 export class DeletedRows {
   readonly #encoded: string;
   #runs: Iterator<Run, undefined> | undefined;
@@ -110,7 +119,10 @@ export class DeletedRows {
     this.#encoded = encoded;
   }
 
-  /** Returns 1 for each deleted row among the `count` rows from `first` on, or null if none of them is deleted. */
+  /**
+   * Returns 1 for each deleted row among the `count` rows from `first` on, or null if none of them
+   * is deleted.
+   */
   maskOf(first: number, count: number): Uint8Array | null {
     if (this.#runs === undefined || first < this.#position) {
       this.#runs = decodeRuns(this.#encoded);

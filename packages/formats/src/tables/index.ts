@@ -1,4 +1,5 @@
-// The exports of @lisping/formats/tables: what the table formats need to know about types and Parquet files.
+// The exports of @lisping/formats/tables: what the table formats need to know about types and
+// Parquet files.
 export { Cursor } from '../binary/cursor.ts';
 export { timestampText } from '../binary/exact-values.ts';
 export { createLengthEnforcer } from '../hive/string-lengths.ts';

@@ -12,7 +12,10 @@ export interface FileStatistics {
 
 export interface ColumnStatistics {
   readonly nulls: number;
-  /** The least and the greatest value as they are stored, in days or microseconds. Null if all values are null. */
+  /**
+   * The least and the greatest value as they are stored, in days or microseconds. Null if all
+   * values are null.
+   */
   readonly bounds: { readonly min: bigint; readonly max: bigint } | null;
 }
 

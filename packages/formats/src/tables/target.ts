@@ -12,7 +12,10 @@ import type { OutputColumns } from '../schema/write-row.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 import { DATE, TIMESTAMP } from '../types/times.ts';
 
-/** The type `date`, stored in microseconds, because a lake table has no type for instants in milliseconds. */
+/**
+ * The type `date`, stored in microseconds, because a lake table has no type for instants in
+ * milliseconds.
+ */
 const DATE_IN_MICROSECONDS: ScalarType<Date> = {
   ...DATE,
   parquet: {
@@ -35,7 +38,10 @@ const LAKE_RULES: FitRules = {
   orderFields: (fields) => fields,
 };
 
-/** Returns the columns that a table's files hold, with its field ids. The committer has checked their types. */
+/**
+ * Returns the columns that a table's files hold, with its field ids. The committer has checked
+ * their types.
+ */
 export function fitToTable(fields: readonly Field[], { columns }: TableTarget): OutputColumns {
   const isStored = ({ name }: Field): boolean => columns.some((column) => column.name === name);
   return {
@@ -44,7 +50,10 @@ export function fitToTable(fields: readonly Field[], { columns }: TableTarget): 
   };
 }
 
-/** Fits a field to its column. The parts of a list or a map have the same names in a schema and in a table. */
+/**
+ * Fits a field to its column. The parts of a list or a map have the same names in a schema and in a
+ * table.
+ */
 export function fitField(field: Field, columns: readonly TableColumn[], rules: FitRules): Field {
   const column = rules.findColumn(columns, field.name);
   assert(column !== undefined, 'the table has every field that is written');
@@ -66,7 +75,10 @@ export function fitField(field: Field, columns: readonly TableColumn[], rules: F
 /** How much of a time's text in ISO 8601 names each period. */
 const PERIOD_LENGTHS = { year: 4, month: 7, day: 10, hour: 13 } as const;
 
-/** Returns the period of a time as Iceberg spells it: `2026`, `2026-03`, `2026-03-02` or `2026-03-02-08`. */
+/**
+ * Returns the period of a time as Iceberg spells it: `2026`, `2026-03`, `2026-03-02` or
+ * `2026-03-02-08`.
+ */
 export function periodOf(time: string, transform: Exclude<PartitionTransform, 'identity'>): string {
   return time.slice(0, PERIOD_LENGTHS[transform]).replace('T', '-');
 }
@@ -80,8 +92,9 @@ interface Partitioner {
 }
 
 /**
- * `type` is that of the field's column in the program's schema. A lake table's directories are ASCII, since Spark's
- * VACUUM takes a live file for an orphan, and deletes it, if its path in a Delta Lake log has escaped UTF-8.
+ * `type` is that of the field's column in the program's schema. A lake table's directories are
+ * ASCII, since Spark's VACUUM takes a live file for an orphan, and deletes it, if its path in a
+ * Delta Lake log has escaped UTF-8.
  */
 export function partitionerOf(
   { name, transform }: PartitionField,

@@ -4,8 +4,8 @@ import type { Encoding } from './encodings.ts';
 import { assertText, HEAD_BYTES } from './signatures.ts';
 
 /**
- * How much of Hadoop Streaming's `offset TAB line LF` input covers the first `HEAD_BYTES` of a file. At worst every
- * line is empty, and its one byte becomes up to six.
+ * How much of Hadoop Streaming's `offset TAB line LF` input covers the first `HEAD_BYTES` of a
+ * file. At worst every line is empty, and its one byte becomes up to six.
  */
 const NUMBERED_HEAD_BYTES = 6 * HEAD_BYTES;
 const BOM = '\xef\xbb\xbf';

@@ -11,7 +11,9 @@ export function isInvalid(
   return context.encoding !== undefined || !isValidUtf8(bytes, start, end);
 }
 
-/** Counts and warns about a line or file with invalid bytes. `offset` locates them, or their line. */
+/**
+ * Counts and warns about a line or file with invalid bytes. `offset` locates them, or their line.
+ */
 export function reportInvalidText(
   context: FormatContext,
   unit: 'lines' | 'files',

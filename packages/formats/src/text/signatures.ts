@@ -109,7 +109,10 @@ export function looksLikeUtf8(head: string): boolean {
   return describeNonText(head) === undefined;
 }
 
-/** Says what a file is if it is not text in UTF-8, as in `an ORC file`. `head` is its start, as Latin-1. */
+/**
+ * Says what a file is if it is not text in UTF-8, as in `an ORC file`. `head` is its start, as
+ * Latin-1.
+ */
 export function describeNonText(head: string): string | undefined {
   const encoding = encodingOf(head) ?? 'utf-8';
   const [, binary] = BINARY.find(([pattern]) => pattern.test(head)) ?? [];

@@ -34,7 +34,9 @@ function decoded<R>(
   }));
 }
 
-/** Converts each file to UTF-8 for the parser. As after decompression, offsets refer to the result. */
+/**
+ * Converts each file to UTF-8 for the parser. As after decompression, offsets refer to the result.
+ */
 function transcoded<R>(format: InputFormat<R>, encoding: Encoding): InputFormat<R> {
   return {
     name: format.name,

@@ -1,9 +1,10 @@
-// Converts between Gregorian dates and days since 1970-01-01, as `days_from_civil` and `civil_from_days` do in Howard
-// Hinnant, chrono-Compatible Low-Level Date Algorithms.
+// Converts between Gregorian dates and days since 1970-01-01, as `days_from_civil` and
+// `civil_from_days` do in Howard Hinnant, chrono-Compatible Low-Level Date Algorithms.
 //
-// The formulas let a year start in March, so that a leap day is its last day. Every five months from March then have
-// 153 days, and every 400 years (an era) have 146,097. `| 0` is the fast way to round a quotient down, but is right only
-// for positive numbers. So the years are counted from an origin that lies before any year of six digits.
+// The formulas let a year start in March, so that a leap day is its last day. Every five months
+// from March then have 153 days, and every 400 years (an era) have 146,097. `| 0` is the fast way
+// to round a quotient down, but is right only for positive numbers. So the years are counted from
+// an origin that lies before any year of six digits.
 
 const ERA_YEARS = 400;
 const ERA_DAYS = 146_097;
@@ -13,7 +14,9 @@ const ORIGIN_YEAR = -ERAS_BEFORE_YEAR_0 * ERA_YEARS;
 const DAYS_BEFORE_1970 = ERAS_BEFORE_YEAR_0 * ERA_DAYS + 719_468;
 const DAYS_IN_MONTH = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
-/** Returns the days from 1970-01-01 to a date, or NaN if there is no such date. January is month 1. */
+/**
+ * Returns the days from 1970-01-01 to a date, or NaN if there is no such date. January is month 1.
+ */
 export function daysSince1970(year: number, month: number, day: number): number {
   if (day < 1 || day > daysInMonth(year, month)) return Number.NaN;
   const years = (month > 2 ? year : year - 1) - ORIGIN_YEAR;

@@ -1,6 +1,6 @@
-// Reads the usual spellings of times and decimals straight from the bytes of CSV or the code units of JSON. That is
-// several times faster than creating a string and parsing it. Each function declines what it does not know, and the
-// type's `fromText` then reads the value or reports it.
+// Reads the usual spellings of times and decimals straight from the bytes of CSV or the code units
+// of JSON. That is several times faster than creating a string and parsing it. Each function
+// declines what it does not know, and the type's `fromText` then reads the value or reports it.
 import { fromUnscaled, type Decimal } from '@lisping/core';
 import { daysSince1970 } from './calendar.ts';
 import type { CodeUnits } from './column-type.ts';
@@ -37,8 +37,8 @@ export function readDecimal(units: CodeUnits, start: number, end: number): Decim
 }
 
 /**
- * Reads `YYYY-MM-DDTHH:MM:SS[.ffffff][ZONE]`, also with a space for the `T`. Returns the microseconds since 1970, or NaN
- * to decline.
+ * Reads `YYYY-MM-DDTHH:MM:SS[.ffffff][ZONE]`, also with a space for the `T`. Returns the
+ * microseconds since 1970, or NaN to decline.
  */
 export function readMicroseconds(
   units: CodeUnits,

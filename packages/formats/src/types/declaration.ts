@@ -40,8 +40,8 @@ export type SimpleScalarName = keyof ScalarValues;
 export type ScalarName = keyof ScalarValues | `decimal(${number},${number})`;
 
 /**
- * The type of a column: the name of a scalar type, `[item]` for a list, an object for a struct, or the
- * result of `mapOf` or `nullable`. A `?` after a name allows null.
+ * The type of a column: the name of a scalar type, `[item]` for a list, an object for a struct, or
+ * the result of `mapOf` or `nullable`. A `?` after a name allows null.
  *
  * @example
  * const stops = [{ name: 'string', fare: 'decimal(6,2)?' }] as const satisfies Declaration;
@@ -113,12 +113,16 @@ const SCALARS: { readonly [Name in keyof ScalarValues]: ScalarType<ScalarValues[
 };
 
 export const SCALAR_NAMES: readonly string[] = Object.keys(SCALARS);
-/** The deepest nesting of a column. A list or a map takes two levels in Parquet, whose readers stop at 255. */
+/**
+ * The deepest nesting of a column. A list or a map takes two levels in Parquet, whose readers stop
+ * at 255.
+ */
 const DEPTH_MAX = 100;
 
 /**
- * Returns a map from the name of a type to one of its properties. The record must name every type, so the compiler
- * reports each call when a type is added. A type whose entry is null lacks the property, and is not in the map.
+ * Returns a map from the name of a type to one of its properties. The record must name every type,
+ * so the compiler reports each call when a type is added. A type whose entry is null lacks the
+ * property, and is not in the map.
  */
 export function byTypeName<Name extends SimpleScalarName, Property>(
   properties: Readonly<Record<Name, Property | null>>,
@@ -148,7 +152,9 @@ function scalarTypeOf(name: string): ScalarType | undefined {
   return isValidDecimalType(precision, scale) ? decimalType(precision, scale) : undefined;
 }
 
-/** Parses the declaration of a column. `invalid` gets a clause that names the path and the problem. */
+/**
+ * Parses the declaration of a column. `invalid` gets a clause that names the path and the problem.
+ */
 export function parseColumn(
   column: string,
   declaration: unknown,

@@ -1,11 +1,15 @@
 // Variants of the types that round, for a run that reads a table and replaces its files.
 //
-// `date` reads 08:30:00.123456 as 08:30:00.123. That is harmless while the file stays. But a run that erases one row
-// writes all others back, and their microseconds would be gone for good. So there, such a value fails the run.
+// `date` reads 08:30:00.123456 as 08:30:00.123. That is harmless while the file stays. But a run
+// that erases one row writes all others back, and their microseconds would be gone for good. So
+// there, such a value fails the run.
 import { LispingError, parseDecimal } from '@lisping/core';
 import { mapLeaves, type Field, type ScalarType } from './column-type.ts';
 
-/** Returns a field whose values are read as usual, except that one which would be rounded throws `roundingError`. */
+/**
+ * Returns a field whose values are read as usual, except that one which would be rounded throws
+ * `roundingError`.
+ */
 export function withoutRounding<F extends Field>(field: F, file: string): F {
   return mapLeaves(field, ({ type, path }): ScalarType => {
     const { rounding } = type;
@@ -35,7 +39,9 @@ export function withoutRounding<F extends Field>(field: F, file: string): F {
   });
 }
 
-/** Unlike a malformed record, this error cannot be skipped or rejected, which would delete the row. */
+/**
+ * Unlike a malformed record, this error cannot be skipped or rejected, which would delete the row.
+ */
 export function roundingError(file: string, value: string, remedy: string): LispingError {
   const message = `The run replaces ${file}, and would round its value ${value}`;
   return new LispingError('LISPING_E_TABLE_MISMATCH', message, {

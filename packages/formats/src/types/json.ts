@@ -1,4 +1,5 @@
-// The type `json`, whose values are the texts of JSON values of any shape. Formats other than JSON store a string.
+// The type `json`, whose values are the texts of JSON values of any shape. Formats other than JSON
+// store a string.
 import { parseJson } from '@lisping/core';
 import type { ScalarType } from './column-type.ts';
 import { STRING } from './strings.ts';

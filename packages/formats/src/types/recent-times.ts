@@ -1,7 +1,8 @@
 // Saves parsing a time that a reader has just printed.
 //
-// A `timestamp` in a row is text, but Parquet stores a number. Most rows are written right after they were read, so the
-// reader leaves the number here, and the writer finds it by the text. A miss costs only the parsing.
+// A `timestamp` in a row is text, but Parquet stores a number. Most rows are written right after
+// they were read, so the reader leaves the number here, and the writer finds it by the text. A miss
+// costs only the parsing.
 
 const SLOTS = 256;
 const LAST_DIGIT_OF_DAY = 'YYYY-MM-D'.length;

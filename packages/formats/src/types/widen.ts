@@ -1,12 +1,16 @@
-// Finds wider types for a number that does not fit its column, so that the hint of the error can name one. For example,
-// 3000000000 in an `int32` column needs `int`, and 1.234 in a `decimal(6,2)` column needs `decimal(38,3)`.
+// Finds wider types for a number that does not fit its column, so that the hint of the error can
+// name one. For example, 3000000000 in an `int32` column needs `int`, and 1.234 in a `decimal(6,2)`
+// column needs `decimal(38,3)`.
 import { digitsOf, type Decimal } from '@lisping/core';
 import type { ColumnType, ScalarType } from './column-type.ts';
 import { decimalType, isValidDecimalType, PORTABLE_PRECISION } from './decimal.ts';
 import { byTypeName, type SimpleScalarName } from './declaration.ts';
 import { BIGINT, INT, NUMBER } from './numbers.ts';
 
-/** The types, other than decimals, that hold every value of a type, narrowest first. Null if the type is not numeric. */
+/**
+ * The types, other than decimals, that hold every value of a type, narrowest first. Null if the
+ * type is not numeric.
+ */
 const WIDER_TYPES = byTypeName<SimpleScalarName, readonly ScalarType[]>({
   int32: [INT, BIGINT, NUMBER],
   int: [BIGINT, NUMBER],
@@ -23,7 +27,10 @@ const WIDER_TYPES = byTypeName<SimpleScalarName, readonly ScalarType[]>({
   datetime: null,
 });
 
-/** Returns true for a numeric type. The variants from `exact.ts` are excluded, since they have hints of their own. */
+/**
+ * Returns true for a numeric type. The variants from `exact.ts` are excluded, since they have hints
+ * of their own.
+ */
 export function canWiden(type: ColumnType): boolean {
   if (type.kind !== 'scalar' || type.refusesRounding) return false;
   return WIDER_TYPES.has(type.name) || type.json === 'decimal';
@@ -35,9 +42,9 @@ export function widerTypesOf(type: ColumnType): readonly ScalarType[] {
 }
 
 /**
- * Returns a decimal type that holds `value` and has at least the scale of `type`, or undefined if there is none. It gives
- * up digits before the point rather than exceed 38, which other tools misread. The scale never shrinks, nor does the
- * precision, so two hints cannot lead to each other.
+ * Returns a decimal type that holds `value` and has at least the scale of `type`, or undefined if
+ * there is none. It gives up digits before the point rather than exceed 38, which other tools
+ * misread. The scale never shrinks, nor does the precision, so two hints cannot lead to each other.
  */
 export function widenDecimal(type: ColumnType, value: Decimal): ScalarType | undefined {
   const { precision = 0, scale = 0 } = type.kind === 'scalar' ? type.parquet.element : {};

@@ -13,7 +13,9 @@ import { orNull, type Declaration, type ScalarName } from '../../src/types/decla
 interface RandomType {
   readonly declared: Declaration;
   readonly values: fc.Arbitrary<unknown>;
-  /** Declarations that mostly equal `declared`, as of a schema that does not quite match its file. */
+  /**
+   * Declarations that mostly equal `declared`, as of a schema that does not quite match its file.
+   */
   readonly variants: fc.Arbitrary<Declaration>;
 }
 

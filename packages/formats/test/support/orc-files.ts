@@ -36,7 +36,10 @@ const STREAM_KIND = { present: 0, data: 1, length: 2, secondary: 5 };
 export interface Forgery {
   readonly types: readonly Fields[];
   readonly rows?: number;
-  /** The streams of the first type, in hexadecimal. Integers have version 1 of the run-length encoding. */
+  /**
+   * The streams of the first type, in hexadecimal. Integers have version 1 of the run-length
+   * encoding.
+   */
   readonly streams?: readonly (readonly [keyof typeof STREAM_KIND, string])[];
   readonly stripeFooter?: Fields;
   readonly footer?: Fields;
@@ -72,7 +75,10 @@ function assembleFile(stripes: readonly Uint8Array[], footer: Uint8Array): Buffe
   return Buffer.concat([Buffer.from('ORC'), ...stripes, ...tail]);
 }
 
-/** Builds a file with a stripe for each row. Integers must be from 0 to 63, and strings shorter than 128 bytes. */
+/**
+ * Builds a file with a stripe for each row. Integers must be from 0 to 63, and strings shorter than
+ * 128 bytes.
+ */
 export function writeOrc(
   columns: Readonly<Record<string, 'int' | 'string'>>,
   rows: readonly (readonly (string | number | null)[])[],

@@ -1,4 +1,5 @@
-// Every format that takes a schema, with a writer of small files. contract.test.ts runs on each entry.
+// Every format that takes a schema, with a writer of small files. contract.test.ts runs on each
+// entry.
 import type { InputFormat, OutputFormat } from '@lisping/core';
 import { PbfWriter } from 'pbf';
 import { parquetFile } from '../../../dataset/test/support/parquet-file.ts';
@@ -7,7 +8,10 @@ import type { MalformedOption } from '../../src/malformed.ts';
 import type { SchemaOptions } from '../../src/schema/schema.ts';
 import { writeOrc } from './orc-files.ts';
 
-/** The content of a file. Any value may be null. A string has 1 to 30 characters, and no space, quote or comma. */
+/**
+ * The content of a file. Any value may be null. A string has 1 to 30 characters, and no space,
+ * quote or comma.
+ */
 export interface Content {
   readonly columns: Readonly<Record<string, 'int' | 'string'>>;
   /** The values of each row, in the order of `columns`. */
@@ -17,14 +21,23 @@ export interface Content {
 export type Options = SchemaOptions & MalformedOption;
 
 interface SchemaFormat {
-  /** Passes all `options` to the format. `names` are the columns of the file, for a format whose options list them. */
+  /**
+   * Passes all `options` to the format. `names` are the columns of the file, for a format whose
+   * options list them.
+   */
   readonly create: (
     options: Options,
     names: readonly string[],
   ) => InputFormat<unknown> & Partial<OutputFormat<never>>;
-  /** Returns a file. If the format has blocks, each should have only a few rows, so that the file can be split. */
+  /**
+   * Returns a file. If the format has blocks, each should have only a few rows, so that the file
+   * can be split.
+   */
   readonly write: (content: Content) => string | Uint8Array;
-  /** True if the schema gives the positions of the columns. A file then has exactly those that its path lacks. */
+  /**
+   * True if the schema gives the positions of the columns. A file then has exactly those that its
+   * path lacks.
+   */
   readonly isPositional?: true;
 }
 

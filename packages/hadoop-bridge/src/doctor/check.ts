@@ -32,8 +32,8 @@ export interface CheckRunner {
 }
 
 /**
- * The name of the Kerberos check. That check sends no request of its own, and is reported when a server first asks
- * another check for a ticket.
+ * The name of the Kerberos check. That check sends no request of its own, and is reported when a
+ * server first asks another check for a ticket.
  */
 export const KERBEROS = 'kerberos';
 

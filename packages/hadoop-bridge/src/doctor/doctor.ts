@@ -1,5 +1,5 @@
-// Implements `lisping doctor`. Checks the addresses, permissions and programs that a job needs on a cluster, and
-// removes the files that it creates along the way.
+// Implements `lisping doctor`. Checks the addresses, permissions and programs that a job needs on a
+// cluster, and removes the files that it creates along the way.
 import { randomBytes } from 'node:crypto';
 import { LispingError } from '@lisping/core';
 import {
@@ -94,7 +94,9 @@ class Doctor {
   /** The ResourceManagers' web URLs, separated by commas. */
   readonly #url: string | null;
   #trial: Trial | null = null;
-  /** Whether the ResourceManager was asked for its nodes. The `hadoop` command works without that. */
+  /**
+   * Whether the ResourceManager was asked for its nodes. The `hadoop` command works without that.
+   */
   #hasCheckedNodes = false;
   #isStopped = false;
   #mayHaveFiles = false;
@@ -260,6 +262,9 @@ class Doctor {
   }
 }
 
-/** The name of the check that runs the trial job: one task, which shows that the cluster's machines can run Node. */
+/**
+ * The name of the check that runs the trial job: one task, which shows that the cluster's machines
+ * can run Node.
+ */
 const TRIAL = 'node-on-cluster';
 const HDFS_CHECKS = ['namenode', 'permissions', 'datanode', TRIAL];

@@ -53,8 +53,8 @@ export async function checkWritable(hdfs: Hdfs, directory: string): Promise<void
 }
 
 /**
- * Adds a hint to a permission error if `directory` does not exist. A new user often has no home directory and no
- * permission to create one.
+ * Adds a hint to a permission error if `directory` does not exist. A new user often has no home
+ * directory and no permission to create one.
  */
 function denied(error: LispingError, directory: string, existing: string): LispingError {
   const hint =

@@ -1,4 +1,5 @@
-// The job that `lisping doctor` submits to test a cluster: one map task that reports its Node version and host name.
+// The job that `lisping doctor` submits to test a cluster: one map task that reports its Node
+// version and host name.
 import { hostname } from 'node:os';
 import { job, type AnyJob } from '@lisping/core';
 

@@ -47,7 +47,8 @@ export async function startTrial(
     ...settings,
     outline: outlineProgram(compiled),
     connect: (files) => programOf(compiled, files),
-    bundle: await bundleForHadoop({ file, jobApi: pathToFileURL(file).href }), // any module, since the job does not import 'lisping'
+    // Any module, since the job does not import 'lisping'.
+    bundle: await bundleForHadoop({ file, jobApi: pathToFileURL(file).href }),
     inputs: [],
     output: toLocation(`${directory}/trial-${randomBytes(4).toString('hex')}`),
     settings: resolveSettings({ splitBytes: 1 }),

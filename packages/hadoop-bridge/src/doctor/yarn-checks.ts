@@ -70,8 +70,8 @@ export async function checkNodes(yarn: ResourceManager): Promise<Finding> {
 }
 
 /**
- * Checks that the history server answers, and warns if it does not. Jobs run without a history server, but Lisping cannot
- * get their counters or diagnose failures.
+ * Checks that the history server answers, and warns if it does not. Jobs run without a history
+ * server, but Lisping cannot get their counters or diagnose failures.
  */
 export async function checkHistoryServer(historyServer: Service): Promise<Finding> {
   const { url } = historyServer;
@@ -94,8 +94,8 @@ export async function checkHistoryServer(historyServer: Service): Promise<Findin
 }
 
 /**
- * Throws for HTTP 401. `request` has already answered any Kerberos challenge, so the server wants another kind of
- * login.
+ * Throws for HTTP 401. `request` has already answered any Kerberos challenge, so the server wants
+ * another kind of login.
  */
 function assertAuthenticated({ name, url }: Service, response: RestResponse): void {
   if (response.status !== 401) return;

@@ -1,5 +1,6 @@
-// Bundles a job with child.ts, the program that Hadoop Streaming starts for each task, so that one file serves as both
-// mapper and reducer. The file has the job's module as a string, which the task loads apart from Lisping's own code.
+// Bundles a job with child.ts, the program that Hadoop Streaming starts for each task, so that one
+// file serves as both mapper and reducer. The file has the job's module as a string, which the task
+// loads apart from Lisping's own code.
 import { fileURLToPath } from 'node:url';
 import {
   buildHostBundle,
@@ -46,7 +47,10 @@ await runChild(${JOB_CODE}, api);`;
 
 let hdfsAccess: Uint8Array | undefined;
 
-/** Bundles hdfs-access.ts, for the passes whose tasks read or write HDFS themselves. It has no job, so a process builds it once. */
+/**
+ * Bundles hdfs-access.ts, for the passes whose tasks read or write HDFS themselves. It has no job,
+ * so a process builds it once.
+ */
 export async function bundleHdfsAccess(): Promise<Uint8Array> {
   const file = siblingPath('hdfs-access');
   const entry = `export * from ${JSON.stringify(file)};`;

@@ -37,8 +37,8 @@ export function taskEnvironment(
 }
 
 /**
- * Returns the directory of an attempt below the job's `output`. Only its end comes from the JVM, which replaces the
- * characters of a variable that its encoding lacks.
+ * Returns the directory of an attempt below the job's `output`. Only its end comes from the JVM,
+ * which replaces the characters of a variable that its encoding lacks.
  */
 export function attemptDirectory(
   { outputDirectory }: TaskEnvironment,

@@ -1,6 +1,6 @@
-// Lets a task read its split from HDFS or S3 and write its files there, where Streaming's lines cannot
-// carry them (ADR 48). It is a bundle of its own, which only such passes ship and import. Tasks are
-// synchronous, so the same bundle also runs as a thread that does the reading.
+// Lets a task read its split from HDFS or S3 and write its files there, where Streaming's lines
+// cannot carry them (ADR 48). It is a bundle of its own, which only such passes ship and import.
+// Tasks are synchronous, so the same bundle also runs as a thread that does the reading.
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
@@ -122,7 +122,10 @@ export async function uploadPart(options: AccessOptions, upload: Upload): Promis
   });
 }
 
-/** Uploads the pairs that a task has captured for `final`. Hadoop commits them together with the attempt's part. */
+/**
+ * Uploads the pairs that a task has captured for `final`. Hadoop commits them together with the
+ * attempt's part.
+ */
 export function uploadResults(
   options: AccessOptions,
   upload: Pick<Upload, 'path' | 'task' | 'directory'>,

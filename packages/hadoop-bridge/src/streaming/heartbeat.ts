@@ -119,5 +119,8 @@ function beat(describe: typeof describeSharedRecord): void {
   }, everyMs);
 }
 
-/** The limits of a task's helper threads. Each would reserve 512 MiB for code, which YARN counts as virtual memory. */
+/**
+ * The limits of a task's helper threads. Each would reserve 512 MiB for code, which YARN counts as
+ * virtual memory.
+ */
 export const THREAD_LIMITS = { codeRangeSizeMb: 32 } as const;

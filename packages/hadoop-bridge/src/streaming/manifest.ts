@@ -1,6 +1,6 @@
-// The manifest: a file that Hadoop gets as its input when it cannot read the real input as lines, as with Parquet. It
-// has one line of JSON per map task, with the files and byte ranges of that task's split. Hadoop gives each mapper one
-// line, and the mapper reads those ranges itself.
+// The manifest: a file that Hadoop gets as its input when it cannot read the real input as lines,
+// as with Parquet. It has one line of JSON per map task, with the files and byte ranges of that
+// task's split. Hadoop gives each mapper one line, and the mapper reads those ranges itself.
 import {
   BasePacker,
   unpackBase,
@@ -18,8 +18,8 @@ export interface ManifestLine {
 }
 
 /**
- * A line as it is stored. Each file of a lake table carries the table's columns, so those are moved to `tables`, and
- * stored only once.
+ * A line as it is stored. Each file of a lake table carries the table's columns, so those are moved
+ * to `tables`, and stored only once.
  */
 interface PackedLine {
   readonly task: number;
@@ -53,6 +53,7 @@ export function readManifestLine(input: ByteStream): ManifestLine {
   const chunks: Uint8Array[] = [];
   for (let chunk = input.next(); chunk !== null; chunk = input.next()) chunks.push(chunk.slice());
   const text = Buffer.concat(chunks).toString();
-  const { task, slices, tables } = JSON.parse(text.slice(text.indexOf('\t') + 1)) as PackedLine; // written by encodeManifest
+  // Written by encodeManifest.
+  const { task, slices, tables } = JSON.parse(text.slice(text.indexOf('\t') + 1)) as PackedLine;
   return { task, slices: mapFiles(slices, (file) => unpackBase(file, tables)) };
 }

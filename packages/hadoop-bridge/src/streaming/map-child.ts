@@ -1,7 +1,8 @@
 // The Streaming mapper: parses standard input into records and writes pairs to standard output.
 //
-// Hadoop normally sends the split's lines, each as `offset TAB line`. For input that is not lines, such as Parquet, it
-// sends one line of a manifest, which names the byte ranges that the mapper then reads itself.
+// Hadoop normally sends the split's lines, each as `offset TAB line`. For input that is not lines,
+// such as Parquet, it sends one line of a manifest, which names the byte ranges that the mapper
+// then reads itself.
 import {
   createStreamingMapTask,
   type Counters,
@@ -37,11 +38,13 @@ export interface MapChild {
   /** The header of the split's file, if the input format needs one. */
   readonly header?: Uint8Array | undefined;
   /**
-   * Where the file lies in its table: the directory that the input path names, or what a lake table's metadata says
-   * about the file.
+   * Where the file lies in its table: the directory that the input path names, or what a lake
+   * table's metadata says about the file.
    */
   readonly base?: FileBase | undefined;
-  /** The split that the task's line of the manifest describes. Absent if Hadoop sends the records. */
+  /**
+   * The split that the task's line of the manifest describes. Absent if Hadoop sends the records.
+   */
   readonly direct?: DirectSplit | undefined;
   readonly input: ByteStream;
   readonly output: ByteOutput;
@@ -94,8 +97,8 @@ interface CountingInput extends MapInput {
 }
 
 /**
- * Presents the `offset TAB line` records on standard input as the task's split, and counts them, so that the client can
- * check that none was lost.
+ * Presents the `offset TAB line` records on standard input as the task's split, and counts them, so
+ * that the client can check that none was lost.
  */
 function numberedLines({ config: { job, file }, header, base, input }: MapChild): CountingInput {
   const format = inputFormatOf(job);

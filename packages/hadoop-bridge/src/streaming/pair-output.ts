@@ -1,5 +1,5 @@
-// Writes a mapper's pairs as `key TAB value LF` or `token TAB key TAB value LF`. The token is a short prefix that
-// Hadoop's partitioner hashes to the reducer that Lisping has chosen for the key.
+// Writes a mapper's pairs as `key TAB value LF` or `token TAB key TAB value LF`. The token is a
+// short prefix that Hadoop's partitioner hashes to the reducer that Lisping has chosen for the key.
 import type { StreamingOutput } from '@lisping/core';
 import type { ChildSettings } from './plan.ts';
 import type { ByteOutput } from './standard-output.ts';

@@ -1,11 +1,11 @@
-// Follows how much of its split a mapper has mapped. Hadoop cannot know that if the mapper reads the split
-// itself, since the mapper's only input record is then a line of a manifest.
+// Follows how much of its split a mapper has mapped. Hadoop cannot know that if the mapper reads
+// the split itself, since the mapper's only input record is then a line of a manifest.
 import type { ByteRange } from '@lisping/core';
 
 /**
- * Estimates the progress as the smaller of two figures: the position of the reads, and the offset of the current
- * record. The first is too high in a file whose footer is read first, and the second in a compressed file, where
- * offsets count decompressed bytes.
+ * Estimates the progress as the smaller of two figures: the position of the reads, and the offset
+ * of the current record. The first is too high in a file whose footer is read first, and the second
+ * in a compressed file, where offsets count decompressed bytes.
  */
 export class ReadProgress {
   readonly #ranges: readonly ByteRange[];

@@ -19,8 +19,8 @@ const NAME_MAX = 63; // Hadoop truncates a longer counter name
 const GROUP_MAX = 127; // Hadoop truncates a longer group name
 const COUNTERS_MAX = 60; // Hadoop fails a job with more than 120 counters, including its own
 /**
- * The most dataset operators whose rows are counted. A limit per task would not do: the tasks of a job may run
- * different operators, and Hadoop's limit is on all their counters together.
+ * The most dataset operators whose rows are counted. A limit per task would not do: the tasks of a
+ * job may run different operators, and Hadoop's limit is on all their counters together.
  */
 const COUNTED_OPERATORS_MAX = 8;
 const ROW_COUNTERS_MAX = 24;
@@ -32,7 +32,9 @@ export const REPORTER_PREFIX = 'lisping:order:';
 const COUNTER_GROUP = 'lisping';
 /** The group of `records_read`, which the submitter compares with Hadoop's input record counts. */
 export const CHECK_GROUP = 'lisping check';
-/** Counts the percent of its split that a mapper has mapped, if the mapper reads the split itself. */
+/**
+ * Counts the percent of its split that a mapper has mapped, if the mapper reads the split itself.
+ */
 export const PROGRESS_COUNTER = { group: 'lisping progress', name: 'percent_read' } as const;
 /** Starts the log line that holds a {@link TaskFailure} as ASCII JSON. */
 const FAILURE_PREFIX = 'lisping:failure ';
@@ -40,7 +42,10 @@ const FAILURE_PREFIX = 'lisping:failure ';
 /** Starts the log line that describes a task's first occurrence of a warning. */
 export const WARNING_PREFIX = 'lisping:warning';
 
-/** Starts the log line with the record or key on which a task stalls. An empty one means that it moved on. */
+/**
+ * Starts the log line with the record or key on which a task stalls. An empty one means that it
+ * moved on.
+ */
 export const POSITION_PREFIX = 'lisping:position ';
 
 /** A task failure, as written to the task log. */

@@ -22,7 +22,8 @@ export function isolateOutput(): number {
     return OUTPUT;
   }
   closeSync(OUTPUT);
-  openSync(`/dev/fd/${errors}`, constants.O_WRONLY | constants.O_APPEND); // gets the lowest free descriptor, 1
+  // The new file gets the lowest free descriptor, 1.
+  openSync(`/dev/fd/${errors}`, constants.O_WRONLY | constants.O_APPEND);
   closeSync(errors);
   return output;
 }

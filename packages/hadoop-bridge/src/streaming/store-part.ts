@@ -1,4 +1,5 @@
-// Stores the part of a task that has not written through Streaming: as files in HDFS, or as uploads to S3.
+// Stores the part of a task that has not written through Streaming: as files in HDFS, or as uploads
+// to S3.
 import { commitPart } from '@lisping/driver';
 import {
   contentOf,

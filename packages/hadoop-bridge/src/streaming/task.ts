@@ -90,7 +90,10 @@ export function runTask(options: Task): ChildResult {
   }
 }
 
-/** Describes the file that Hadoop has given to a task. An unknown path is an error, since its rows may belong to any input. */
+/**
+ * Describes the file that Hadoop has given to a task. An unknown path is an error, since its rows
+ * may belong to any input.
+ */
 function findInputFile({
   kind,
   settings: { aliases },
@@ -108,8 +111,9 @@ function findInputFile({
 }
 
 /**
- * Returns a job that throws if its output format writes a carriage return. Hadoop Streaming would turn a CR in the
- * output into an LF. Codecs escape it, and tasks upload CSV themselves, so this concerns a job's own format.
+ * Returns a job that throws if its output format writes a carriage return. Hadoop Streaming would
+ * turn a CR in the output into an LF. Codecs escape it, and tasks upload CSV themselves, so this
+ * concerns a job's own format.
  */
 function rejectingCarriageReturns(job: AnyJob): AnyJob {
   const { output } = job;

@@ -1,8 +1,9 @@
-// Custom partitioning on Hadoop. A JavaScript partition function cannot run in the JVM, so the mapper prefixes each key
-// with a token that KeyFieldBasedPartitioner hashes to the desired partition. All keys of a partition share one token,
-// so their sort order is unchanged.
+// Custom partitioning on Hadoop. A JavaScript partition function cannot run in the JVM, so the
+// mapper prefixes each key with a token that KeyFieldBasedPartitioner hashes to the desired
+// partition. All keys of a partition share one token, so their sort order is unchanged.
 //
-// For example, with 5 partitions, the token of partition 0 is "2": its byte is 50, and 50 mod 5 is 0.
+// For example, with 5 partitions, the token of partition 0 is "2": its byte is 50, and 50 mod 5
+// is 0.
 
 const BASE = 31; // the hash multiplier, which makes a token a base-31 number
 const DIGIT_ZERO = 0x30; // the digits are '0' to 'N', which excludes TAB, quotes and backslash

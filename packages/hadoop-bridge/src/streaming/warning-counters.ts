@@ -1,9 +1,11 @@
-// Carries warnings through Hadoop's counters, of which a job may have only 120, with short names. Every task reports
-// its counts. Only the first mapper and reducer add their descriptions, in pieces.
+// Carries warnings through Hadoop's counters, of which a job may have only 120, with short names.
+// Every task reports its counts. Only the first mapper and reducer add their descriptions, in
+// pieces.
 //
-// Within Lisping, a warning is a counter whose name has the warning's kind, a space, and a description of any length.
-// For Hadoop, the name is cut at the space. The description is encoded as base64url, and its pieces become the names of
-// extra counters, such as `lisping.text.map.KIND.0.PIECE`. The client joins them again.
+// Within Lisping, a warning is a counter whose name has the warning's kind, a space, and a
+// description of any length. For Hadoop, the name is cut at the space. The description is encoded
+// as base64url, and its pieces become the names of extra counters, such as
+// `lisping.text.map.KIND.0.PIECE`. The client joins them again.
 import { compareStrings, warningKindOf, type Counters } from '@lisping/core';
 
 const PIECE = /^lisping\.text\.(map|reduce)\.([\w.]+)\.\d+\.([\w-]+)$/;
@@ -11,7 +13,10 @@ const PIECE = /^lisping\.text\.(map|reduce)\.([\w.]+)\.\d+\.([\w-]+)$/;
 const PIECE_LENGTH = 116;
 const MAX_PIECES = 10;
 
-/** Shortens the names of a task's warning counters. The result has at most `limit` counters, if it can. */
+/**
+ * Shortens the names of a task's warning counters. The result has at most `limit` counters, if it
+ * can.
+ */
 export function packWarnings(
   counters: Counters,
   { kind, task }: { readonly kind: 'map' | 'reduce'; readonly task: number },

@@ -20,7 +20,8 @@ export type InputMode = 'numbered-lines' | 'source' | 'manifest';
 export type PartitionMode = 'none' | 'hash' | 'first-field' | 'token';
 
 /**
- * Chooses the input mode of a pass. A Hadoop job has one mode, so Hadoop reads the input only if all of it is lines.
+ * Chooses the input mode of a pass. A Hadoop job has one mode, so Hadoop reads the input only if
+ * all of it is lines.
  */
 export function inputModeOf({ inputs }: Pick<PassOutline, 'inputs'>): InputMode {
   if (inputs.length === 1 && inputs[0]?.origin === null) return 'source';
@@ -39,7 +40,7 @@ export function partitionModeOf(shuffle: PassOutline['shuffle'], reduces: number
 }
 
 /**
- * The key codecs that always produce valid UTF-8, and so need no token. The field partitioner decodes keys as UTF-8, so
- * it would hash invalid bytes as U+FFFD.
+ * The key codecs that always produce valid UTF-8, and so need no token. The field partitioner
+ * decodes keys as UTF-8, so it would hash invalid bytes as U+FFFD.
  */
 const ALWAYS_UTF8 = new Set(['text', 'int', 'json', 'sortableInt', 'sortableNumber', 'ordered']);

@@ -1,5 +1,6 @@
-// Runs the small passes of a dataset on the client, which is the machine that runs `lisping submit`, to save the start
-// of a YARN application. It stores their output files as Hadoop would (ADR 69).
+// Runs the small passes of a dataset on the client, which is the machine that runs
+// `lisping submit`, to save the start of a YARN application. It stores their output files as Hadoop
+// would (ADR 69).
 import { assert, isLispingError, LispingError, withMemoryRemedy } from '@lisping/core';
 import { CallerWatch, type Engine, type PassPlan } from '@lisping/driver';
 import { childOf, DEFAULT_NAMING, inParallel, type FileSystem } from '@lisping/io';
@@ -20,9 +21,10 @@ interface ClientOptions extends PartPlacement, Pick<TaskMemory, 'containers'> {
 }
 
 /**
- * Returns true if the pass should run on the client: it is a dataset pass that reads at most `localBytes`. The first
- * pass always runs on YARN, so that a run on a small sample still tests the cluster. So does a tentative pass, which
- * tries to divide a large CSV file at offsets that may lie within quoted fields.
+ * Returns true if the pass should run on the client: it is a dataset pass that reads at most
+ * `localBytes`. The first pass always runs on YARN, so that a run on a small sample still tests the
+ * cluster. So does a tentative pass, which tries to divide a large CSV file at offsets that may lie
+ * within quoted fields.
  */
 export function belongsOnClient(
   { step, kind, files, sideFiles, isTentative }: PassPlan,
@@ -43,14 +45,15 @@ export class ClientPasses implements ClientRunner {
 
   async runPass({ plan, target, onProgress }: PassRequest): Promise<PassOutcome> {
     const { engine, createDirectory, containers, stop } = this.#options;
-    // The remedy names both kinds of container, because the client's memory budget is that of the smaller kind.
+    // The remedy names both kinds of container, because the client's memory budget is that of the
+    // smaller kind.
     const remedy = `request larger containers, as in ${flagForMoreMemory(containers.map)} ${flagForMoreMemory(containers.reduce)}`;
     const watch = new CallerWatch(
       stop,
       () => new LispingError('LISPING_E_INTERRUPTED', 'Interrupted during a pass on the client'),
     );
-    // On a kill, stop waiting for the pass, since a task may be in an infinite loop. The task writes only local
-    // files, and the engine's owner terminates it.
+    // On a kill, stop waiting for the pass, since a task may be in an infinite loop. The task
+    // writes only local files, and the engine's owner terminates it.
     const { parts, counters, discard } = await watch
       .race(engine.runPass(plan, onProgress))
       .catch((error: unknown) => {

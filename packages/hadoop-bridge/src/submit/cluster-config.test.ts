@@ -1,4 +1,5 @@
-// The settings that a submission takes from the cluster's configuration. The defaults are those of Hadoop 3.
+// The settings that a submission takes from the cluster's configuration. The defaults are those of
+// Hadoop 3.
 import { expect, test } from 'vitest';
 import { readClusterConfig, type ClusterConfig } from './cluster-config.ts';
 import { findJarForTasks } from './streaming-jar.ts';

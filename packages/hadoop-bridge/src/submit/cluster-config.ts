@@ -67,7 +67,8 @@ export function readClusterConfig(
   const taskClassPath = [
     get('mapreduce.application.classpath', MAPREDUCE_CLASS_PATH),
     ...streamingJar.classPath,
-    // With an archive, tasks lack YARN's class path. They need the node's configuration if the client has none.
+    // With an archive, tasks lack YARN's class path. They need the node's configuration if the
+    // client has none.
     ...(framework === null ? [] : ['$HADOOP_CONF_DIR']),
   ].join(',');
   // The jars installed on the nodes may be a different version than the framework archive.
@@ -108,7 +109,10 @@ export function readClusterConfig(
   };
 }
 
-/** Returns the configuration's queue. Returns null for Hadoop's default, which leaves the choice to placement rules. */
+/**
+ * Returns the configuration's queue. Returns null for Hadoop's default, which leaves the choice to
+ * placement rules.
+ */
 export function configuredQueue(configuration: Configuration | null): string | null {
   const queue = configuration?.get('mapreduce.job.queuename') ?? 'default';
   return queue === 'default' ? null : queue;

@@ -13,7 +13,10 @@ import { inParallel } from '@lisping/io';
 
 const CONCURRENCY = 8;
 
-/** Returns the files that have several splits. If a file has only one split, its task reads the header itself. */
+/**
+ * Returns the files that have several splits. If a file has only one split, its task reads the
+ * header itself.
+ */
 export function dividedFiles(files: readonly InputFile[], splits: readonly Split[]): InputFile[] {
   const divided = new Set(splits.filter(({ start }) => start > 0).map(({ file }) => file));
   return files.filter((_, at) => divided.has(at));

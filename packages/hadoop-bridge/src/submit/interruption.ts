@@ -4,7 +4,10 @@ import { isHdfs } from '@lisping/io';
 
 const CLEANUP_FAILED = 'HDFS is not responding. Hidden files may remain next to the output.';
 
-/** Where a submission was when it was interrupted: its latest application, and any pass on the client. */
+/**
+ * Where a submission was when it was interrupted: its latest application, and any pass on the
+ * client.
+ */
 export interface Position {
   /** The latest application that was sent to YARN. It may be running even if YARN never replied. */
   readonly application: string | null;
@@ -20,7 +23,9 @@ export type Interruption =
   | { readonly kind: 'succeeded'; readonly output: string }
   | { readonly kind: 'killed'; readonly isCleanedUp: boolean; readonly resumeHint: string | null };
 
-/** Returns the error of a submission that was interrupted before it had an application or a pass. */
+/**
+ * Returns the error of a submission that was interrupted before it had an application or a pass.
+ */
 export function interruptedEarly(hint?: string): LispingError {
   return interrupted('before YARN accepted the job', hint);
 }

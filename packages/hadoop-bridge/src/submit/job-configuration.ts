@@ -1,8 +1,9 @@
-// Combines the three sources of a job's configuration. `--property` wins over the client's files in HADOOP_CONF_DIR, and
-// the ResourceManager's /conf fills the gaps.
+// Combines the three sources of a job's configuration. `--property` wins over the client's files in
+// HADOOP_CONF_DIR, and the ResourceManager's /conf fills the gaps.
 //
-// For example, the client's files set `mapreduce.job.tags` to `${env.TEAM}`. The client expands that for the submission.
-// job.xml gets the value as it is written, as with Hadoop's own client, so no variable copies a secret into that file.
+// For example, the client's files set `mapreduce.job.tags` to `${env.TEAM}`. The client expands
+// that for the submission. job.xml gets the value as it is written, as with Hadoop's own client, so
+// no variable copies a secret into that file.
 import {
   expandConfiguration,
   parseCommaList,
@@ -29,7 +30,9 @@ export interface JobConfiguration {
   readonly configuration: Configuration;
   /** The properties of the client's files that go into job.xml. */
   readonly inherited: Properties;
-  /** A warning if the client's files describe another cluster and are left out, and otherwise null. */
+  /**
+   * A warning if the client's files describe another cluster and are left out, and otherwise null.
+   */
   readonly warning: string | null;
 }
 
@@ -53,8 +56,9 @@ export function resolveJobConfiguration(
 }
 
 /**
- * Returns true if the client cannot use a value, because it has a variable that only a JVM knows, such as `${hdp.version}`.
- * A variable without a dot is left to the container's shell, and the application master expands the tasks' JVM options.
+ * Returns true if the client cannot use a value, because it has a variable that only a JVM knows,
+ * such as `${hdp.version}`. A variable without a dot is left to the container's shell, and the
+ * application master expands the tasks' JVM options.
  */
 function needsSystemProperty(name: string, value: string): boolean {
   return /\$\{\w+\.[^}]*\}/.test(value) && !name.endsWith('.java.opts');

@@ -1,4 +1,5 @@
-// Starts a Streaming job and follows it. The two routes, HTTP and the `hadoop` command, differ only here.
+// Starts a Streaming job and follows it. The two routes, HTTP and the `hadoop` command, differ only
+// here.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
 import { escapeName } from '@lisping/io';
@@ -44,7 +45,10 @@ import type { StreamingInput, StreamingJob } from './streaming-job.ts';
 import { checkMemory, checkQueue } from './yarn-checks.ts';
 
 export interface RunningPass {
-  /** Resolves to the job's counters when the job succeeds, or to null if the counters are unavailable. */
+  /**
+   * Resolves to the job's counters when the job succeeds, or to null if the counters are
+   * unavailable.
+   */
   readonly counters: Promise<readonly HadoopCounter[] | null>;
   /** Whether the job was submitted and is not known to have ended. */
   mayRun(): boolean;
@@ -55,8 +59,8 @@ export interface RunningPass {
 /** Progress callbacks of a pass. */
 interface PassEvents {
   /**
-   * Called when the application has an id. Over HTTP, the application is submitted only after the promise has
-   * resolved. The `hadoop` command cannot be made to wait.
+   * Called when the application has an id. Over HTTP, the application is submitted only after the
+   * promise has resolved. The `hadoop` command cannot be made to wait.
    */
   readonly onAllocated: (application: string) => Promise<void>;
   readonly onSubmitted: (application: string) => void;
@@ -69,21 +73,29 @@ export interface Launcher {
   /** The maximum container size in MB, or infinity if it is unknown. */
   readonly memoryMax: number;
   /**
-   * Whether Hadoop's map task i is guaranteed to read line i of a manifest, the file that lists the splits for mappers
-   * that read their input themselves.
+   * Whether Hadoop's map task i is guaranteed to read line i of a manifest, the file that lists the
+   * splits for mappers that read their input themselves.
    */
   readonly keepsTaskOrder: boolean;
   readonly historyServer: Service;
   readonly resourceManager: ResourceManager | null;
   /** @throws LISPING_E_YARN if the cluster would refuse the queue or the size of the tasks. */
   check(queue: string | null): Promise<void>;
-  /** Whether Hadoop can be made to read exactly the planned splits. If not, the pass needs a manifest. */
+  /**
+   * Whether Hadoop can be made to read exactly the planned splits. If not, the pass needs a
+   * manifest.
+   */
   computesSplits(input: StreamingInput): Promise<boolean>;
   /** Returns the function that submits the job. */
   prepare(job: StreamingJob, events: PassEvents): Promise<() => RunningPass>;
-  /** Follows an application that another client has submitted. The `hadoop` command can only kill it. */
+  /**
+   * Follows an application that another client has submitted. The `hadoop` command can only kill
+   * it.
+   */
   attach(application: string, options: AttachOptions): RunningPass;
-  /** Returns false if an application that another client has submitted is known not to be running. */
+  /**
+   * Returns false if an application that another client has submitted is known not to be running.
+   */
   mayRun(application: string): Promise<boolean>;
 }
 
@@ -193,7 +205,8 @@ function runThroughCommand(
     input,
     fileSystem: cluster.fileSystem,
     onSubmitted: (application) => {
-      events.onAllocated(application).catch(() => undefined); // the log's next append reports the failure
+      // The log's next append reports the failure.
+      events.onAllocated(application).catch(() => undefined);
       events.onSubmitted(application);
     },
     onTrackingUrl: events.onTrackingUrl,
@@ -226,8 +239,9 @@ function runThroughCommand(
 type ApplicationState = 'preparing' | 'submitted' | 'accepted' | 'ended' | 'not accepted';
 
 /**
- * A pass that runs as a YARN application, submitted over HTTP. The constructor starts the pass. Its state normally goes
- * from `preparing` through `submitted` and `accepted` to `ended`, and decides what the client must clean up.
+ * A pass that runs as a YARN application, submitted over HTTP. The constructor starts the pass. Its
+ * state normally goes from `preparing` through `submitted` and `accepted` to `ended`, and decides
+ * what the client must clean up.
  */
 class HttpPass implements RunningPass {
   readonly counters: Promise<readonly HadoopCounter[] | null>;
@@ -236,7 +250,10 @@ class HttpPass implements RunningPass {
   readonly #options: PassOptions;
   readonly #tracked: TrackedApplication;
   #state: ApplicationState = 'preparing';
-  /** Whether `kill` was called. If YARN does not know the application yet, a later transition acts on the request. */
+  /**
+   * Whether `kill` was called. If YARN does not know the application yet, a later transition acts
+   * on the request.
+   */
   #isKillRequested = false;
 
   constructor(route: HttpRoute, application: NewApplication, options: PassOptions) {
@@ -276,7 +293,10 @@ class HttpPass implements RunningPass {
     }
   }
 
-  /** Stages the application's files, takes the application through its states, and deletes the files. */
+  /**
+   * Stages the application's files, takes the application through its states, and deletes the
+   * files.
+   */
   async #run(token: string | null): Promise<readonly HadoopCounter[] | null> {
     const { resourceManager, cluster, inherited, user } = this.#route;
     const { hdfs } = this.#options;
@@ -303,19 +323,26 @@ class HttpPass implements RunningPass {
       }
       return await outcomeOf(historyServerAt(cluster.historyServer, user), application.id, last);
     } finally {
-      // The application master deletes the staging directory, unless it was killed or never started.
+      // The application master deletes the staging directory, unless it was killed or never
+      // started.
       if (this.#isIn('ended', 'not accepted'))
         await hdfs.delete(staging, { recursive: true }).catch(() => false);
     }
   }
 
-  /** Goes from `preparing` to `not accepted`, after a kill that was requested while the files were staged. */
+  /**
+   * Goes from `preparing` to `not accepted`, after a kill that was requested while the files were
+   * staged.
+   */
   #abandon(): never {
     this.#state = 'not accepted';
     throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted before the job was submitted');
   }
 
-  /** Goes from `preparing` to `submitted`. Resolves to YARN's reply: the application's status, or a refusal. */
+  /**
+   * Goes from `preparing` to `submitted`. Resolves to YARN's reply: the application's status, or a
+   * refusal.
+   */
   #submit(submission: object): Promise<Application | LispingError> {
     const { configuration } = this.#route;
     this.#state = 'submitted';
@@ -329,7 +356,10 @@ class HttpPass implements RunningPass {
     });
   }
 
-  /** Goes from `submitted` to `accepted` or `not accepted`. Throws for a rejection, whereas `#run` reports a kill. */
+  /**
+   * Goes from `submitted` to `accepted` or `not accepted`. Throws for a rejection, whereas `#run`
+   * reports a kill.
+   */
   #acceptOrReject(reply: Application | LispingError): void {
     const { id } = this.#application;
     const { events } = this.#options;
@@ -385,8 +415,8 @@ function attachOverHttp(
 }
 
 /**
- * Waits for the application master's container to exit, and ignores cluster errors. A master that is still
- * running would recreate the staging directory to write its history.
+ * Waits for the application master's container to exit, and ignores cluster errors. A master that
+ * is still running would recreate the staging directory to write its history.
  */
 async function waitForMasterExit(
   resourceManager: ResourceManager,
@@ -401,8 +431,8 @@ async function waitForMasterExit(
 }
 
 /**
- * The delay between deletions of a staging directory. YARN reports a container as exited once its shell has
- * exited, but the JVM's last writes can still arrive.
+ * The delay between deletions of a staging directory. YARN reports a container as exited once its
+ * shell has exited, but the JVM's last writes can still arrive.
  */
 const QUIET_MS = 500;
 const DELETE_ATTEMPTS = 10;
@@ -415,7 +445,9 @@ async function deleteUntilGone(hdfs: Hdfs, directory: string): Promise<void> {
   }
 }
 
-/** Reports an application that waits in its queue, or has just left it. Its tasks are not known yet. */
+/**
+ * Reports an application that waits in its queue, or has just left it. Its tasks are not known yet.
+ */
 function reportQueueState(isQueued: boolean, { onProgress }: Pick<PassEvents, 'onProgress'>): void {
   onProgress({ phase: 'map', tasks: UNKNOWN, bytes: UNKNOWN, phaseFraction: 0, isQueued });
 }
@@ -429,7 +461,10 @@ function reportProgress(
   onProgress({ phase, tasks: { done, total }, bytes: UNKNOWN, phaseFraction: fraction });
 }
 
-/** Returns the counters of an application that has succeeded, and throws if it has failed or was killed. */
+/**
+ * Returns the counters of an application that has succeeded, and throws if it has failed or was
+ * killed.
+ */
 async function outcomeOf(
   historyServer: Service,
   application: string,
@@ -444,8 +479,8 @@ async function outcomeOf(
 }
 
 /**
- * Fetches the counters of a successful job. Returns null if the history server fails, since the job is
- * unaffected.
+ * Fetches the counters of a successful job. Returns null if the history server fails, since the job
+ * is unaffected.
  */
 async function countersFrom(
   historyServer: Service,

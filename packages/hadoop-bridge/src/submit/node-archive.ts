@@ -19,8 +19,9 @@ interface NodeBuild extends Pick<NodeJS.Process, 'platform' | 'arch' | 'execPath
 }
 
 /**
- * Checks that the running Node binary is for Linux, as Hadoop's nodes are, and that it is not just a launcher of libnode.
- * The ResourceManager reports neither the nodes' architecture nor their libraries, so only a task can find a mismatch of those.
+ * Checks that the running Node binary is for Linux, as Hadoop's nodes are, and that it is not just
+ * a launcher of libnode. The ResourceManager reports neither the nodes' architecture nor their
+ * libraries, so only a task can find a mismatch of those.
  *
  * @throws LISPING_E_USAGE if the binary cannot be shipped.
  */

@@ -15,7 +15,10 @@ export interface SubmitOptions
   readonly outline: ProgramOutline;
   /** Returns the program of `outline`, which reads from `files`. */
   readonly connect: (files: FileSystems) => Program;
-  /** Calls the `final` of a pass with the files of its tasks' pairs. It is required if a pass has a `final`. */
+  /**
+   * Calls the `final` of a pass with the files of its tasks' pairs. It is required if a pass has a
+   * `final`.
+   */
   readonly callFinal?: ((pass: number, results: readonly FileRef[]) => Promise<void>) | undefined;
   /** How to run small passes on the client. If absent, every pass runs on YARN. */
   readonly local?: LocalPasses | undefined;
@@ -24,7 +27,10 @@ export interface SubmitOptions
   readonly settings: RunSettings;
   /** The bundle that contains all passes. */
   readonly bundle: PortableBundle;
-  /** Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a `source`. */
+  /**
+   * Paths or patterns in HDFS or S3, or comma-separated lists of them. Empty for a job with a
+   * `source`.
+   */
   readonly inputs: readonly InputArgument[];
   readonly output: Location;
   readonly mode: WriteMode;
@@ -39,7 +45,9 @@ export interface SubmitOptions
   /** A new local directory to download the output to, or null to leave it in HDFS only. */
   readonly fetch: Location | null;
   readonly onEvent: (event: SubmitEvent) => void;
-  /** Supplies HADOOP_CONF_DIR, HADOOP_HOME and PATH, and the settings of S3. Default: `process.env`. */
+  /**
+   * Supplies HADOOP_CONF_DIR, HADOOP_HOME and PATH, and the settings of S3. Default: `process.env`.
+   */
   readonly environment?: NodeJS.ProcessEnv;
 }
 
@@ -48,8 +56,8 @@ export interface LocalPasses {
   /** The maximum input size, including side files, of a pass that runs on the client. */
   readonly bytes: number;
   /**
-   * Returns an engine whose parts are local files. After `Submission.kill`, the caller must stop the engine's
-   * tasks.
+   * Returns an engine whose parts are local files. After `Submission.kill`, the caller must stop
+   * the engine's tasks.
    */
   readonly engine: (options: {
     readonly memoryBytes: number;

@@ -33,8 +33,8 @@ export interface PassPlace {
 /** Tells a runner how to store the parts of the output. */
 export interface PartPlacement {
   /**
-   * Says where in S3 the output in `directory` goes, or returns null if it goes to HDFS. For S3, tasks upload their
-   * files, and write to HDFS only a receipt for each pending upload.
+   * Says where in S3 the output in `directory` goes, or returns null if it goes to HDFS. For S3,
+   * tasks upload their files, and write to HDFS only a receipt for each pending upload.
    */
   readonly s3Of: (directory: string) => PartDestination['s3'];
   /** Returns how the files of the output in `directory` must be named. */
@@ -47,16 +47,18 @@ export interface ClientRunner {
 
 export interface YarnRunner {
   /**
-   * Runs a pass as a YARN application, and calls `onAllocated` with the application id. Over HTTP, the
-   * application is submitted only after `onAllocated` has resolved. The `hadoop` command does not wait for it.
+   * Runs a pass as a YARN application, and calls `onAllocated` with the application id. Over HTTP,
+   * the application is submitted only after `onAllocated` has resolved. The `hadoop` command does
+   * not wait for it.
    */
   runPass(
     request: PassRequest,
     onAllocated: (application: string) => Promise<void>,
   ): Promise<PassOutcome>;
   /**
-   * Waits for an application that an earlier client has submitted. The `hadoop` command cannot follow an
-   * application, and kills it instead. Returns null if the application has ended without a usable result.
+   * Waits for an application that an earlier client has submitted. The `hadoop` command cannot
+   * follow an application, and kills it instead. Returns null if the application has ended without
+   * a usable result.
    */
   adopt(application: string, onProgress: OnProgress): Promise<PassOutcome | null>;
 }

@@ -4,7 +4,10 @@ import { LispingError } from '@lisping/core';
 import type { Configuration } from '@lisping/hdfs';
 import type { Properties } from './http/job-xml.ts';
 
-/** The properties that change how Hadoop splits, sorts or combines records, and that Lisping needs to be unset. */
+/**
+ * The properties that change how Hadoop splits, sorts or combines records, and that Lisping needs
+ * to be unset.
+ */
 const RECORD_PROPERTIES: readonly RegExp[] = [
   /^textinputformat\.record\.delimiter$/,
   /^stream\..*\.separator$/,
@@ -30,15 +33,16 @@ function isReserved(name: string): boolean {
 }
 
 /**
- * Returns true if a job takes this property from the client's files. Those files serve all jobs of a site, so a reserved
- * property in them is no error.
+ * Returns true if a job takes this property from the client's files. Those files serve all jobs of
+ * a site, so a reserved property in them is no error.
  */
 export function isInheritable(name: string): boolean {
   return !isReserved(name);
 }
 
 /**
- * Checks the client's files for the `hadoop` command, which reads them itself and cannot be told to unset a property.
+ * Checks the client's files for the `hadoop` command, which reads them itself and cannot be told to
+ * unset a property.
  *
  * @throws LISPING_E_CONFIG if the files would change the job's records.
  */

@@ -16,15 +16,23 @@ export interface SubmitResult extends TableCommits, Omit<RunSummary, 'inputRecor
   readonly output: string;
   /** How the job was submitted. */
   readonly via: Via;
-  /** The passes, in the order in which they ran. A single job is one pass, and a loop repeats its passes. */
+  /**
+   * The passes, in the order in which they ran. A single job is one pass, and a loop repeats its
+   * passes.
+   */
   readonly passes: readonly SubmittedPass[];
   /** The application ids of the passes that ran on YARN. */
   readonly applications: readonly string[];
-  /** The number of records that were read from the input, or null if Hadoop returned no counters. */
+  /**
+   * The number of records that were read from the input, or null if Hadoop returned no counters.
+   */
   readonly inputRecords: number | null;
   /** The files of the output, in order. */
   readonly parts: readonly HdfsPart[];
-  /** True if an earlier client of the same command had already committed. The result then describes that client's run. */
+  /**
+   * True if an earlier client of the same command had already committed. The result then describes
+   * that client's run.
+   */
   readonly isOfEarlierRun: boolean;
   /** Present if the output has partitions, or if `overwritePartitions` is set. */
   readonly partitions?: PartitionChanges | undefined;
@@ -37,8 +45,8 @@ export type SubmitSummary = Omit<
 >;
 
 /**
- * Adds to each pass of a summary whether it ran on YARN or on the client, and its application id. `places` has one
- * entry for each pass.
+ * Adds to each pass of a summary whether it ran on YARN or on the client, and its application id.
+ * `places` has one entry for each pass.
  */
 export function withPlaces(summary: RunSummary, places: readonly PassPlace[]): SubmitSummary {
   const passes = summary.passes.map((pass, step) => {
@@ -60,10 +68,14 @@ function applicationsOf(passes: readonly SubmittedPass[]): string[] {
   return passes.flatMap(({ application }) => application ?? []);
 }
 
-/** Adds `yarn logs` commands to the hint of a warning whose full description did not fit into Hadoop's counters. */
+/**
+ * Adds `yarn logs` commands to the hint of a warning whose full description did not fit into
+ * Hadoop's counters.
+ */
 function withLogsHint(warning: Warning, passes: readonly SubmittedPass[]): Warning {
-  // Find the passes that can have logged the warning. A trial is a pass that measures one side of a join. If it was
-  // abandoned, it has the same index as the pass of its join, but its warnings were discarded.
+  // Find the passes that can have logged the warning. A trial is a pass that measures one side of a
+  // join. If it was abandoned, it has the same index as the pass of its join, but its warnings were
+  // discarded.
   const ofPass = passes.filter(
     ({ index, round, trial }) =>
       index === (warning.pass?.index ?? 0) &&

@@ -40,7 +40,10 @@ export type Via = 'http' | 'cli';
 export interface RouteOptions {
   /** The route to use, or null to choose automatically. */
   readonly via: Via | null;
-  /** The ResourceManager as `http://host:port`, or several separated by commas. Null to read HADOOP_CONF_DIR. */
+  /**
+   * The ResourceManager as `http://host:port`, or several separated by commas. Null to read
+   * HADOOP_CONF_DIR.
+   */
   readonly resourceManager: string | null;
   /** NameNode web URLs. Empty to read them from the cluster's configuration. */
   readonly nameNodes: readonly string[];
@@ -65,14 +68,20 @@ interface RouteBase extends JobConfiguration {
   readonly nameNodes: readonly string[];
   /** The user that the job runs as. Kerberos overrides the one in the options. */
   readonly user: string;
-  /** A warning if the NameNode or the client's files seem to belong to a different cluster, and otherwise null. */
+  /**
+   * A warning if the NameNode or the client's files seem to belong to a different cluster, and
+   * otherwise null.
+   */
   readonly warning: string | null;
 }
 
 export interface HttpRoute extends RouteBase {
   readonly via: 'http';
   readonly resourceManager: ResourceManager;
-  /** The application id for the first pass. Allocating the id proved that the REST API accepts submissions. */
+  /**
+   * The application id for the first pass. Allocating the id proved that the REST API accepts
+   * submissions.
+   */
   readonly application: NewApplication;
 }
 
@@ -109,9 +118,9 @@ export async function findRoute(options: RouteRequest): Promise<HttpRoute | Comm
 }
 
 /**
- * Returns true if the `hadoop` command may be tried after the HTTP route has failed with `error`. There is no
- * fallback if an explicitly named ResourceManager is unreachable: the command may be configured for a different
- * cluster, where the user does not want the job to run.
+ * Returns true if the `hadoop` command may be tried after the HTTP route has failed with `error`.
+ * There is no fallback if an explicitly named ResourceManager is unreachable: the command may be
+ * configured for a different cluster, where the user does not want the job to run.
  */
 export function canFallBackToCommand(
   { resourceManager }: Pick<RouteOptions, 'resourceManager'>,
@@ -197,8 +206,8 @@ function assertAssumedCluster(remote: Configuration | null, local: Configuration
 }
 
 /**
- * Throws if the given ResourceManager and the `hadoop` command use different file systems. The preflight would
- * then check one cluster, and the job would run on another.
+ * Throws if the given ResourceManager and the `hadoop` command use different file systems. The
+ * preflight would then check one cluster, and the job would run on another.
  */
 function assertSameCluster(remote: Configuration | null, local: Configuration | null): void {
   if (mayShareFileSystem(remote, local)) return;
@@ -210,8 +219,8 @@ function assertSameCluster(remote: Configuration | null, local: Configuration | 
 }
 
 /**
- * Fetches the first given NameNode's configuration. Returns null if none was given, or its /conf is not
- * accessible.
+ * Fetches the first given NameNode's configuration. Returns null if none was given, or its /conf is
+ * not accessible.
  */
 async function configurationOfNameNode({
   nameNodes: [url],
@@ -227,8 +236,9 @@ async function configurationOfNameNode({
 }
 
 /**
- * Returns a warning if the NameNode seems to belong to another cluster, where the job would not find its staged
- * files. This is not an error, because one file system can go by several host names or a nameservice id.
+ * Returns a warning if the NameNode seems to belong to another cluster, where the job would not
+ * find its staged files. This is not an error, because one file system can go by several host names
+ * or a nameservice id.
  */
 function mismatchWarning(
   ofCluster: Configuration | null,
@@ -259,11 +269,12 @@ async function routeBase(
 ): Promise<RouteBase> {
   const { configuration } = ofJob;
   const configured = nameNodeUrls(configuration, null);
-  // If the given NameNodes belong to the nameservice, add its other members, so that the job survives a
-  // failover.
+  // If the given NameNodes belong to the nameservice, add its other members, so that the job
+  // survives a failover.
   const areMembers = given.every((each) => configured.includes(each));
   const nameNodes = areMembers ? [...new Set([...given, ...configured])] : given;
-  // A given NameNode does not help: Hadoop would resolve the job's paths in the mount table, and the client would not.
+  // A given NameNode does not help: Hadoop would resolve the job's paths in the mount table, and
+  // the client would not.
   assertNotViewFs(configuration.get('fs.defaultFS'), 'fs.defaultFS');
   const [nameNode] = nameNodes;
   if (nameNode === undefined) throw unknownNameNode(environment);

@@ -1,4 +1,5 @@
-// S3 support for submissions. Tasks read and upload objects themselves, so the cluster needs no S3 library.
+// S3 support for submissions. Tasks read and upload objects themselves, so the cluster needs no S3
+// library.
 import { LispingError } from '@lisping/core';
 import type { InputArgument, RunSettings } from '@lisping/driver';
 import { isS3 } from '@lisping/io';

@@ -1,5 +1,5 @@
-// Recognizes the properties that hold passwords and keys. They must stay out of job.xml, which the history server keeps
-// and shows, and which Streaming copies into the environment of each task.
+// Recognizes the properties that hold passwords and keys. They must stay out of job.xml, which the
+// history server keeps and shows, and which Streaming copies into the environment of each task.
 import { LispingError } from '@lisping/core';
 import { parseCommaList, type Configuration } from '@lisping/hdfs';
 
@@ -15,7 +15,8 @@ const SECRET_NAMES: readonly RegExp[] = [
 const SENSITIVE_KEYS = 'hadoop.security.sensitive-config-keys';
 
 /**
- * Returns a test for the name of a secret. It also covers the names that the site has Hadoop redact.
+ * Returns a test for the name of a secret. It also covers the names that the site has Hadoop
+ * redact.
  *
  * @throws LISPING_E_CONFIG if one of the site's patterns is invalid.
  */

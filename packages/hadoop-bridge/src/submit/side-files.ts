@@ -12,8 +12,8 @@ interface SideFiles {
 }
 
 /**
- * Matches the paths that the distributed cache can link in place. Hadoop stores the cache as a comma-separated
- * list of URIs, which it does not escape reliably.
+ * Matches the paths that the distributed cache can link in place. Hadoop stores the cache as a
+ * comma-separated list of URIs, which it does not escape reliably.
  */
 const SAFE_PATH = /^[\w./=@-]+$/;
 

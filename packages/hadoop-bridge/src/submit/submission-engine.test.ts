@@ -1,4 +1,5 @@
-// The real driver, log and client passes on the local disk, with stubs in place of the engines that run tasks.
+// The real driver, log and client passes on the local disk, with stubs in place of the engines that
+// run tasks.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -48,7 +49,10 @@ const LOOP = graph([
 ]);
 const RESULT = 'end(round(round(round(initial(x) invariant(x)) invariant(x)) invariant(x)))';
 
-/** Writes the entries of a log without waiting for the disk, which would take most of the time of these tests. */
+/**
+ * Writes the entries of a log without waiting for the disk, which would take most of the time of
+ * these tests.
+ */
 class UnsyncedFiles extends FileSystems {
   override async createExclusive(location: string, bytes: Uint8Array): Promise<boolean> {
     if (existsSync(location)) return false;
@@ -72,7 +76,10 @@ beforeEach(() => {
   return () => rmSync(root, { recursive: true });
 });
 
-/** Writes the name of the pass around the content of its files. Like Hadoop, it refuses a part that exists. */
+/**
+ * Writes the name of the pass around the content of its files. Like Hadoop, it refuses a part that
+ * exists.
+ */
 function runTasks({ name, files: inputs }: PassPlan, directory: string): Counters {
   const read = inputs.map(({ location }) => readFileSync(location, 'utf8')).join(' ');
   mkdirSync(directory, { recursive: true });

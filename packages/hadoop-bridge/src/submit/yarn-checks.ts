@@ -5,8 +5,8 @@ import type { Queue } from '../yarn/resource-manager.ts';
 import { requestedMemory } from './memory.ts';
 
 /**
- * Checks that the queue exists and is running. Does nothing if the scheduler does not list its queues.
- * `wanted` is the queue of `--queue`, and `configured` that of the configuration.
+ * Checks that the queue exists and is running. Does nothing if the scheduler does not list its
+ * queues. `wanted` is the queue of `--queue`, and `configured` that of the configuration.
  *
  * @throws LISPING_E_YARN if the queue does not exist or is stopped.
  */
@@ -21,7 +21,8 @@ export function checkQueue(
   const others = queues.filter(({ isRunning }) => isRunning).map((each) => each.name);
   const hint = `Choose one with --queue: ${others.join(', ')}.`;
   if (queue === undefined) {
-    if (wanted === null) return; // the cluster may have placement rules that choose or create the queue
+    // The cluster may have placement rules that choose or create the queue.
+    if (wanted === null) return;
     throw new LispingError('LISPING_E_YARN', `Unknown queue "${name}"`, { hint });
   }
   if (queue.isRunning) return;
@@ -29,8 +30,8 @@ export function checkQueue(
 }
 
 /**
- * Checks that each task fits in a container. Otherwise, the application master would fail the job half a minute
- * after the submission.
+ * Checks that each task fits in a container. Otherwise, the application master would fail the job
+ * half a minute after the submission.
  *
  * @throws LISPING_E_YARN if a task requests more than the maximum container size.
  */

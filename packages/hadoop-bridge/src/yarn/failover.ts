@@ -130,8 +130,8 @@ type Refusals = Map<
 >;
 
 /**
- * Returns true if a response comes from a standby ResourceManager. A standby redirects to the active one. If it knows
- * none, it omits `Location` or says so.
+ * Returns true if a response comes from a standby ResourceManager. A standby redirects to the
+ * active one. If it knows none, it omits `Location` or says so.
  */
 function isFromStandby({ status, text }: RestResponse): boolean {
   return status === 307 || text.startsWith('There is no active RM');

@@ -59,14 +59,14 @@ export function historyServerAt(url: string, user: string): Service {
 }
 
 /**
- * How long to wait for a job to appear in the history server. The history server learns of a job only after its
- * application master has exited.
+ * How long to wait for a job to appear in the history server. The history server learns of a job
+ * only after its application master has exited.
  */
 const KNOWN_WITHIN_MS = 10_000;
 const POLL_MS = 200;
 /**
- * The most map tasks for which the progress of running tasks is fetched. With more, the number of finished tasks shows
- * the progress well, and summing the counters takes long.
+ * The most map tasks for which the progress of running tasks is fetched. With more, the number of
+ * finished tasks shows the progress well, and summing the counters takes long.
  */
 const DETAILED_MAPS_MAX = 100;
 
@@ -97,7 +97,9 @@ export async function fetchProgress(source: JobSource, job: string): Promise<Job
   };
 }
 
-/** Returns the sum of `PROGRESS_COUNTER`, or undefined if Hadoop reads the splits for the mappers. */
+/**
+ * Returns the sum of `PROGRESS_COUNTER`, or undefined if Hadoop reads the splits for the mappers.
+ */
 async function fetchPercentRead(source: JobSource, job: string): Promise<number | undefined> {
   const counters = (await fetchCounters(source, job)) ?? [];
   const { group, name } = PROGRESS_COUNTER;

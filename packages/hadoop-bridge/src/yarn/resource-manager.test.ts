@@ -1,5 +1,5 @@
-// The clients of the ResourceManager, the NodeManagers and the history server, against scripted answers. Optional
-// members are left out, as some versions and schedulers do.
+// The clients of the ResourceManager, the NodeManagers and the history server, against scripted
+// answers. Optional members are left out, as some versions and schedulers do.
 import { describe, expect, test } from 'vitest';
 import {
   serveStub,

@@ -82,7 +82,10 @@ export async function fetchConfiguration(
   return parseConfiguration(await request(service, { path: '/conf' }));
 }
 
-/** Lisping has its own default for this property, so a configuration has it only if the site sets it. */
+/**
+ * Lisping has its own default for this property, so a configuration has it only if the site sets
+ * it.
+ */
 export const COMPRESS_MAP_OUTPUT = 'mapreduce.map.output.compress';
 
 function parseConfiguration(response: RestResponse): ReadonlyMap<string, string> | null {
@@ -94,7 +97,10 @@ function parseConfiguration(response: RestResponse): ReadonlyMap<string, string>
   return new Map(properties.map(({ key, value }) => [key, value]));
 }
 
-/** Creates the client. `stop` ends a wait for a failover, except in the calls that follow or kill an application. */
+/**
+ * Creates the client. `stop` ends a wait for a failover, except in the calls that follow or kill an
+ * application.
+ */
 export function createResourceManager(options: YarnOptions, stop?: AbortSignal): ResourceManager {
   const failover = new Failover(options);
   const call = (given: FailoverCall): Promise<RestResponse> => failover.request(given);

@@ -93,7 +93,8 @@ async function exchange(
   outgoing.end(text);
   const response = await responded;
   const chunks: Buffer[] = [];
-  for await (const chunk of response as AsyncIterable<Buffer>) chunks.push(chunk); // no encoding was set
+  // No encoding was set.
+  for await (const chunk of response as AsyncIterable<Buffer>) chunks.push(chunk);
   return {
     status: response.statusCode ?? 0,
     headers: response.headers,

@@ -1,4 +1,5 @@
-// The bundle of a job for Hadoop. It is identified by its hash, so it must depend only on the sources.
+// The bundle of a job for Hadoop. It is identified by its hash, so it must depend only on the
+// sources.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -103,7 +104,8 @@ const TRANSPILED = `Object.defineProperty(exports, '__esModule', { value: true }
 exports.default = require('lisping').job({ map(line, emit) { emit(line, 1); } });
 `;
 
-// An .mjs file that imports CommonJS gets all of `exports` as the default, so a transpiled job lies one level deeper.
+// An .mjs file that imports CommonJS gets all of `exports` as the default, so a transpiled job lies
+// one level deeper.
 test('runs a CommonJS job that an .mjs file exports again', async () => {
   const children = await prepareJob(
     "export { default } from './built.cjs';",

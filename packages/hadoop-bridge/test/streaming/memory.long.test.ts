@@ -1,5 +1,5 @@
-// The memory of a Streaming child does not grow with its input. A typical mapper has a heap of 256 MB, and reads a block
-// of 128 MB.
+// The memory of a Streaming child does not grow with its input. A typical mapper has a heap of
+// 256 MB, and reads a block of 128 MB.
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { job } from '@lisping/core';
 import { prepareJob, type PreparedJob } from '../support/children.ts';
@@ -42,7 +42,8 @@ test(`reduces ${VALUES} values of one key in constant memory`, { tags: 'needs-pr
   expect(full - empty).toBeLessThan(GROWTH_MAX);
 });
 
-const LINES = 200_000; // 128 bytes each; V8 doubles that, because every chunk has a non-Latin-1 character
+// 128 bytes each; V8 doubles that, because every chunk has a non-Latin-1 character.
+const LINES = 200_000;
 const EVERY = 1000;
 const FOLDING = `import { job } from 'lisping';
 const all = {

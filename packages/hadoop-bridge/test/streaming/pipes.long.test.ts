@@ -1,4 +1,5 @@
-// The three pipes of a Streaming child. On Hadoop, standard input and standard output are the task's data.
+// The three pipes of a Streaming child. On Hadoop, standard input and standard output are the
+// task's data.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -39,8 +40,8 @@ beforeAll(async () => {
   return () => children.remove();
 });
 
-// Node's stdout stream makes the pipe non-blocking. Every full pipe then costs an exception and a sleep, which halves a
-// mapper's throughput.
+// Node's stdout stream makes the pipe non-blocking. Every full pipe then costs an exception and a
+// sleep, which halves a mapper's throughput.
 test('standard output stays blocking when the job prints', { tags: 'needs-proc' }, () => {
   const { out, log, code } = children.map('0\tprint\n');
   expect(code).toBe(0);
@@ -67,8 +68,8 @@ test(
   },
 );
 
-// Hadoop closes the pipe when it cannot write the output, for example over quota. It reports that cause only if the
-// child does not fail too.
+// Hadoop closes the pipe when it cannot write the output, for example over quota. It reports that
+// cause only if the child does not fail too.
 test('a child whose output pipe is closed exits with 0 and reports nothing', async () => {
   const child = spawn(process.execPath, [PROGRAM_NAME, 'map'], { cwd: children.directory });
   let log = '';

@@ -1,4 +1,5 @@
-// The line protocol of a mapper and a reducer, run in this process: what they read, print and report.
+// The line protocol of a mapper and a reducer, run in this process: what they read, print and
+// report.
 import { join } from 'node:path';
 import { asOnlyPass, job, outlinePass, sum, type AnyJob, type InputFormat } from '@lisping/core';
 import { csv } from '@lisping/formats';

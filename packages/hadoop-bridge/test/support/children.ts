@@ -36,7 +36,10 @@ interface JobOptions extends Partial<Omit<StreamingOptions, 'outline'>> {
 
 const jobApi = new URL('../../../cli/dist/job.js', import.meta.url).href;
 
-/** Bundles `source`, with `siblings` beside it. The plan is made from `shape`, a stub job with the same structure. */
+/**
+ * Bundles `source`, with `siblings` beside it. The plan is made from `shape`, a stub job with the
+ * same structure.
+ */
 export async function prepareJob(
   source: string,
   shape: AnyJob,

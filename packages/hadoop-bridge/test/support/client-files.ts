@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import type { Properties } from '../../src/submit/http/job-xml.ts';
 import { temporaryDirectory } from './temporary-directory.ts';
 
-/** Writes the properties, all of them final, and returns an environment that names their directory. */
+/**
+ * Writes the properties, all of them final, and returns an environment that names their directory.
+ */
 export function clientFiles(properties: Properties): { HADOOP_CONF_DIR: string } {
   const directory = temporaryDirectory();
   const elements = Object.entries(properties).map(

@@ -1,5 +1,6 @@
-// A client of a stub cluster that stops at one of its writes. From that request on, the cluster holds back all of the
-// client's requests. If they are never released, the client has died. Otherwise it was only paused.
+// A client of a stub cluster that stops at one of its writes. From that request on, the cluster
+// holds back all of the client's requests. If they are never released, the client has died.
+// Otherwise it was only paused.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, type LispingError } from '@lisping/core';
 import { onTestFinished } from 'vitest';
@@ -21,14 +22,19 @@ export interface PausableClient {
   readonly writes: number;
   /** Lets the client run to its end. */
   release(): Promise<SubmitResult | LispingError>;
-  /** Interrupts the client as the command does on SIGTERM, lets it run to its end, and returns what it reports. */
+  /**
+   * Interrupts the client as the command does on SIGTERM, lets it run to its end, and returns what
+   * it reports.
+   */
   terminate(): Promise<SubmitResult | LispingError | undefined>;
 }
 
 /** The number of a write, from 0, or a pattern for the first write whose URL or body matches it. */
 export type Position = number | RegExp;
 
-/** Starts a command, and returns once its client has reached the write at `position`, or has ended. */
+/**
+ * Starts a command, and returns once its client has reached the write at `position`, or has ended.
+ */
 export async function runUntil(
   cluster: StubCluster,
   { program, options }: Command,
@@ -52,7 +58,8 @@ export async function runUntil(
   });
   const onEvent = (event: SubmitEvent): void => {
     cluster.events.push(event);
-    // The lock's owner is in this process, and so never provably dead. Skip most of the wait for its heartbeat.
+    // The lock's owner is in this process, and so never provably dead. Skip most of the wait for
+    // its heartbeat.
     if (event.kind === 'note' && event.text.startsWith('Waiting for process')) void sleep(44_000);
   };
   let submission: Submission | undefined;

@@ -1,4 +1,5 @@
-// Commands that a scheduler may repeat, for each kind of output and of change, with the rows of one clean run.
+// Commands that a scheduler may repeat, for each kind of output and of change, with the rows of one
+// clean run.
 import { compareStrings, isLispingError } from '@lisping/core';
 import { outputs, read } from '@lisping/dataset';
 import { hive, lines, parquet } from '@lisping/formats';
@@ -29,7 +30,10 @@ export const SCENARIOS: readonly Scenario[] = [
   ['two Delta Lake tables', 'create'],
 ];
 
-/** A row is written as its day and its number. Unless a run creates the table, it starts with the rows of /in/old. */
+/**
+ * A row is written as its day and its number. Unless a run creates the table, it starts with the
+ * rows of /in/old.
+ */
 const INPUT = { '/in/old': 'a1\nb2\n', '/in/b': 'b3\nb3\nb4\n', '/in/c': 'c5\n' };
 const ROWS: Record<Change, string[]> = {
   create: ['b3', 'b4'],
@@ -48,7 +52,10 @@ export interface Stage {
   expectRows(rows?: readonly string[]): Promise<void>;
 }
 
-/** Call this at the top level of a test file. Returns a function that starts a cluster with a scenario's table. */
+/**
+ * Call this at the top level of a test file. Returns a function that starts a cluster with a
+ * scenario's table.
+ */
 export function useScenarios(): (scenario: Scenario) => Promise<Stage> {
   const catalog = serveCatalog(`${FILE_SYSTEM}/out`);
   return async ([store, change]) => {
@@ -121,8 +128,8 @@ export async function countWrites({ cluster, command }: Stage): Promise<number> 
 }
 
 /**
- * Stops a client at one of its writes, and checks that the same command completes the run, and cleans up. The stopped
- * client then continues, and must change no row.
+ * Stops a client at one of its writes, and checks that the same command completes the run, and
+ * cleans up. The stopped client then continues, and must change no row.
  */
 export async function checkRetry(stage: Stage, write: number): Promise<void> {
   const { cluster, command } = stage;
@@ -143,7 +150,10 @@ export async function checkRetry(stage: Stage, write: number): Promise<void> {
   await stage.expectRows();
 }
 
-/** Sends SIGTERM to a client at one of its writes. Like a scheduler, it repeats the command only if the client fails. */
+/**
+ * Sends SIGTERM to a client at one of its writes. Like a scheduler, it repeats the command only if
+ * the client fails.
+ */
 export async function checkTermination(stage: Stage, position: Position): Promise<void> {
   const { cluster, command } = stage;
   const client = await runUntil(cluster, command, position);

@@ -1,5 +1,6 @@
-// Reads a submitted job from its staging directory, as YARN and the application master do. Like them, it rejects a file
-// whose size or time is not the declared one. It shares no code with the bridge.
+// Reads a submitted job from its staging directory, as YARN and the application master do. Like
+// them, it rejects a file whose size or time is not the declared one. It shares no code with the
+// bridge.
 import type { StubHdfs } from './stub-hdfs.ts';
 
 export const FILE_SYSTEM = 'hdfs://nn:8020';
@@ -34,7 +35,9 @@ export interface StagedJob {
   readonly properties: Readonly<Record<string, string>>;
   /** In the order of the map tasks. */
   readonly splits: readonly StagedSplit[];
-  /** The files and archives of the distributed cache, by their names in a task's working directory. */
+  /**
+   * The files and archives of the distributed cache, by their names in a task's working directory.
+   */
   readonly cache: ReadonlyMap<string, Buffer>;
 }
 

@@ -1,5 +1,6 @@
-// One loopback server that stands for a cluster: WebHDFS, the ResourceManager, an application master and the history
-// server. An application advances by one state each time that the client asks for its status.
+// One loopback server that stands for a cluster: WebHDFS, the ResourceManager, an application
+// master and the history server. An application advances by one state each time that the client
+// asks for its status.
 import { outlineProgram, errorMessage } from '@lisping/core';
 import {
   programOf,
@@ -70,14 +71,20 @@ export class StubCluster {
   readonly events: SubmitEvent[] = [];
   /** Called for each request. It may answer in place of the cluster. */
   intercept: (request: StubRequest) => StubReply | undefined = () => undefined;
-  /** Called whenever the client polls a running application, which runs until this function changes its status. */
+  /**
+   * Called whenever the client polls a running application, which runs until this function changes
+   * its status.
+   */
   onRunning: (application: StubApplication) => unknown = (application) => this.finish(application);
   #allocated = 0;
   #exported: unknown;
   /** Two clients may follow one application, whose tasks must run once. */
   readonly #finishing = new Map<StubApplication, Promise<void>>();
 
-  /** Starts a cluster that has `files`, and ends with the current test. The client's sleeps take no time. */
+  /**
+   * Starts a cluster that has `files`, and ends with the current test. The client's sleeps take no
+   * time.
+   */
   static async start(files: Record<string, string | Uint8Array> = {}): Promise<StubCluster> {
     skipSleeps();
     const cluster = new StubCluster();
@@ -140,7 +147,10 @@ export class StubCluster {
     });
   }
 
-  /** Like `submit`, but evaluates the program again when the submission asks for that, as the command does. */
+  /**
+   * Like `submit`, but evaluates the program again when the submission asks for that, as the
+   * command does.
+   */
   async run(exported: unknown, options: StubSubmitOptions = {}): Promise<SubmitResult> {
     return await withRestarts({ settings: resolveSettings(options.settings) }, ({ settings }) => {
       const submission = this.#submit(exported, options, settings);
@@ -149,7 +159,10 @@ export class StubCluster {
     });
   }
 
-  /** Returns what submissions have left: the names beside /in and /tmp, and in the staging directories. */
+  /**
+   * Returns what submissions have left: the names beside /in and /tmp, and in the staging
+   * directories.
+   */
   remains(): string[] {
     const names = ['/', STAGING, LOGS].flatMap((directory) => this.hdfs.list(directory));
     return names
@@ -198,7 +211,8 @@ export class StubCluster {
         return [200, { 'application-id': id, 'maximum-resource-capability': { memory: 8192 } }];
       }
       case 'POST /ws/v1/cluster/apps':
-        return this.#receive(JSON.parse(body.toString()) as SubmissionBody); // a wrong shape is rejected
+        // A wrong shape is rejected.
+        return this.#receive(JSON.parse(body.toString()) as SubmissionBody);
       default: {
         const id = `application${/_\d+_\d+/.exec(path)?.[0]}`;
         const application = this.applications.find((each) => each.body['application-id'] === id);

@@ -1,4 +1,5 @@
-// A file system in memory that answers WebHDFS requests, as both the NameNode and a DataNode of Hadoop 3.4 do.
+// A file system in memory that answers WebHDFS requests, as both the NameNode and a DataNode of
+// Hadoop 3.4 do.
 import { posix } from 'node:path';
 import { compareStrings } from '@lisping/core';
 import type { StubReply, StubRequest } from './stub-server.ts';

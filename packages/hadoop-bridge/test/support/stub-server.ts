@@ -1,4 +1,5 @@
-// A loopback HTTP server that ends with the current test, and a clock under which polling takes no time.
+// A loopback HTTP server that ends with the current test, and a clock under which polling takes no
+// time.
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
@@ -19,7 +20,10 @@ export interface StubRequest {
   readonly target: string;
 }
 
-/** A body that is neither text nor bytes is sent as JSON. `cut` closes the connection without a reply. */
+/**
+ * A body that is neither text nor bytes is sent as JSON. `cut` closes the connection without a
+ * reply.
+ */
 export type StubReply =
   readonly [status: number, body?: object | string, location?: string] | 'cut';
 
@@ -56,8 +60,9 @@ export async function serveStub(
 }
 
 /**
- * Until the test ends, `setTimeout` of `node:timers/promises` returns at once, and advances `performance.now()` by its
- * delay. A timer with `ref: false` stays real, since it is a time limit that races with other work. Returns the delays.
+ * Until the test ends, `setTimeout` of `node:timers/promises` returns at once, and advances
+ * `performance.now()` by its delay. A timer with `ref: false` stays real, since it is a time limit
+ * that races with other work. Returns the delays.
  */
 export function skipSleeps(): readonly number[] {
   const delays: number[] = [];

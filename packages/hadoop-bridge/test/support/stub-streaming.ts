@@ -1,5 +1,6 @@
-// Runs a staged job in this process, as Hadoop Streaming would. The job's properties decide how lines are read,
-// partitioned, sorted and written, so a wrong property gives a wrong output. The tasks are the bridge's own.
+// Runs a staged job in this process, as Hadoop Streaming would. The job's properties decide how
+// lines are read, partitioned, sorted and written, so a wrong property gives a wrong output. The
+// tasks are the bridge's own.
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -29,7 +30,10 @@ export function captureWrites(write: (fd: number) => void): Buffer {
   return readFileSync(path);
 }
 
-/** Parses the counters in a task's standard error. Like Hadoop, it cuts groups to 127 characters, and names to 63. */
+/**
+ * Parses the counters in a task's standard error. Like Hadoop, it cuts groups to 127 characters,
+ * and names to 63.
+ */
 export function parseCounters(log: string, prefix = 'lisping:order:'): HadoopCounter[] {
   const lines = log.matchAll(new RegExp(`^${prefix}counter:([^,\n]*),([^,\n]*),(-?\\d+)$`, 'gm'));
   return [...lines].map(([, group = '', name = '', total]) => ({
@@ -53,7 +57,10 @@ export class StubStreaming {
   readonly #directory = temporaryDirectory();
   readonly #counters = new Map<string, HadoopCounter>();
 
-  /** `exported` is the default export of the job file, which stands for the code of the shipped bundle. */
+  /**
+   * `exported` is the default export of the job file, which stands for the code of the shipped
+   * bundle.
+   */
   constructor(hdfs: StubHdfs, job: StagedJob, exported: unknown) {
     this.#hdfs = hdfs;
     this.#job = job;
@@ -85,7 +92,10 @@ export class StubStreaming {
     return [...this.#counters.values()];
   }
 
-  /** A split that starts within a file drops its first line. Each split has the lines that start up to its end. */
+  /**
+   * A split that starts within a file drops its first line. Each split has the lines that start up
+   * to its end.
+   */
   #readLines({ path, start, length }: StagedSplit): string[] {
     const isCompressed = path.endsWith('.gz');
     const bytes = isCompressed ? gunzipSync(this.#hdfs.read(path)) : this.#hdfs.read(path);
@@ -107,7 +117,10 @@ export class StubStreaming {
     });
   }
 
-  /** HashPartitioner hashes the key, and starts at 1. KeyFieldBasedPartitioner hashes a field, and starts at 0. */
+  /**
+   * HashPartitioner hashes the key, and starts at 1. KeyFieldBasedPartitioner hashes a field, and
+   * starts at 0.
+   */
   #partition(key: string, reduces: number): number {
     const { properties } = this.#job;
     const isByField =
@@ -201,7 +214,10 @@ export class StubStreaming {
     return { out: readFileSync(stdout), log: readFileSync(stderr, 'utf8') };
   }
 
-  /** Writes what a task has printed. Unless it is told otherwise, Hadoop adds a TAB to a line that has none. */
+  /**
+   * Writes what a task has printed. Unless it is told otherwise, Hadoop adds a TAB to a line that
+   * has none.
+   */
   #writePart(side: 'map' | 'reduce', task: number, printed: string): void {
     const { properties } = this.#job;
     const format = properties['mapred.output.format.class'];

@@ -1,6 +1,7 @@
-// Gives new files and directories the mode that Hadoop's own client gives them. WebHDFS ignores the umask, so each request
-// must carry two modes. With the umask 027, a new file has `permission=640` and `unmaskedpermission=666`. Below a default
-// ACL, Hadoop 3 takes the second, so that the umask does not mask the ACL's entries. Hadoop 2 knows only the first.
+// Gives new files and directories the mode that Hadoop's own client gives them. WebHDFS ignores the
+// umask, so each request must carry two modes. With the umask 027, a new file has `permission=640`
+// and `unmaskedpermission=666`. Below a default ACL, Hadoop 3 takes the second, so that the umask
+// does not mask the ACL's entries. Hadoop 2 knows only the first.
 import { LispingError } from '@lisping/core';
 
 export const UMASK_PROPERTY = 'fs.permissions.umask-mode';
@@ -13,10 +14,16 @@ const RIGHTS = { r: 4, w: 2, x: 1 } as const;
 /** The query parameters of `CREATE` and `MKDIRS`, in octal digits. */
 export type ModeParameters = Readonly<Record<'permission' | 'unmaskedpermission', string>>;
 
-/** Returns the parameters for a new entry. An `exact` mode, such as that of a private directory, ignores the umask. */
+/**
+ * Returns the parameters for a new entry. An `exact` mode, such as that of a private directory,
+ * ignores the umask.
+ */
 export type ChooseMode = (kind: keyof typeof FULL_MODES, exact?: string) => ModeParameters;
 
-/** @throws `LISPING_E_CONFIG` unless the umask is octal, such as `027`, or symbolic, such as `u=rwx,g=rx,o=`. */
+/**
+ * @throws `LISPING_E_CONFIG` unless the umask is octal, such as `027`, or symbolic, such as
+ * `u=rwx,g=rx,o=`.
+ */
 export function createModeChooser(umask = '022'): ChooseMode {
   const allowed = parseAllowedBits(umask.trim());
   return (kind, exact) => ({

@@ -1,4 +1,5 @@
-// Reads the settings that Hadoop's own client applies to new files. WebHDFS knows them only from each request.
+// Reads the settings that Hadoop's own client applies to new files. WebHDFS knows them only from
+// each request.
 import type { Configuration } from '../conf/configuration.ts';
 import { UMASK_PROPERTY } from './modes.ts';
 import type { HdfsOptions } from './options.ts';

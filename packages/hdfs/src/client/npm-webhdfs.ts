@@ -14,11 +14,11 @@ import { parseServer } from './http/server.ts';
 import { isSameFile, parseListing, parseStatus } from './http/schemas.ts';
 
 /**
- * Loads the npm package `webhdfs`, and returns a function that creates an HDFS client on it. The client
- * supports one NameNode and a user name: no tokens, no host map and no retries.
+ * Loads the npm package `webhdfs`, and returns a function that creates an HDFS client on it. The
+ * client supports one NameNode and a user name: no tokens, no host map and no retries.
  *
- * @throws LISPING_E_HDFS_UNSUPPORTED if the package is missing, and later for an option or operation
- * that it does not support.
+ * @throws LISPING_E_HDFS_UNSUPPORTED if the package is missing, and later for an option or
+ * operation that it does not support.
  */
 export async function loadNpmWebHdfs(): Promise<(options: HdfsOptions) => Hdfs> {
   const { default: webhdfs } = await import('webhdfs').catch((cause: unknown) => {
@@ -47,7 +47,8 @@ function adapt(client: PackageClient, { umask, replication }: HdfsOptions): Hdfs
         ...(replication && { replication }),
       }),
     mkdirs: async (path, permission) => {
-      // The package's `mkdir` sends only one of the two modes, so this makes the two calls that `mkdir` makes.
+      // The package's `mkdir` sends only one of the two modes, so this makes the two calls that
+      // `mkdir` makes.
       const url = client['_getOperationEndpoint'](
         'mkdirs',
         toSafePath(path),
@@ -192,8 +193,8 @@ async function create(
 }
 
 /**
- * Writes `source` to the package's stream, and returns the number of bytes. The package sends only piped data, and
- * emits `finish` even after an error.
+ * Writes `source` to the package's stream, and returns the number of bytes. The package sends only
+ * piped data, and emits `finish` even after an error.
  */
 async function send(target: NodeJS.WritableStream, source: ByteSource): Promise<number> {
   let sent = 0;

@@ -42,7 +42,10 @@ export interface HdfsOptions {
   readonly user?: string;
   /** A delegation token from GETDELEGATIONTOKEN. It takes precedence over `user`. */
   readonly token?: string;
-  /** True if the user has not named the cluster. No request then has a token, a ticket or a cookie (ADR 90). */
+  /**
+   * True if the user has not named the cluster. No request then has a token, a ticket or a cookie
+   * (ADR 90).
+   */
   readonly isUntrusted?: boolean;
   /** The user to impersonate. The cluster must allow it (hadoop.proxyuser.*). */
   readonly doAs?: string;

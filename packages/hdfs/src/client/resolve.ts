@@ -81,8 +81,9 @@ export function createHdfsResolver({
 const HDFS_URI = /^(s?webhdfs|hdfs):\/\/([^/]*)(\/.*)?$/s;
 
 /**
- * Returns a function that throws if paths name two clusters while the user has given an explicit NameNode. That
- * NameNode serves only one of them, so the other's paths would be read or deleted on the wrong cluster.
+ * Returns a function that throws if paths name two clusters while the user has given an explicit
+ * NameNode. That NameNode serves only one of them, so the other's paths would be read or deleted on
+ * the wrong cluster.
  */
 function singleClusterGuard(explicit: readonly string[]): (authority: string) => void {
   let first: string | null = null;
@@ -139,8 +140,8 @@ export function hdfsEnvironment(
 }
 
 /**
- * Returns the function that creates clients: the built-in one, or the adapter for the npm package if
- * LISPING_WEBHDFS_CLIENT is `webhdfs`.
+ * Returns the function that creates clients: the built-in one, or the adapter for the npm package
+ * if LISPING_WEBHDFS_CLIENT is `webhdfs`.
  */
 export async function selectClient(
   environment: Environment,

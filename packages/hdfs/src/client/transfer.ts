@@ -1,4 +1,5 @@
-// Copies files and directories between the local disk and HDFS. On both sides a file appears only when complete.
+// Copies files and directories between the local disk and HDFS. On both sides a file appears only
+// when complete.
 import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { lstat, link, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
@@ -155,8 +156,8 @@ async function getFile(
 }
 
 /**
- * Gives a downloaded file its final name, which must be unused. A hard link never overwrites, unlike a rename. Without
- * links, check first and then rename.
+ * Gives a downloaded file its final name, which must be unused. A hard link never overwrites,
+ * unlike a rename. Without links, check first and then rename.
  */
 async function publishExclusively(temporary: string, to: string): Promise<void> {
   try {

@@ -92,7 +92,9 @@ export function resourceManagerList(configuration: Configuration | null): string
   return resourceManagerUrls(configuration).join(',') || assumedResourceManager(configuration);
 }
 
-/** The web URL of the history server. It is on `masterHost`, unless a configuration names its host. */
+/**
+ * The web URL of the history server. It is on `masterHost`, unless a configuration names its host.
+ */
 export function historyServerUrl(configuration: Configuration | null, masterHost: string): string {
   const rpcHost = namedHost(configuration?.get('mapreduce.jobhistory.address'));
   // The value may come from the master's own configuration, in which localhost is the master.
@@ -146,8 +148,9 @@ function isThisMachine(host: string): boolean {
 }
 
 /**
- * Returns true only if the default file systems of a daemon and a client clearly are the same. Two clusters may give their
- * nameservices one name, so the name decides only if the daemon has not loaded the settings of HDFS, as in Hadoop 2.10.
+ * Returns true only if the default file systems of a daemon and a client clearly are the same. Two
+ * clusters may give their nameservices one name, so the name decides only if the daemon has not
+ * loaded the settings of HDFS, as in Hadoop 2.10.
  */
 export function sharesNameNode(daemon: Configuration, client: Configuration): boolean {
   const ofClient = [
@@ -157,7 +160,10 @@ export function sharesNameNode(daemon: Configuration, client: Configuration): bo
   return defaultRpcAddresses(daemon).some((address) => ofClient.includes(address));
 }
 
-/** The RPC addresses of the default file system's NameNodes, or its authority if the configuration lists none. */
+/**
+ * The RPC addresses of the default file system's NameNodes, or its authority if the configuration
+ * lists none.
+ */
 function defaultRpcAddresses(configuration: Configuration): string[] {
   const service = stripDefaultRpcPort(defaultAuthority(configuration) ?? '');
   const addresses = [...configuration]
@@ -185,7 +191,10 @@ export function defaultAuthority(configuration: Configuration | null): string | 
   return /^hdfs:\/\/([^/]+)/.exec(configuration?.get('fs.defaultFS') ?? '')?.[1] ?? null;
 }
 
-/** The nameservices and the NameNodes' RPC addresses in a configuration. Each can be the authority of an `hdfs://` URI. */
+/**
+ * The nameservices and the NameNodes' RPC addresses in a configuration. Each can be the authority
+ * of an `hdfs://` URI.
+ */
 export function configuredAuthorities(configuration: Configuration | null): string[] {
   const rpcAddresses = [...(configuration ?? [])]
     .filter(([name]) => name.startsWith(RPC_ADDRESS))
@@ -249,7 +258,9 @@ function hostOf(address: string): string {
   return address.replace(/:\d+$/, '');
 }
 
-/** The host of `host:port`. Undefined for a wildcard, which tells only the daemon where to listen. */
+/**
+ * The host of `host:port`. Undefined for a wildcard, which tells only the daemon where to listen.
+ */
 function namedHost(address = ''): string | undefined {
   const host = hostOf(address);
   return ['', '0.0.0.0', '[::]'].includes(host) ? undefined : host;

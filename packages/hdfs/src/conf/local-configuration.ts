@@ -14,7 +14,9 @@ const FILES = ['core-site.xml', 'hdfs-site.xml', 'yarn-site.xml', 'mapred-site.x
 
 const ACL_NAME = /[.-](acl|administrators)\b(?!.enable)/;
 
-/** Deprecated names of the properties that Lisping reads or passes to a job, and their replacements. */
+/**
+ * Deprecated names of the properties that Lisping reads or passes to a job, and their replacements.
+ */
 const DEPRECATED_NAMES = new Map([
   ['fs.default.name', 'fs.defaultFS'],
   ['dfs.federation.nameservices', 'dfs.nameservices'],

@@ -29,8 +29,8 @@ class Session {
 
 const sessions = new AsyncLocalStorage<Session>();
 /**
- * The session of requests outside `withKerberosSession`. It suffices for the command line, where a process has one
- * user.
+ * The session of requests outside `withKerberosSession`. It suffices for the command line, where a
+ * process has one user.
  */
 const processSession = new Session(process.env);
 const currentSession = (): Session => sessions.getStore() ?? processSession;
@@ -115,8 +115,8 @@ function unverifiedError(url: URL): Error {
 }
 
 /**
- * Stores the authentication cookie of a response in the session. It ignores an empty one, which Hadoop sends to delete
- * an invalid cookie.
+ * Stores the authentication cookie of a response in the session. It ignores an empty one, which
+ * Hadoop sends to delete an invalid cookie.
  */
 function keepCookie({ origin }: URL, setCookie: readonly string[]): void {
   for (const header of setCookie) {
@@ -131,7 +131,9 @@ export function cookieHeader({ origin }: URL): Headers {
   return cookie === undefined ? {} : { Cookie: cookie };
 }
 
-/** The Kerberos principal as which this session has authenticated to the origin of `url`, or null. */
+/**
+ * The Kerberos principal as which this session has authenticated to the origin of `url`, or null.
+ */
 export function principalAt(url: string): string | null {
   return principalIn(currentSession().cookies.get(URL.parse(url)?.origin ?? ''));
 }

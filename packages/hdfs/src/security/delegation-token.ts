@@ -1,5 +1,5 @@
-// HDFS delegation tokens. A token lets a process without a Kerberos ticket act as the token's owner:
-// a DataNode, a YARN container or a replica. It is valid until it is canceled or expires.
+// HDFS delegation tokens. A token lets a process without a Kerberos ticket act as the token's
+// owner: a DataNode, a YARN container or a replica. It is valid until it is canceled or expires.
 import { isLispingError, parseJson } from '@lisping/core';
 import * as v from 'valibot';
 import { invalidResponse, RejectedToken } from '../client/failure.ts';
@@ -9,8 +9,8 @@ import type { DataLocation } from '../client/http/redirect.ts';
 import type { HdfsOptions, RetryConfig } from '../client/options.ts';
 
 /**
- * Short timeouts for canceling a token. A cancellation delays the exit, also after Ctrl-C, and the token expires in any
- * case.
+ * Short timeouts for canceling a token. A cancellation delays the exit, also after Ctrl-C, and the
+ * token expires in any case.
  */
 const CANCEL_RETRY_CONFIG: Partial<RetryConfig> = {
   connectTimeoutMs: 3_000,

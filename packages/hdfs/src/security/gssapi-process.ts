@@ -1,7 +1,10 @@
-// A child process that holds one security context of the system's GSSAPI library. It answers each request of its
-// parent with one result, and ends when the parent does.
+// A child process that holds one security context of the system's GSSAPI library. It answers each
+// request of its parent with one result, and ends when the parent does.
 
-/** A service such as `HTTP@HOST`, whose host and realm the library resolves by krb5.conf, or an exact principal. */
+/**
+ * A service such as `HTTP@HOST`, whose host and realm the library resolves by krb5.conf, or an
+ * exact principal.
+ */
 export interface ServerName {
   readonly type: 'service' | 'principal';
   readonly text: string;

@@ -1,6 +1,6 @@
-// Authenticates to a server with the user's ticket cache, and verifies the server's reply. GSSAPI blocks
-// while it waits for the KDC. It runs in a child process, because Node cannot exit while one of its
-// threads is in a native call (docs/internals/adr/0041-spnego.md).
+// Authenticates to a server with the user's ticket cache, and verifies the server's reply. GSSAPI
+// blocks while it waits for the KDC. It runs in a child process, because Node cannot exit while one
+// of its threads is in a native call (docs/internals/adr/0041-spnego.md).
 import { fork, type ChildProcess } from 'node:child_process';
 import type { GssapiRequest, GssapiResult } from './gssapi-process.ts';
 import { KDC_TIMED_OUT, KDC_TIMEOUT_MS, kerberosError, noTokenError } from './kerberos-error.ts';
@@ -9,8 +9,8 @@ import { KDC_TIMED_OUT, KDC_TIMEOUT_MS, kerberosError, noTokenError } from './ke
 type Verify = (reply: string) => Promise<boolean>;
 
 /**
- * Calls `use` with a SPNEGO token, which is valid for one request to the server at `url`. Returns null if
- * GSSAPI is not available.
+ * Calls `use` with a SPNEGO token, which is valid for one request to the server at `url`. Returns
+ * null if GSSAPI is not available.
  *
  * @throws LISPING_E_KERBEROS if there is no token, or the child process crashes.
  */
@@ -34,7 +34,9 @@ export async function withToken<T>(
   }
 }
 
-/** A security context with the server at `url`. It keeps the process alive only during a request. */
+/**
+ * A security context with the server at `url`. It keeps the process alive only during a request.
+ */
 export class GssapiContext {
   readonly url: URL;
   readonly environment: NodeJS.ProcessEnv;
@@ -93,8 +95,8 @@ export class GssapiContext {
 }
 
 /**
- * Returns the error for a crash of the child process. A crash must not count as "GSSAPI is unavailable": the caller
- * would then fall back to curl, which does not verify the server.
+ * Returns the error for a crash of the child process. A crash must not count as "GSSAPI is
+ * unavailable": the caller would then fall back to curl, which does not verify the server.
  */
 function crashError(url: URL, reason: string): Error {
   return kerberosError(

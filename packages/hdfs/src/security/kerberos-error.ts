@@ -33,7 +33,10 @@ interface Login {
   readonly environment: NodeJS.ProcessEnv;
 }
 
-/** Explains why there is no token for the server. `reason` is the message of GSSAPI for the `requested` principal. */
+/**
+ * Explains why there is no token for the server. `reason` is the message of GSSAPI for the
+ * `requested` principal.
+ */
 export function noTokenError(
   { url, environment }: Login,
   reason: string,

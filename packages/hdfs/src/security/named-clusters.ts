@@ -1,6 +1,7 @@
-// Decides which servers may get the user's token or Kerberos ticket (ADR 90). A table's metadata can name any host, so
-// only the clusters that the user has named qualify. One cluster has many names, such as `hdfs://prod`,
-// `hdfs://nn:8020` and `webhdfs://nn:9870`, so names are compared by the web addresses to which they resolve.
+// Decides which servers may get the user's token or Kerberos ticket (ADR 90). A table's metadata
+// can name any host, so only the clusters that the user has named qualify. One cluster has many
+// names, such as `hdfs://prod`, `hdfs://nn:8020` and `webhdfs://nn:9870`, so names are compared by
+// the web addresses to which they resolve.
 import { isLispingError } from '@lisping/core';
 import { parseServer, urlOf } from '../client/http/server.ts';
 import { createHdfsResolver, type ResolverOptions } from '../client/resolve.ts';
@@ -14,7 +15,10 @@ export interface NamedClusters extends Pick<ResolverOptions, 'nameNode' | 'envir
 
 const DEFAULT_CLUSTER = 'hdfs://';
 
-/** Returns true if the user has named all these web addresses: in a path, a flag, a variable or Hadoop's configuration. */
+/**
+ * Returns true if the user has named all these web addresses: in a path, a flag, a variable or
+ * Hadoop's configuration.
+ */
 export function areNamed(nameNodes: readonly string[], clusters: NamedClusters): boolean {
   const unnamed = new Set(nameNodes.map(toWebOrigin));
   for (const origin of listNamedOrigins(clusters)) {
@@ -24,7 +28,9 @@ export function areNamed(nameNodes: readonly string[], clusters: NamedClusters):
   return false;
 }
 
-/** Yields the configured clusters last, so that most runs need not read the configuration for them. */
+/**
+ * Yields the configured clusters last, so that most runs need not read the configuration for them.
+ */
 function* listNamedOrigins({ namedOrigins, environment }: NamedClusters): Generator<string> {
   yield* namedOrigins;
   yield DEFAULT_CLUSTER;
@@ -32,7 +38,10 @@ function* listNamedOrigins({ namedOrigins, environment }: NamedClusters): Genera
     yield `hdfs://${authority}`;
 }
 
-/** Returns nothing for an origin that cannot be resolved. A run that uses the origin reports the error. */
+/**
+ * Returns nothing for an origin that cannot be resolved. A run that uses the origin reports the
+ * error.
+ */
 function resolveWebOrigins(origin: string, options: ResolverOptions): string[] {
   try {
     return createHdfsResolver(options)(`${origin}/`).options.nameNodes.map(toWebOrigin);
@@ -43,8 +52,8 @@ function resolveWebOrigins(origin: string, options: ResolverOptions): string[] {
 }
 
 /**
- * Returns the form in which addresses are compared, such as `http://nn:9870`. The protocol and the port count too: a
- * table must not turn HTTPS into HTTP, or choose another process on the host.
+ * Returns the form in which addresses are compared, such as `http://nn:9870`. The protocol and the
+ * port count too: a table must not turn HTTPS into HTTP, or choose another process on the host.
  */
 function toWebOrigin(url: string): string {
   return urlOf(parseServer(url), '/').origin;

@@ -1,4 +1,5 @@
-// Runs random operations on a real HDFS with one to three injected faults each, in concurrent lanes.
+// Runs random operations on a real HDFS with one to three injected faults each, in concurrent
+// lanes.
 import { expect } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
 import { webHdfs } from '../../src/client/webhdfs.ts';
@@ -7,7 +8,9 @@ import { withFixture } from './fixture.ts';
 
 const LANES = 8;
 
-/** An operation may fail, but one that reports success must have produced exactly the right bytes. */
+/**
+ * An operation may fail, but one that reports success must have produced exactly the right bytes.
+ */
 export async function expectNoCorruption(count: number, seed: number): Promise<void> {
   const cluster = await hadoopCluster();
   const laneStats: Stats[] = [];

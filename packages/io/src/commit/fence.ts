@@ -1,8 +1,9 @@
 // Stops the owner of a table's lock from changing the table once it has lost the lock (ADR 55).
 //
-// An owner that seems dead may only be paused, with a request on its way. HDFS cannot make a request depend on a lock,
-// but a rename fails if the directory of its source or its target is gone. So each owner has a directory of its own,
-// the fence, and makes its changes by renames through it:
+// An owner that seems dead may only be paused, with a request on its way. HDFS cannot make a
+// request depend on a lock, but a rename fails if the directory of its source or its target is
+// gone. So each owner has a directory of its own, the fence, and makes its changes by renames
+// through it:
 //
 //   to publish `day=1`   STAGING/day=1 → _lisping.fence-ID/1 → day=1
 //   to delete `day=1`    day=1 → _lisping.fence-ID/2
@@ -26,7 +27,10 @@ export interface TableEditor {
   publish(staging: StagingArea, path: string, target: string): Promise<void>;
 }
 
-/** Returns true for a table in HDFS. S3 has no rename, and on a local disk a socket shows whether an owner has ended. */
+/**
+ * Returns true for a table in HDFS. S3 has no rename, and on a local disk a socket shows whether an
+ * owner has ended.
+ */
 export function usesFences(table: string): boolean {
   return isHdfs(table);
 }
@@ -63,8 +67,9 @@ export class Fence implements TableEditor {
   }
 
   /**
-   * Creates the fence, and revokes all others. Each owner creates its fence before it lists the table, so of any two,
-   * at least one finds the other. `assertHeld` keeps a former owner from revoking the fence of the current one.
+   * Creates the fence, and revokes all others. Each owner creates its fence before it lists the
+   * table, so of any two, at least one finds the other. `assertHeld` keeps a former owner from
+   * revoking the fence of the current one.
    */
   async open(assertHeld: () => Promise<void>): Promise<void> {
     await this.#startHeartbeat();
@@ -87,7 +92,8 @@ export class Fence implements TableEditor {
   }
 
   async create(location: string, text: string): Promise<void> {
-    // The file starts outside the fence, because creating a file also creates its directory, even a revoked one.
+    // The file starts outside the fence, because creating a file also creates its directory, even a
+    // revoked one.
     const draft = this.#leftover(`${this.#id}-${++this.#count}`);
     try {
       await this.#files.create(draft, contentOf(text));
@@ -119,7 +125,10 @@ export class Fence implements TableEditor {
     }
   }
 
-  /** Creates the directory with one file, and renames that regularly, which changes the version of the directory. */
+  /**
+   * Creates the directory with one file, and renames that regularly, which changes the version of
+   * the directory.
+   */
   async #startHeartbeat(): Promise<void> {
     const names = [this.#unusedName(), this.#unusedName()] as const;
     await this.#files.create(names[0], contentOf(''));
@@ -132,7 +141,10 @@ export class Fence implements TableEditor {
     this.#timer = setInterval(() => void beat().catch(() => undefined), HEARTBEAT_MS).unref();
   }
 
-  /** Renames the fence of another owner. Unlike deleting it, that is also allowed if it belongs to another user. */
+  /**
+   * Renames the fence of another owner. Unlike deleting it, that is also allowed if it belongs to
+   * another user.
+   */
   async #revoke(id: string): Promise<void> {
     const fence = childOf(this.#table, FENCE_PREFIX + id);
     try {

@@ -1,5 +1,5 @@
-// Changes several directories of a table as one transaction, with an undo journal (ADR 55). The caller
-// holds the table's lock. A commit takes these steps:
+// Changes several directories of a table as one transaction, with an undo journal (ADR 55). The
+// caller holds the table's lock. A commit takes these steps:
 //
 //   1. Record the intent.
 //   2. Move `_SUCCESS` into the backup, and then everything that the commit removes or replaces.
@@ -8,11 +8,11 @@
 //   5. Create the marker `committed`.
 //   6. Delete the backup, create `_SUCCESS` and any receipt, and delete the intent.
 //
-// Recovery repeats step 6 if `committed` exists, and otherwise restores the backup. It needs no staged
-// file, and can itself be interrupted at any point.
+// Recovery repeats step 6 if `committed` exists, and otherwise restores the backup. It needs no
+// staged file, and can itself be interrupted at any point.
 //
-// A process may lose the lock at any step. Each change that could then do harm goes through the lock's editor, which in
-// HDFS makes it fail (fence.ts).
+// A process may lose the lock at any step. Each change that could then do harm goes through the
+// lock's editor, which in HDFS makes it fail (fence.ts).
 import { randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
 import { isLispingError, LispingError } from '@lisping/core';
@@ -33,17 +33,24 @@ import { CONCURRENCY, listFiles } from '../table/tree.ts';
 import { usesFences } from './fence.ts';
 import type { LockOptions, TableLock } from './lock.ts';
 
-/** The changes to an output directory. The paths are relative to that directory, and exclude its `_SUCCESS`. */
+/**
+ * The changes to an output directory. The paths are relative to that directory, and exclude its
+ * `_SUCCESS`.
+ */
 export interface Changes {
   /** The files and directories to remove, including those that are replaced. */
   readonly removed: readonly string[];
   /**
-   * The files and directories to publish. Once `removed` is gone, each path is unused, and its parent exists.
+   * The files and directories to publish. Once `removed` is gone, each path is unused, and its
+   * parent exists.
    */
   readonly added: readonly string[];
   /** Every old file in `removed`, and every new file in `added`. */
   readonly files: readonly string[];
-  /** The Parquet summary files to remove, such as `_metadata`. These paths are relative to the table. */
+  /**
+   * The Parquet summary files to remove, such as `_metadata`. These paths are relative to the
+   * table.
+   */
   readonly summaryFiles: readonly string[];
 }
 
@@ -83,8 +90,8 @@ export class Journal {
    * Applies `changes` to their `output`, and runs recovery at once if a step fails.
    * `verify` is called when the new files are in place. If `verify` throws, the commit is undone.
    *
-   * @throws The error of the file system if the commit was undone, or `LISPING_E_TABLE_INCOMPLETE` if
-   * the recovery has failed too.
+   * @throws The error of the file system if the commit was undone, or `LISPING_E_TABLE_INCOMPLETE`
+   * if the recovery has failed too.
    */
   async commit(
     changes: Omit<Intent, 'id'>,
@@ -105,7 +112,8 @@ export class Journal {
       await lock.assertHeld();
       await this.#mark(intent, 'committed');
       isCommitted = true;
-      // A process that has taken over since the last check may have undone the commit before the marker existed.
+      // A process that has taken over since the last check may have undone the commit before the
+      // marker existed.
       await lock.assertHeld();
       await this.#complete(intent);
     } catch (error) {
@@ -137,10 +145,11 @@ export class Journal {
 
   /** Moves `_SUCCESS` and the removed paths into the backup (steps 2 and 3). */
   async #backUp(intent: Intent): Promise<void> {
-    // This marker creates the backup directory. Recovery removes the directory, so that a delayed move fails.
+    // This marker creates the backup directory. Recovery removes the directory, so that a delayed
+    // move fails.
     await this.#files.create(this.#inCommit(intent, 'backup/started'), contentOf(''));
-    // If a process has taken over before the marker existed, it has deleted the intent, and nothing would restore the
-    // backup.
+    // If a process has taken over before the marker existed, it has deleted the intent, and nothing
+    // would restore the backup.
     await this.#lock.assertHeld();
     await this.#moveIfExists(this.#inOutput(intent, SUCCESS), this.#backupOf(intent, 'success'));
     await inParallel(CONCURRENCY, this.#removedBy(intent), ([index, location]) =>
@@ -170,8 +179,8 @@ export class Journal {
       await inParallel(CONCURRENCY, intent.added, (path) =>
         this.#lock.editor.delete(this.#inOutput(intent, path)),
       );
-      // The old files are restored next. Without the marker, a second recovery does not delete them as new
-      // files.
+      // The old files are restored next. Without the marker, a second recovery does not delete them
+      // as new files.
       await this.#lock.editor.delete(this.#inCommit(intent, 'backed-up'));
     }
     const backup = await this.#closeBackup(intent);
@@ -183,8 +192,9 @@ export class Journal {
   }
 
   /**
-   * Returns the directory from which an undo restores the old files. Where the commit's process may still be running,
-   * the backup is first renamed. Otherwise a delayed move could add a file after the restore, which would be deleted.
+   * Returns the directory from which an undo restores the old files. Where the commit's process may
+   * still be running, the backup is first renamed. Otherwise a delayed move could add a file after
+   * the restore, which would be deleted.
    */
   async #closeBackup(intent: Intent): Promise<string> {
     const backup = this.#inCommit(intent, 'backup');
@@ -195,8 +205,8 @@ export class Journal {
   }
 
   /**
-   * Deletes the intent, and then the commit's directory with its markers. The order matters, since recovery
-   * would undo an intent that has no markers.
+   * Deletes the intent, and then the commit's directory with its markers. The order matters, since
+   * recovery would undo an intent that has no markers.
    */
   async #end(intent: Intent): Promise<void> {
     await this.#lock.editor.delete(childOf(this.#table, INTENT));
@@ -204,8 +214,8 @@ export class Journal {
   }
 
   /**
-   * Deletes `location`, and returns the error instead of throwing it. Obsolete files that cannot be deleted,
-   * for example because another user owns them, must not block the table.
+   * Deletes `location`, and returns the error instead of throwing it. Obsolete files that cannot be
+   * deleted, for example because another user owns them, must not block the table.
    */
   async #tryDelete(location: string): Promise<LispingError | null> {
     try {
@@ -218,13 +228,14 @@ export class Journal {
   }
 
   /**
-   * Throws if a changed directory has a file that the intent does not list, which the undo could delete. Other
-   * programs ignore the lock, and may have written to the table since the crash.
+   * Throws if a changed directory has a file that the intent does not list, which the undo could
+   * delete. Other programs ignore the lock, and may have written to the table since the crash.
    */
   async #assertNoOtherFiles(intent: Intent): Promise<void> {
     const known = new Set(intent.files);
     const paths = new Set([...intent.removed, ...intent.added]);
-    // If the commit replaces `c=US` by `c=us` on a disk that ignores case, both paths open the one that exists.
+    // If the commit replaces `c=US` by `c=us` on a disk that ignores case, both paths open the one
+    // that exists.
     const names = new StoredNames();
     const isOtherSpelling = (path: string): boolean => {
       const stored = posix.join(posix.dirname(path), names.find(this.#inOutput(intent, path)));
@@ -260,7 +271,10 @@ export class Journal {
     });
   }
 
-  /** Returns the error to report when a commit has failed with `error`, and its recovery with `cause`. */
+  /**
+   * Returns the error to report when a commit has failed with `error`, and its recovery with
+   * `cause`.
+   */
   #incompleteError(error: unknown, cause: unknown): unknown {
     if (!isLispingError(error) || !isLispingError(cause)) return error;
     if (cause.code === 'LISPING_E_OUTPUT_TAKEN') return cause;
@@ -303,8 +317,8 @@ export class Journal {
   }
 
   /**
-   * Returns the backup location of a removed path. The name is an index, so no reader mistakes it for a
-   * partition.
+   * Returns the backup location of a removed path. The name is an index, so no reader mistakes it
+   * for a partition.
    */
   #backupOf(intent: Intent, index: number | 'success'): string {
     return this.#inCommit(intent, `backup/${index}`);
@@ -314,8 +328,8 @@ export class Journal {
 type Marker = 'backed-up' | 'committed';
 
 /**
- * Returns true if `path` is a relative path with no empty, `.` or `..` component. Recovery deletes the paths in
- * the intent, so none may lead out of the table.
+ * Returns true if `path` is a relative path with no empty, `.` or `..` component. Recovery deletes
+ * the paths in the intent, so none may lead out of the table.
  */
 function isRelative(path: unknown): path is string {
   return (

@@ -1,10 +1,13 @@
-// The lock of a table: a file that one process creates exclusively, and that identifies this process. Another process
-// breaks the lock if the owner is provably dead, or the user declares it dead.
+// The lock of a table: a file that one process creates exclusively, and that identifies this
+// process. Another process breaks the lock if the owner is provably dead, or the user declares it
+// dead.
 //
-// The proof is a liveness socket, which is a Unix socket on which the owner listens while it holds the lock. Without
-// one, as in HDFS or S3, the proof is that the owner's pid no longer exists in this PID namespace.
+// The proof is a liveness socket, which is a Unix socket on which the owner listens while it holds
+// the lock. Without one, as in HDFS or S3, the proof is that the owner's pid no longer exists in
+// this PID namespace.
 //
-// In HDFS, a fence makes a former owner harmless. So a lock there is also broken if its owner's heartbeat has stopped.
+// In HDFS, a fence makes a former owner harmless. So a lock there is also broken if its owner's
+// heartbeat has stopped.
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -34,7 +37,9 @@ import { editDirectly, Fence, readHeartbeat, usesFences, type TableEditor } from
 
 /** How long a run waits for another run's commit. */
 export const COMMIT_WAIT_MS = 120_000;
-/** How long the heartbeat of an owner with a fence may stop before another process breaks its lock. */
+/**
+ * How long the heartbeat of an owner with a fence may stop before another process breaks its lock.
+ */
 const HEARTBEAT_TIMEOUT_MS = 45_000;
 const POLL_MS = 250;
 const RELEASE_ATTEMPTS = 3;
@@ -51,7 +56,10 @@ export interface Processes {
   readonly current: ProcessId;
   /** Returns true if a process with this id exists in the current PID namespace. */
   isAlive(pid: number): boolean;
-  /** Creates a liveness socket, which `close` deletes. Returns null unless the location is on a local disk. */
+  /**
+   * Creates a liveness socket, which `close` deletes. Returns null unless the location is on a
+   * local disk.
+   */
   listen(location: string): Promise<LivenessSocket | null>;
   probe(location: string): Promise<SocketState>;
   sleep(milliseconds: number): Promise<void>;
@@ -108,7 +116,8 @@ export class LockWatcher {
     const { signal, onNotice } = this.#options;
     const began = performance.now();
     for (let polls = 0; ; polls++) {
-      // Use the clock, because requests take time too, but also count polls, because tests replace `sleep`.
+      // Use the clock, because requests take time too, but also count polls, because tests replace
+      // `sleep`.
       const waitedMs = Math.max(polls * POLL_MS, performance.now() - began);
       const holder = await findObstacle(waitedMs);
       if (holder === null) return;
@@ -119,13 +128,19 @@ export class LockWatcher {
     }
   }
 
-  /** Returns the owner of the table's lock, or null if the table is unlocked or the owner's process has ended. */
+  /**
+   * Returns the owner of the table's lock, or null if the table is unlocked or the owner's process
+   * has ended.
+   */
   async findHolder(): Promise<Holder | null> {
     const owner = await this.readOwner(childOf(this.#table, LOCK));
     return owner && (await this.unlessEnded(owner));
   }
 
-  /** Reads a lock file, or returns null if there is none. Malformed fields get placeholders, such as `unknown`. */
+  /**
+   * Reads a lock file, or returns null if there is none. Malformed fields get placeholders, such as
+   * `unknown`.
+   */
   async readOwner(location: string): Promise<Owner | null> {
     const record = await readRecord(this.#files, location);
     if (record === null) return null;
@@ -142,7 +157,10 @@ export class LockWatcher {
     };
   }
 
-  /** Returns `owner` with its state, or null if its process has ended or the user has declared it dead. */
+  /**
+   * Returns `owner` with its state, or null if its process has ended or the user has declared it
+   * dead.
+   */
   async unlessEnded(owner: Owner): Promise<Holder | null> {
     const state = await this.#stateOf(owner);
     return state === 'ended' ? null : { ...owner, state };
@@ -157,10 +175,11 @@ export class LockWatcher {
     const socket = hasSocket ? await this.processes.probe(this.socketOf(id)) : 'unknown';
     if (socket === 'listening') return 'running';
     if (socket !== 'unknown') return 'ended';
-    // `--take-over` counts only after the socket, because breaking the lock of a running owner can lose rows.
+    // `--take-over` counts only after the socket, because breaking the lock of a running owner can
+    // lose rows.
     if (this.#options.takeOver?.includes(id) === true) return 'ended';
-    // A live process with the same pid does not prove that the owner is alive: pids and namespace ids are
-    // reused.
+    // A live process with the same pid does not prove that the owner is alive: pids and namespace
+    // ids are reused.
     const isVisible = namespace === this.processes.current.pidNamespace;
     return isVisible && !this.processes.isAlive(pid) ? 'ended' : 'unknown';
   }
@@ -187,7 +206,10 @@ export class TableLock {
   readonly #table: string;
   readonly #location: string;
   readonly #watcher: LockWatcher;
-  /** The latest heartbeat of each owner for which this process has waited, and when it was first seen. */
+  /**
+   * The latest heartbeat of each owner for which this process has waited, and when it was first
+   * seen.
+   */
   readonly #heartbeats = new Map<string, { readonly heartbeat: string; readonly atMs: number }>();
   #self: Owner;
 
@@ -210,8 +232,8 @@ export class TableLock {
    */
   async hold<T>(waitMs: number, action: () => Promise<T>): Promise<T> {
     const watcher = this.#watcher;
-    // The socket is opened before the lock and closed after it, so a missing socket means that the owner has
-    // ended.
+    // The socket is opened before the lock and closed after it, so a missing socket means that the
+    // owner has ended.
     const socket = await watcher.processes.listen(watcher.socketOf(this.#self.id));
     this.#self = { ...this.#self, hasSocket: socket !== null };
     try {
@@ -226,15 +248,18 @@ export class TableLock {
   }
 
   /**
-   * Returns true if an entry of the table is a guard lock (see `#tryBreak`), or the liveness socket of a dead
-   * process. Call this method only inside `hold`.
+   * Returns true if an entry of the table is a guard lock (see `#tryBreak`), or the liveness socket
+   * of a dead process. Call this method only inside `hold`.
    */
   async isLeftover(name: string): Promise<boolean> {
     if (!name.startsWith(SOCKET_PREFIX)) return name.startsWith(`${LOCK}-`);
     return (await this.#watcher.processes.probe(childOf(this.#table, name))) === 'refused';
   }
 
-  /** @throws `LISPING_E_OUTPUT_TAKEN` if this process has lost the lock, as after `lisping repair --take-over`. */
+  /**
+   * @throws `LISPING_E_OUTPUT_TAKEN` if this process has lost the lock, as after
+   * `lisping repair --take-over`.
+   */
   async assertHeld(): Promise<void> {
     const isOwner = (await this.#watcher.readOwner(this.#location))?.id === this.#self.id;
     if (isOwner && (await this.#fence?.isRevoked()) !== true) return;
@@ -245,13 +270,14 @@ export class TableLock {
   }
 
   /**
-   * Tries to acquire a lock, breaking it if its owner is dead. Returns null on success, or else the blocking
-   * holder.
+   * Tries to acquire a lock, breaking it if its owner is dead. Returns null on success, or else the
+   * blocking holder.
    */
   async #tryAcquire(location: string, waitedMs: number): Promise<Holder | null> {
     for (;;) {
       await this.#files.createExclusive(location, Buffer.from(JSON.stringify(this.#self)));
-      // Read the lock to learn who has won. After a lost response, `createExclusive` may wrongly return false.
+      // Read the lock to learn who has won. After a lost response, `createExclusive` may wrongly
+      // return false.
       const owner = await this.#watcher.readOwner(location);
       if (owner === null) continue;
       if (owner.id === this.#self.id) return null;
@@ -262,7 +288,10 @@ export class TableLock {
     }
   }
 
-  /** Returns true if the holder has a fence, and its heartbeat has stopped for longer than the timeout. */
+  /**
+   * Returns true if the holder has a fence, and its heartbeat has stopped for longer than the
+   * timeout.
+   */
   async #hasTimedOut({ id, hasFence }: Holder, waitedMs: number): Promise<boolean> {
     if (!hasFence || this.#fence === null) return false;
     const heartbeat = await readHeartbeat(this.#files, this.#table, id);
@@ -273,9 +302,9 @@ export class TableLock {
   }
 
   /**
-   * Deletes the lock of a dead owner. If two processes did so at once, the slower one could delete the faster
-   * one's new lock. So a guard lock, named after the dead owner, protects the deletion. Returns the holder of
-   * the guard lock if that is another process, and otherwise null.
+   * Deletes the lock of a dead owner. If two processes did so at once, the slower one could delete
+   * the faster one's new lock. So a guard lock, named after the dead owner, protects the deletion.
+   * Returns the holder of the guard lock if that is another process, and otherwise null.
    */
   async #tryBreak(location: string, dead: Owner, waitedMs: number): Promise<Holder | null> {
     const guard = `${location}-${dead.id}`;
@@ -289,8 +318,8 @@ export class TableLock {
   }
 
   /**
-   * Deletes the lock at `location` if this process owns it. If all retries fail, the lock stays, and another
-   * process can break it once this process has ended, as after a crash.
+   * Deletes the lock at `location` if this process owns it. If all retries fail, the lock stays,
+   * and another process can break it once this process has ended, as after a crash.
    */
   async #release(location: string): Promise<void> {
     for (let attempt = 0; attempt < RELEASE_ATTEMPTS; attempt++) {

@@ -1,5 +1,6 @@
-// Handles the commits of other processes. Readers and writers both wait for a running commit. If the committing
-// process has died, a writer completes or undoes the commit, and a reader refuses the table.
+// Handles the commits of other processes. Readers and writers both wait for a running commit. If
+// the committing process has died, a writer completes or undoes the commit, and a reader refuses
+// the table.
 import { isLispingError, LispingError } from '@lisping/core';
 import type { FileSystem } from '../file-system.ts';
 import { childOf } from '../location.ts';
@@ -19,7 +20,10 @@ import { COMMIT_WAIT_MS, LockWatcher, TableLock, type LockOptions } from './lock
 const COMMITS_AWAITED_MAX = 100;
 const NOT_WRITABLE = ['LISPING_E_FILE', 'LISPING_E_OUTPUT_WRITE', 'LISPING_E_HDFS_DENIED'];
 
-/** Runs `action`. If an unfinished commit blocks the action, calls `settle` with that commit's table, and retries. */
+/**
+ * Runs `action`. If an unfinished commit blocks the action, calls `settle` with that commit's
+ * table, and retries.
+ */
 export async function retryAfterCommits<T>(
   action: () => Promise<T>,
   settle: (table: string) => Promise<unknown>,
@@ -42,7 +46,8 @@ export async function retryAfterCommits<T>(
 /**
  * Waits until the current commit to a table has ended. It writes nothing.
  *
- * @throws `LISPING_E_TABLE_LOCKED`, or `LISPING_E_TABLE_INCOMPLETE` if the commit's process has ended.
+ * @throws `LISPING_E_TABLE_LOCKED`, or `LISPING_E_TABLE_INCOMPLETE` if the commit's process has
+ * ended.
  */
 export async function waitForCommit(
   files: Pick<FileSystem, 'status' | 'read'>,
@@ -64,8 +69,8 @@ export async function waitForCommit(
 }
 
 /**
- * Completes or undoes an interrupted commit, after waiting for the table's lock. Does nothing if the table has
- * neither a lock nor an intent.
+ * Completes or undoes an interrupted commit, after waiting for the table's lock. Does nothing if
+ * the table has neither a lock nor an intent.
  *
  * @throws `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
  */
@@ -93,8 +98,8 @@ export async function recoverTable(
 }
 
 /**
- * Completes or undoes an interrupted commit, and deletes the leftovers of earlier commits. The caller holds
- * `lock`.
+ * Completes or undoes an interrupted commit, and deletes the leftovers of earlier commits. The
+ * caller holds `lock`.
  */
 export async function recoverLocked(
   files: FileSystem,
@@ -112,7 +117,8 @@ export async function recoverLocked(
     if (leftovers.length > 0) await lock.assertHeld();
     await Promise.allSettled(leftovers.map((name) => files.delete(childOf(table, name))));
   } catch (error) {
-    if (!isLispingError(error)) throw error; // leftovers do no harm, and the next commit tries again
+    // Leftovers do no harm, and the next commit tries again.
+    if (!isLispingError(error)) throw error;
   }
   return recovery;
 }

@@ -10,8 +10,8 @@ const POLL_MS = 1000;
 export type OnNotice = (message: string) => void;
 
 /**
- * A view of a file system that remembers every listing and status. It also remembers failures, so a prefetch does not
- * change which error a walk reports.
+ * A view of a file system that remembers every listing and status. It also remembers failures, so a
+ * prefetch does not change which error a walk reports.
  */
 export class ListingCache implements Listing {
   readonly #files: Listing;
@@ -45,7 +45,10 @@ export class ListingCache implements Listing {
     return listing;
   }
 
-  /** Lists all directories below `location` together, if the file system can. Only `list` reports errors. */
+  /**
+   * Lists all directories below `location` together, if the file system can. Only `list` reports
+   * errors.
+   */
   async prefetchBelow(location: string): Promise<void> {
     if (this.#files.listSubdirectories === undefined || this.#prefetched.has(location)) return;
     this.#prefetched.add(location);

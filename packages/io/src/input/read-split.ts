@@ -22,8 +22,8 @@ import type { FileRef, OpenFile } from '../file-system.ts';
 import { ReadAhead } from '../read-ahead/read-ahead.ts';
 
 /**
- * The size of one read. It is small enough that its text stays in the CPU's cache, and out of V8's space for large
- * objects.
+ * The size of one read. It is small enough that its text stays in the CPU's cache, and out of V8's
+ * space for large objects.
  */
 const CHUNK_BYTES = 64 * 1024;
 const READ_AHEAD_BYTES = 64 * 1024; // for a last record that crosses the end of the split

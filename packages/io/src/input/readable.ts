@@ -1,5 +1,6 @@
-// Checks that no input file lies in a table that cannot be read as plain files. For example, a file below a Delta Lake
-// table may hold deleted rows, and a directory in the middle of a commit may lack some of its files.
+// Checks that no input file lies in a table that cannot be read as plain files. For example, a file
+// below a Delta Lake table may hold deleted rows, and a directory in the middle of a commit may
+// lack some of its files.
 import { posix } from 'node:path';
 import { compareStrings } from '@lisping/core';
 import type { FileStatus, FileSystem } from '../file-system.ts';
@@ -18,8 +19,9 @@ export interface Findings {
 }
 
 /**
- * Checks the directories that the walks have listed, and all those above the paths that they have visited.
- * `plainDirectories` are known to be no table format, which saves requests. This function adds to them.
+ * Checks the directories that the walks have listed, and all those above the paths that they have
+ * visited. `plainDirectories` are known to be no table format, which saves requests. This function
+ * adds to them.
  *
  * @throws `LISPING_E_FILE`, `LISPING_E_TABLE_FORMAT` or `UnfinishedCommitError`.
  */
@@ -50,14 +52,16 @@ export async function assertReadable(
 }
 
 /**
- * Sorts entries by path. They were added as concurrent responses arrived, and which error is reported must not depend
- * on that timing.
+ * Sorts entries by path. They were added as concurrent responses arrived, and which error is
+ * reported must not depend on that timing.
  */
 function sortedByPath<T>(byPath: ReadonlyMap<string, T>): [string, T][] {
   return [...byPath].sort(([a], [b]) => compareStrings(a, b));
 }
 
-/** For each directory above a path that no listing has led to, returns those paths, relative to it. */
+/**
+ * For each directory above a path that no listing has led to, returns those paths, relative to it.
+ */
 function pathsByAncestor(origin: string, { statuses, listings }: Findings): Map<string, string[]> {
   const result = new Map<string, string[]>();
   const resolver = new LocationResolver();

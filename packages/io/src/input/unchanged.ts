@@ -6,8 +6,8 @@ import { requestAll } from '../in-parallel.ts';
 import { childOf } from '../location.ts';
 
 /**
- * A remote directory is listed if at least this many of its files must be checked. For fewer, one request per file is
- * used, since the directory may hold many other files.
+ * A remote directory is listed if at least this many of its files must be checked. For fewer, one
+ * request per file is used, since the directory may hold many other files.
  */
 const LISTED_FILES_MIN = 8;
 

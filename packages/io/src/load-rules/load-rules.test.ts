@@ -1,4 +1,5 @@
-// The pure rules of a load: which flags go together, what each mode may replace, and which partitions a name covers.
+// The pure rules of a load: which flags go together, what each mode may replace, and which
+// partitions a name covers.
 import { describe, expect, test } from 'vitest';
 import { parseWriteMode, type OverwriteOptions } from './flags.ts';
 import {

@@ -1,12 +1,15 @@
-// The partitions that `--overwrite-partitions day=2026-03-01` names. A name may also stand for all the
-// partitions below it, as `year=2026` does in a table by year and month.
+// The partitions that `--overwrite-partitions day=2026-03-01` names. A name may also stand for all
+// the partitions below it, as `year=2026` does in a table by year and month.
 import { posix } from 'node:path';
 import { compareStrings, LispingError, plural, shellQuote } from '@lisping/core';
 import { parsePartitionName } from '@lisping/formats/partitions';
 import type { ListedFile } from '../file-system.ts';
 import { childOf, isWithin, prefixesOf } from '../location.ts';
 
-/** One text for each level of a table's partitions. Equal values have the same text, whichever tool wrote them. */
+/**
+ * One text for each level of a table's partitions. Equal values have the same text, whichever tool
+ * wrote them.
+ */
 export type PartitionValues = readonly (string | null)[];
 
 /** How one output is partitioned. */
@@ -23,17 +26,26 @@ export interface PartitionLevel {
   readonly type: string;
   /** Stands for a value in hints. [default: `VALUE`] */
   readonly example?: string;
-  /** Returns the one text of a value, such as `3` for `03`. Returns undefined if the text is no value of the type. */
+  /**
+   * Returns the one text of a value, such as `3` for `03`. Returns undefined if the text is no
+   * value of the type.
+   */
   normalize(text: string): string | undefined;
 }
 
-/** Returns the form of a partition's path, such as `sales/day=VALUE`, or null if the output has no partitions. */
+/**
+ * Returns the form of a partition's path, such as `sales/day=VALUE`, or null if the output has no
+ * partitions.
+ */
 export function partitionForm({ directory, levels }: Partitioning): string | null {
   const names = levels.map(({ name, example = 'VALUE' }) => `${name}=${example}`);
   return names.length === 0 ? null : childOf(directory, names.join('/'));
 }
 
-/** Returns the values in the path of a partition, which may leave out the inner levels, or says why it is none. */
+/**
+ * Returns the values in the path of a partition, which may leave out the inner levels, or says why
+ * it is none.
+ */
 export function parsePartition(
   path: string,
   { directory, levels }: Partitioning,
@@ -90,7 +102,10 @@ export class NamedPartitions {
     });
   }
 
-  /** Returns true if a file lies in a partition that is not named, which the commit must leave as it is. */
+  /**
+   * Returns true if a file lies in a partition that is not named, which the commit must leave as it
+   * is.
+   */
   excludes(file: string): boolean {
     const levels = this.#outputOf(file)?.levels ?? [];
     return levels.length > 0 && file.includes('/') && this.find(file) === undefined;
@@ -133,8 +148,8 @@ function keyOf(directory: string, values: PartitionValues): string {
 }
 
 /**
- * Returns the error for rows in partitions that the user has not named. `others` has one file of each such
- * partition, and `row` is the first row of the first file, if that file can be read.
+ * Returns the error for rows in partitions that the user has not named. `others` has one file of
+ * each such partition, and `row` is the first row of the first file, if that file can be read.
  */
 export function otherPartitionError(
   others: readonly ListedFile[],

@@ -11,7 +11,9 @@ export interface PartitionChanges {
   readonly removed: number;
   /** The number of partitions that are unchanged. */
   readonly kept: number;
-  /** The replaced partitions, and the replaced unpartitioned members of `outputs()`, sorted by path. */
+  /**
+   * The replaced partitions, and the replaced unpartitioned members of `outputs()`, sorted by path.
+   */
   readonly replacedDirectories: readonly ReplacedDirectory[];
 }
 
@@ -33,7 +35,10 @@ export interface PartitionFile {
   readonly size: number;
 }
 
-/** `kept` is the number of untouched partitions, and `members` are the replaced members of `outputs()` that have none. */
+/**
+ * `kept` is the number of untouched partitions, and `members` are the replaced members of
+ * `outputs()` that have none.
+ */
 export function countChanges(
   removed: readonly PartitionFile[],
   added: readonly PartitionFile[],

@@ -44,9 +44,9 @@ export async function countRows(
 }
 
 /**
- * Takes a systematic sample with probability proportional to size (Madow, 1949). The files are lined up by size, and
- * their bytes are cut into `count` equal shares. The file in the middle of a share stands for that share. So neither
- * many tiny files nor one huge file can distort the total.
+ * Takes a systematic sample with probability proportional to size (Madow, 1949). The files are
+ * lined up by size, and their bytes are cut into `count` equal shares. The file in the middle of a
+ * share stands for that share. So neither many tiny files nor one huge file can distort the total.
  */
 function sampleBySize(files: readonly CountableFile[], count: number): Sampled[] {
   const shareBytes = files.reduce((sum, { size }) => sum + size, 0) / count;

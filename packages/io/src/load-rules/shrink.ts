@@ -1,6 +1,7 @@
-// Refuses a replacement that leaves less than a tenth of a partition, for every kind of table (ADR 91). Such a result is
-// rarely meant: for example, one late row would replace its whole day, or a mistyped parameter would empty one.
-// An update is measured on its whole table, so that deleting one old day needs no flag.
+// Refuses a replacement that leaves less than a tenth of a partition, for every kind of table
+// (ADR 91). Such a result is rarely meant: for example, one late row would replace its whole day,
+// or a mistyped parameter would empty one. An update is measured on its whole table, so that
+// deleting one old day needs no flag.
 import { formatCount, LispingError, plural } from '@lisping/core';
 import { requestAll } from '../in-parallel.ts';
 import { childOf } from '../location.ts';
@@ -11,7 +12,10 @@ import { countRows, type CountableFile, type RowCount } from './row-count.ts';
 /** A replacement may make a partition up to this many times smaller. */
 const SHRINK_FACTOR_MAX = 10;
 
-/** The most footers to read of the old files, and of the new ones. The compared partitions share them, but each gets one. */
+/**
+ * The most footers to read of the old files, and of the new ones. The compared partitions share
+ * them, but each gets one.
+ */
 const FOOTERS_MAX = 256;
 
 const UPDATE_HINT =
@@ -28,10 +32,16 @@ export interface ShrinkOptions {
 export interface ReplacedTable {
   /** The table as the user has named it. */
   readonly name: string;
-  /** True for any member of `outputs()`, and for a plain directory that is not named like a partition. */
+  /**
+   * True for any member of `outputs()`, and for a plain directory that is not named like a
+   * partition.
+   */
   readonly mayBeReport: boolean;
   readonly hasPartitions: boolean;
-  /** List the data files that the commit removes, adds and keeps. They are called only if the rule needs them. */
+  /**
+   * List the data files that the commit removes, adds and keeps. They are called only if the rule
+   * needs them.
+   */
   readonly listRemoved: () => Promise<readonly MeasuredFile[]>;
   readonly listAdded: () => Promise<readonly MeasuredFile[]>;
   readonly listKept?: () => Promise<readonly MeasuredFile[]>;
@@ -104,7 +114,10 @@ async function describeShrunk(
   return described.flat();
 }
 
-/** Parquet counts by its rows, since the bytes of a small file are mostly its footer. Other formats count by bytes. */
+/**
+ * Parquet counts by its rows, since the bytes of a small file are mostly its footer. Other formats
+ * count by bytes.
+ */
 async function measure({ before, after }: Comparison, footersMax: number) {
   const rowsAfter = await countRows(after, footersMax);
   const rowsBefore = rowsAfter && (await countRows(before, footersMax));
@@ -123,7 +136,8 @@ function chooseScope(
 ): 'exempt' | 'each partition' | 'whole table' {
   if (allowShrink === true) return 'exempt';
   if (mode.kind === 'update') return 'whole table';
-  // An output without partitions holds the result of one run, such as a report or the rejected rows, of any size.
+  // An output without partitions holds the result of one run, such as a report or the rejected
+  // rows, of any size.
   if (mayBeReport && !hasPartitions) return 'exempt';
   switch (mode.kind) {
     case 'create':

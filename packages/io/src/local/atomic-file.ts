@@ -28,7 +28,10 @@ export function discardTemporary(path: string): void {
   }
 }
 
-/** Opens the file immediately. `what` names it in errors. @throws LISPING_E_FILE, LISPING_E_DISK_FULL */
+/**
+ * Opens the file immediately. `what` names it in errors. @throws LISPING_E_FILE,
+ * LISPING_E_DISK_FULL
+ */
 export function createAtomicFile(path: string, what: 'trace' | 'report'): AtomicFile {
   const naming = <T>(action: () => T): T => withFileErrors(`the ${what} ${path}`, action);
   const temporary = naming(() => temporaryPath(path));

@@ -53,8 +53,8 @@ export async function writeContent(
 }
 
 /**
- * Makes the changes to a directory's entries durable. Tolerates a missing or write-only directory, and
- * a file system that cannot sync directories.
+ * Makes the changes to a directory's entries durable. Tolerates a missing or write-only directory,
+ * and a file system that cannot sync directories.
  */
 export function syncDirectory(path: string): void {
   try {

@@ -40,7 +40,9 @@ export function temporaryName(tag = 'file'): string {
   return `.lisping-${tag}-${pidNamespaceId()}-${process.pid}-${randomBytes(4).toString('hex')}`;
 }
 
-/** Returns whether a process in this one's namespace got `name` from `temporaryName`, and has ended. */
+/**
+ * Returns whether a process in this one's namespace got `name` from `temporaryName`, and has ended.
+ */
 export function isNamedAfterDeadProcess(name: string): boolean {
   const [, namespace, pid] = /^\.lisping-\w+-(\w+)-(\d+)-\w+$/.exec(name) ?? [];
   return namespace !== undefined && namespace === pidNamespaceId() && !isAlive(Number(pid));

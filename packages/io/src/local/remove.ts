@@ -8,8 +8,9 @@ const RETRIES_MAX = process.platform === 'win32' ? 3 : 0;
 /** Deletes a file, or a directory with its contents, if it exists. @throws A system error. */
 export function removeTree(path: string): void {
   rmSync(path, { recursive: true, force: true, maxRetries: RETRIES_MAX });
-  // If the last file that Node has examined is a socket, a bug in its `realpathSync` makes imports ignore symbolic links,
-  // such as pnpm's. The caller's program would then load its packages twice, so examine another file.
+  // If the last file that Node has examined is a socket, a bug in its `realpathSync` makes imports
+  // ignore symbolic links, such as pnpm's. The caller's program would then load its packages twice,
+  // so examine another file.
   statSync(dirname(path), { throwIfNoEntry: false });
 }
 

@@ -1,6 +1,6 @@
-// Renames a file or a directory that another program may have open. A disk of Windows refuses such a rename, and virus
-// scanners and indexers open every new file for a moment. The retries apply on every platform, since WSL, containers
-// and network shares use such disks too.
+// Renames a file or a directory that another program may have open. A disk of Windows refuses such
+// a rename, and virus scanners and indexers open every new file for a moment. The retries apply on
+// every platform, since WSL, containers and network shares use such disks too.
 import { renameSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorCode } from '@lisping/core';
@@ -8,7 +8,9 @@ import { errorCode } from '@lisping/core';
 /** The waits between the attempts, which add up to about two seconds. */
 const BACKOFF_MS = [10, 30, 100, 200, 400, 600, 800];
 
-/** Returns whether an open file may have caused this error. A missing permission has the same codes. */
+/**
+ * Returns whether an open file may have caused this error. A missing permission has the same codes.
+ */
 export function mayBeBlocked(error: unknown): boolean {
   return ['EPERM', 'EACCES', 'EBUSY'].includes(errorCode(error));
 }

@@ -1,4 +1,5 @@
-// What the local staging area cleans up, and who can read it. test/contract.test.ts covers the rest.
+// What the local staging area cleans up, and who can read it. test/contract.test.ts covers the
+// rest.
 import {
   chmodSync,
   chownSync,

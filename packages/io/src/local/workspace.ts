@@ -1,5 +1,5 @@
-// The private directory in which a run keeps its spills and its staged files. A socket in it tells other
-// runs whether the owner is alive, so that they can delete the workspace of a dead run.
+// The private directory in which a run keeps its spills and its staged files. A socket in it tells
+// other runs whether the owner is alive, so that they can delete the workspace of a dead run.
 import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OwnerState } from '../file-system.ts';
@@ -21,8 +21,8 @@ interface WorkspaceOptions {
   /** A word in its name. */
   readonly tag: string;
   /**
-   * The directory from which it inherits its group and its default ACL, as do the files in it. It is created
-   * there, and stays there if it cannot be moved. [default: its parent]
+   * The directory from which it inherits its group and its default ACL, as do the files in it. It
+   * is created there, and stays there if it cannot be moved. [default: its parent]
    */
   readonly inheritFrom?: string | undefined;
 }
@@ -75,8 +75,8 @@ function tryDelete(path: string): void {
 }
 
 /**
- * Renames a path, and returns whether that succeeded. A rename fails if the target's parent is read-only, or is on
- * another mount.
+ * Renames a path, and returns whether that succeeded. A rename fails if the target's parent is
+ * read-only, or is on another mount.
  */
 export function tryRename(source: string, target: string): boolean {
   try {

@@ -1,5 +1,5 @@
-// Commits the output of a run, on any file system and for any engine (ADR 55). A new directory appears
-// with one rename. Any other commit holds the table's lock, and goes through its journal.
+// Commits the output of a run, on any file system and for any engine (ADR 55). A new directory
+// appears with one rename. Any other commit holds the table's lock, and goes through its journal.
 import { assert, LispingError, type Warning } from '@lisping/core';
 import { Journal, type Recovery } from '../commit/journal.ts';
 import { COMMIT_WAIT_MS, TableLock, type LockOptions } from '../commit/lock.ts';
@@ -38,17 +38,29 @@ export type CommitterOptions = LoadOptions & LockOptions & Pick<OverwriteOptions
 
 /** What a run has committed to a Delta Lake or Iceberg table. */
 export interface TableCommit {
-  /** The table's version after the run: Delta Lake's number, or the id of Iceberg's snapshot. Null if it has none. */
+  /**
+   * The table's version after the run: Delta Lake's number, or the id of Iceberg's snapshot. Null
+   * if it has none.
+   */
   readonly version: string | null;
   /** The number of data files that the commit has added. */
   readonly addedFiles: number;
-  /** The number of data files that the commit has removed. They stay in storage, for older versions. */
+  /**
+   * The number of data files that the commit has removed. They stay in storage, for older versions.
+   */
   readonly removedFiles: number;
-  /** The number of rows in the added files. Null only after a restore, if the metadata does not say. */
+  /**
+   * The number of rows in the added files. Null only after a restore, if the metadata does not say.
+   */
   readonly addedRows: number | null;
-  /** The number of rows that the table had in the removed files. Null if its metadata does not say. */
+  /**
+   * The number of rows that the table had in the removed files. Null if its metadata does not say.
+   */
   readonly removedRows: number | null;
-  /** True if the table already had a change with the name of `append`, so that the run has committed nothing. */
+  /**
+   * True if the table already had a change with the name of `append`, so that the run has committed
+   * nothing.
+   */
   readonly isDuplicate: boolean;
 }
 
@@ -60,7 +72,10 @@ export interface MetastoreChanges {
   readonly updated: number;
   /** The number of replaced partitions that have got no rows, and so were dropped. */
   readonly dropped: number;
-  /** True if the same command had already committed the files, so that this run has only registered them. */
+  /**
+   * True if the same command had already committed the files, so that this run has only registered
+   * them.
+   */
   readonly isOfEarlierRun: boolean;
 }
 
@@ -68,13 +83,19 @@ export interface MetastoreChanges {
 export interface TableCommits {
   /** Present if the output is one Delta Lake or Iceberg table. */
   readonly commit?: TableCommit | undefined;
-  /** Present if the members of `outputs()` are Delta Lake or Iceberg tables: the commit to each, by its name. */
+  /**
+   * Present if the members of `outputs()` are Delta Lake or Iceberg tables: the commit to each, by
+   * its name.
+   */
   readonly commits?: Readonly<Record<string, TableCommit>> | undefined;
   /** Present if the output is a Hive table, by its name. */
   readonly metastore?: MetastoreChanges | undefined;
 }
 
-/** What an engine needs in order to commit an output, be it a directory or a table. See `OutputCommitter`. */
+/**
+ * What an engine needs in order to commit an output, be it a directory or a table. See
+ * `OutputCommitter`.
+ */
 export interface Committer
   extends
     TableCommits,
@@ -88,11 +109,13 @@ export interface Committer
       | 'describeCommit'
       | 'abortJob'
     > {
-  /** What has gone wrong after the commit. Like `commit` and `commits`, it is set by `commitJob`. */
+  /**
+   * What has gone wrong after the commit. Like `commit` and `commits`, it is set by `commitJob`.
+   */
   readonly warnings?: readonly Warning[];
   /**
-   * Present if each member of `outputs()` is a table, and so has a location of its own. A host that brings its own staging
-   * areas calls `setupJob` on each member instead.
+   * Present if each member of `outputs()` is a table, and so has a location of its own. A host that
+   * brings its own staging areas calls `setupJob` on each member instead.
    */
   readonly members?: ReadonlyMap<string, Committer>;
 }
@@ -111,7 +134,8 @@ interface Job<Area> {
 
 /**
  * Writes one output directory. Call `setupJob`, then `commitTask` any number of times, also
- * concurrently, and then `commitJob`. After any failure, call `abortJob` once no other call is running.
+ * concurrently, and then `commitJob`. After any failure, call `abortJob` once no other call is
+ * running.
  *
  * Only `commitJob` changes the output. The commit is atomic, even if the process dies.
  *
@@ -130,11 +154,11 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   #job: Job<Area> | null = null;
 
   /**
-   * Returns a committer for `location`, after recovering any interrupted commit to the same table and checking
-   * the existing output. Does not create the output or the staging area.
+   * Returns a committer for `location`, after recovering any interrupted commit to the same table
+   * and checking the existing output. Does not create the output or the staging area.
    *
-   * @throws `LISPING_E_OUTPUT_EXISTS` if the mode does not allow the commit, `LISPING_E_TABLE_FORMAT`,
-   * `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
+   * @throws `LISPING_E_OUTPUT_EXISTS` if the mode does not allow the commit,
+   * `LISPING_E_TABLE_FORMAT`, `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
    */
   static async open<Area extends StagingArea>(
     files: Files<Area>,
@@ -155,8 +179,8 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   }
 
   /**
-   * Checks that the run's output fits the table, and creates the staging area, which exists until the job has
-   * ended. The caller may pass its own staging area as `area`.
+   * Checks that the run's output fits the table, and creates the staging area, which exists until
+   * the job has ended. The caller may pass its own staging area as `area`.
    *
    * @throws The errors of `Load.plan`.
    */
@@ -182,11 +206,12 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   }
 
   /**
-   * Publishes the staged files and `_SUCCESS`, and returns how the partitions have changed. Returns null if the
-   * output has no partitions and the mode is not a form of `--overwrite-partitions`.
+   * Publishes the staged files and `_SUCCESS`, and returns how the partitions have changed. Returns
+   * null if the output has no partitions and the mode is not a form of `--overwrite-partitions`.
    *
-   * @throws The errors of `open` and `setupJob`, since another process may have changed the output meanwhile,
-   * `LISPING_E_OTHER_PARTITION`, `LISPING_E_SHRINK`, or `LISPING_E_OUTPUT_TAKEN` if the run would undo another commit.
+   * @throws The errors of `open` and `setupJob`, since another process may have changed the output
+   * meanwhile, `LISPING_E_OTHER_PARTITION`, `LISPING_E_SHRINK`, or `LISPING_E_OUTPUT_TAKEN` if the
+   * run would undo another commit.
    */
   async commitJob(): Promise<PartitionChanges | null> {
     const job = this.#currentJob();
@@ -207,8 +232,8 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
         staged,
         staging,
       };
-      // A new table needs no lock, because only one rename can create it. A new partition needs the lock,
-      // because other runs may be changing its table.
+      // A new table needs no lock, because only one rename can create it. A new partition needs the
+      // lock, because other runs may be changing its table.
       if (this.#target.output === '' && (await this.#tryCreate(job, request)))
         return summarizeCreation(request);
       const lock = new TableLock(this.#files, this.#target, this.#options);
@@ -230,7 +255,10 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     this.#job = null;
   }
 
-  /** Recovers an interrupted commit to the table, and runs the checks that do not depend on the program. */
+  /**
+   * Recovers an interrupted commit to the table, and runs the checks that do not depend on the
+   * program.
+   */
   async #prepare(): Promise<void> {
     const files = this.#files;
     const location = this.location;
@@ -253,7 +281,10 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     await assertWritable(files, location, this.#options);
   }
 
-  /** An object store accepts the key `a/b` beside the object `a`, but some then no longer list that object. */
+  /**
+   * An object store accepts the key `a/b` beside the object `a`, but some then no longer list that
+   * object.
+   */
   async #assertNoObject(ancestor: string): Promise<void> {
     if (storeOf(ancestor)?.canRename !== false) return;
     const status = await unlessDenied(this.#files.status(ancestor));
@@ -262,8 +293,8 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   }
 
   /**
-   * Throws if a staged file has been deleted during the run. HDFS creates a deleted staging area again for the next
-   * file, so the commit would otherwise publish only the later files.
+   * Throws if a staged file has been deleted during the run. HDFS creates a deleted staging area
+   * again for the next file, so the commit would otherwise publish only the later files.
    */
   async #assertStillStaged(
     { staging, written }: Job<Area>,
@@ -283,16 +314,16 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
 
   async #planLoad(setup: JobSetup): Promise<Load> {
     const load = await Load.plan(this.#files, this.location, this.#options, setup);
-    // A concurrent commit may have moved to its backup the file or partition from which the load takes its
-    // naming. In that case, this check throws, and the caller plans again.
+    // A concurrent commit may have moved to its backup the file or partition from which the load
+    // takes its naming. In that case, this check throws, and the caller plans again.
     if (isLoad(this.#options.mode))
       await assertNoCommit(this.#files, this.#target.table, [this.#target.output], INTENT);
     return load;
   }
 
   /**
-   * Commits while holding the table's lock: with one rename for a new partition, and otherwise through the
-   * journal.
+   * Commits while holding the table's lock: with one rename for a new partition, and otherwise
+   * through the journal.
    */
   async #commitLocked(
     job: Job<Area>,
@@ -318,8 +349,8 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   }
 
   /**
-   * Creates the output with one rename. Returns false if the output exists, or the staging area has no atomic
-   * rename.
+   * Creates the output with one rename. Returns false if the output exists, or the staging area has
+   * no atomic rename.
    */
   async #tryCreate(
     { staging, load, tracker }: Job<Area>,
@@ -345,16 +376,17 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       if (isStaged && this.#target.output === '') return false;
       if (!(await exists(this.location))) throw error;
       if (isStaged) return false;
-      // The staged files are gone. Either the rename has taken effect and only its response was lost, or a client that
-      // has taken over the run has deleted them.
+      // The staged files are gone. Either the rename has taken effect and only its response was
+      // lost, or a client that has taken over the run has deleted them.
       if (receipt !== undefined && !(await exists(childOf(this.location, receipt)))) throw error;
       return true;
     }
   }
 
   /**
-   * Throws `UnfinishedCommitError` if a commit in an ancestor directory affects this table. The output may be a
-   * member of another run's `outputs()`, and that run keeps its lock and intent in the ancestor.
+   * Throws `UnfinishedCommitError` if a commit in an ancestor directory affects this table. The
+   * output may be a member of another run's `outputs()`, and that run keeps its lock and intent in
+   * the ancestor.
    */
   async #assertNoOuterCommit(): Promise<void> {
     const outer = ancestorsOf(this.#target.table).slice(1);
@@ -365,7 +397,10 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     );
   }
 
-  /** Runs `action`. If another run's commit blocks the action, waits for or recovers that commit, and retries. */
+  /**
+   * Runs `action`. If another run's commit blocks the action, waits for or recovers that commit,
+   * and retries.
+   */
   #betweenCommits<T>(action: () => Promise<T>): Promise<T> {
     return retryAfterCommits(action, (table) => this.#recover({ table, output: '' }));
   }

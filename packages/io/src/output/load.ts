@@ -1,6 +1,6 @@
-// Checks that a run is allowed to replace the files that its commit deletes, and that its new files fit the
-// rest of the table (ADR 76). A file is "rewritten" if the run both reads and replaces it. Each check runs as
-// early as possible:
+// Checks that a run is allowed to replace the files that its commit deletes, and that its new files
+// fit the rest of the table (ADR 76). A file is "rewritten" if the run both reads and replaces it.
+// Each check runs as early as possible:
 //
 //   `plan`            before the first task   the table's last partition, and the files known to be rewritten
 //   `checkRewritten`  after the last task     the files that the run has read, in the partitions that got rows
@@ -71,14 +71,18 @@ export class Load {
   readonly #outputs: CheckedOutput[] = [];
   /** The naming of each output's files, by the output's directory. */
   readonly #namings = new Map<string, PartNaming>();
-  /** The part of the run's input that lies in its output. Null unless the run reads a table that it loads into. */
+  /**
+   * The part of the run's input that lies in its output. Null unless the run reads a table that it
+   * loads into.
+   */
   #own: OwnInput | null = null;
 
   /**
    * Creates a load, and runs the checks that are possible before the first task. Writes nothing.
    *
-   * @throws `LISPING_E_TABLE_MISMATCH`, `LISPING_E_OUTPUT_EXISTS` if the table has other partition columns or
-   * foreign files, `LISPING_E_USAGE`, or `LISPING_E_FILE` if the commit would delete an input.
+   * @throws `LISPING_E_TABLE_MISMATCH`, `LISPING_E_OUTPUT_EXISTS` if the table has other partition
+   * columns or foreign files, `LISPING_E_USAGE`, or `LISPING_E_FILE` if the commit would delete an
+   * input.
    */
   static async plan(
     files: FileSystem,
@@ -116,14 +120,14 @@ export class Load {
   }
 
   /**
-   * Returns true if the run reads from `directory`, which the commit replaces whole. In that case, `plan` has
-   * checked that the input covers the entire directory.
+   * Returns true if the run reads from `directory`, which the commit replaces whole. In that case,
+   * `plan` has checked that the input covers the entire directory.
    */
   readonly rewrites = (directory: string): boolean => this.#own?.reaches(directory) ?? false;
 
   /**
-   * For each output that declares no columns, checks that the new files still have all columns of the rewritten
-   * files. In a table of Hive, checks their days. `directory` holds the new files.
+   * For each output that declares no columns, checks that the new files still have all columns of
+   * the rewritten files. In a table of Hive, checks their days. `directory` holds the new files.
    */
   async checkWritten(staged: readonly ListedFile[], directory: string): Promise<void> {
     for (const { layout, fit } of this.#outputs) {
@@ -135,8 +139,8 @@ export class Load {
   }
 
   /**
-   * Runs the checks that depend on the current state of the table. The caller holds the table's lock, unless
-   * the commit creates the table.
+   * Runs the checks that depend on the current state of the table. The caller holds the table's
+   * lock, unless the commit creates the table.
    *
    * @throws `LISPING_E_OUTPUT_TAKEN` or `LISPING_E_TABLE_MISMATCH`.
    */
@@ -187,8 +191,8 @@ export class Load {
   }
 
   /**
-   * Protects a table that the run also reads. Takes a snapshot of the files that the commit may replace, and checks
-   * that the input covers each directory in `whole` that the run reads from.
+   * Protects a table that the run also reads. Takes a snapshot of the files that the commit may
+   * replace, and checks that the input covers each directory in `whole` that the run reads from.
    */
   async #protect(
     own: OwnInput,
@@ -203,7 +207,10 @@ export class Load {
     this.#own = own;
   }
 
-  /** Compares one output with a sample file of its table, and derives the output's naming from the table. */
+  /**
+   * Compares one output with a sample file of its table, and derives the output's naming from the
+   * table.
+   */
   async #planOutput(
     layout: OutputLayout & { readonly schema: FileSchema },
     partitions: readonly string[],
@@ -217,8 +224,8 @@ export class Load {
     const replacesTable = isWhole && keptFile === null;
     if (replacesTable && !this.rewrites(keepsPartitions(mode) ? layout.directory : '')) return;
     const existing = filesOf(layout, this.#own?.existing ?? []);
-    // Choose a sample file of the table. `--overwrite-schema` skips the comparison with replaced files, but not
-    // with kept files.
+    // Choose a sample file of the table. `--overwrite-schema` skips the comparison with replaced
+    // files, but not with kept files.
     let sample = keptFile;
     if (!overwriteSchema) sample ??= await fit.checkOneOf(existing);
     if (sample !== null) {
@@ -232,7 +239,10 @@ export class Load {
     this.#outputs.push({ layout, fit, replacesTable });
   }
 
-  /** Spells an output's directories like the table's `partitions`, or like those that the run rewrites. */
+  /**
+   * Spells an output's directories like the table's `partitions`, or like those that the run
+   * rewrites.
+   */
   #planNaming(layout: OutputLayout, partitions: readonly string[], suffix: string): void {
     const known = keepsPartitions(this.#options.mode)
       ? partitions
@@ -247,8 +257,9 @@ export class Load {
   }
 
   /**
-   * Throws if the commit may delete an existing file that belongs to none of the program's outputs. In the mode
-   * `replace-all`, a member of `outputs()` that the program reads, but no longer writes, would lose every column.
+   * Throws if the commit may delete an existing file that belongs to none of the program's outputs.
+   * In the mode `replace-all`, a member of `outputs()` that the program reads, but no longer
+   * writes, would lose every column.
    */
   #assertNoOutputDropped(): void {
     if (mayChangeSchema(this.#options.mode)) return;
@@ -260,13 +271,16 @@ export class Load {
     });
   }
 
-  /** Checks the files that the run reads and is known to replace, given the files that it has staged so far. */
+  /**
+   * Checks the files that the run reads and is known to replace, given the files that it has staged
+   * so far.
+   */
   async checkRewritten(staged: readonly ListedFile[]): Promise<void> {
     const own = this.#own;
     if (own === null) return;
     const isWritten = this.#createPartitionTest(staged);
-    // Every file in the snapshot is replaced, except in the mode `replace-written`, which keeps partitions that get no
-    // rows.
+    // Every file in the snapshot is replaced, except in the mode `replace-written`, which keeps
+    // partitions that get no rows.
     const isReplaced = (file: StoredFile): boolean =>
       this.#options.mode.kind !== 'replace-written' || isWritten(file);
     const rewritten = own.existing.filter((file) => own.read.has(file.path) && isReplaced(file));
@@ -282,8 +296,8 @@ export class Load {
   }
 
   /**
-   * Returns a predicate that is true for a file that shares a partition with one of `others`, or has no
-   * partition.
+   * Returns a predicate that is true for a file that shares a partition with one of `others`, or
+   * has no partition.
    */
   #createPartitionTest(others: readonly ListedFile[]): (file: ListedFile) => boolean {
     const keyOf = (partition: string): string => partitionKey(partition, this.layouts);
@@ -296,7 +310,10 @@ export class Load {
     };
   }
 
-  /** Returns the directories whose files the commit replaces entirely, regardless of which rows the run writes. */
+  /**
+   * Returns the directories whose files the commit replaces entirely, regardless of which rows the
+   * run writes.
+   */
   #replacedWhole(): string[] {
     switch (scopeOf(this.#options.mode)) {
       case 'nothing':

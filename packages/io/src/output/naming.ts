@@ -1,23 +1,31 @@
-// Names the new files of a load like the table's existing files, since other readers find files by patterns
-// such as `*/*.csv`, and a metastore identifies each partition by its path.
+// Names the new files of a load like the table's existing files, since other readers find files by
+// patterns such as `*/*.csv`, and a metastore identifies each partition by its path.
 import { childOf, prefixesOf } from '../location.ts';
 import { pathStyleOf } from '../native-path.ts';
 import { nameOf } from '../table/names.ts';
 import { escapeForWindows } from '../table/partition-spelling.ts';
 import { partitionKey, type OutputLayout } from './partitions.ts';
 
-/** How to name the files of one output. The naming is plain data, since tasks on Hadoop name their own files. */
+/**
+ * How to name the files of one output. The naming is plain data, since tasks on Hadoop name their
+ * own files.
+ */
 export interface PartNaming {
-  /** The suffix after the number of a text part, such as `.csv`. A compression suffix comes after this one. */
+  /**
+   * The suffix after the number of a text part, such as `.csv`. A compression suffix comes after
+   * this one.
+   */
   readonly suffix: string;
   /** The compression of a text part, which adds the suffix `.gz`. */
   readonly compress?: 'gzip' | undefined;
   /**
-   * Maps Lisping's spelling of a directory to the table's, where they differ: for example, `month=3` to
-   * `month=03`.
+   * Maps Lisping's spelling of a directory to the table's, where they differ: for example,
+   * `month=3` to `month=03`.
    */
   readonly spellings: Readonly<Record<string, string>>;
-  /** Present on a local disk of Windows, which forbids some characters of Hive's partition names. */
+  /**
+   * Present on a local disk of Windows, which forbids some characters of Hive's partition names.
+   */
   readonly isOnWindows?: true;
 }
 
@@ -33,7 +41,10 @@ export function namingAt(location: string): PartNaming {
 
 const COMPRESSION_SUFFIX = /\.(gz|deflate|bz2|lz4|snappy|zst)$/i;
 
-/** Returns the format and compression suffixes of a name such as `part-0.c000.csv.gz`. Each may be empty. */
+/**
+ * Returns the format and compression suffixes of a name such as `part-0.c000.csv.gz`. Each may be
+ * empty.
+ */
 export function suffixesOf(path: string): { format: string; compression: string } {
   const name = nameOf(path);
   const [compression = ''] = COMPRESSION_SUFFIX.exec(name) ?? [];
@@ -41,7 +52,9 @@ export function suffixesOf(path: string): { format: string; compression: string 
   return { format, compression: compression.toLowerCase() };
 }
 
-/** Returns the `spellings` of an output. Each path in `partitions` starts with `layout.directory`. */
+/**
+ * Returns the `spellings` of an output. Each path in `partitions` starts with `layout.directory`.
+ */
 export function findSpellings(
   layout: OutputLayout,
   partitions: readonly string[],
@@ -56,7 +69,10 @@ export function findSpellings(
   return Object.fromEntries([...spellings].filter(([own, path]) => own !== path));
 }
 
-/** Returns the table's spelling of a directory. A new partition takes the spelling of its existing parents. */
+/**
+ * Returns the table's spelling of a directory. A new partition takes the spelling of its existing
+ * parents.
+ */
 export function respell(directory: string, { spellings, isOnWindows }: PartNaming): string {
   const spellNew = (path: string): string => (isOnWindows ? escapeForWindows(path) : path);
   const known = prefixesOf(directory).findLast((prefix) => Object.hasOwn(spellings, prefix));

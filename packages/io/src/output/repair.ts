@@ -1,5 +1,5 @@
-// Implements `lisping repair`: recovers an interrupted commit, deletes the workspaces of dead runs, and lists
-// the workspaces whose runs may be dead.
+// Implements `lisping repair`: recovers an interrupted commit, deletes the workspaces of dead runs,
+// and lists the workspaces whose runs may be dead.
 import { compareStrings, LispingError } from '@lisping/core';
 import type { Recovery } from '../commit/journal.ts';
 import type { LockOptions } from '../commit/lock.ts';
@@ -9,8 +9,8 @@ import type { Location } from '../native-path.ts';
 import { commandOn, tableOf } from '../table/names.ts';
 
 /**
- * How long a repair waits for the lock. The timeout is short, because the user most likely needs the resulting
- * error, which has the lock id for `--take-over`.
+ * How long a repair waits for the lock. The timeout is short, because the user most likely needs
+ * the resulting error, which has the lock id for `--take-over`.
  */
 const REPAIR_WAIT_MS = 10_000;
 
@@ -38,10 +38,11 @@ interface LeftWorkspace {
 }
 
 /**
- * Completes or undoes an interrupted commit to the table that `location` belongs to, unlocks the table, and
- * deletes the workspaces of dead runs.
+ * Completes or undoes an interrupted commit to the table that `location` belongs to, unlocks the
+ * table, and deletes the workspaces of dead runs.
  *
- * @throws `LISPING_E_OUTPUT_MISSING`, `LISPING_E_USAGE`, `LISPING_E_TABLE_LOCKED` or `LISPING_E_TABLE_INCOMPLETE`.
+ * @throws `LISPING_E_OUTPUT_MISSING`, `LISPING_E_USAGE`, `LISPING_E_TABLE_LOCKED` or
+ * `LISPING_E_TABLE_INCOMPLETE`.
  */
 export async function repairTable(
   files: FileSystem,

@@ -1,10 +1,14 @@
-// Refuses staged rows that belong to a partition which the user has not named, in a directory or a lake table.
+// Refuses staged rows that belong to a partition which the user has not named, in a directory or a
+// lake table.
 import { fileAt, runRangeReader, type FileSystem, type StagingArea } from '../file-system.ts';
 import { otherPartitionError, type NamedPartitions } from '../load-rules/named-partitions.ts';
 import { childOf } from '../location.ts';
 import { layoutOf, type OutputLayout } from './partitions.ts';
 
-/** @throws `LISPING_E_OTHER_PARTITION`, with the first such row. In S3, a staged file cannot be read to show it. */
+/**
+ * @throws `LISPING_E_OTHER_PARTITION`, with the first such row. In S3, a staged file cannot be read
+ * to show it.
+ */
 export async function assertStagedInNamed(
   files: FileSystem,
   staging: StagingArea,
@@ -29,6 +33,9 @@ export async function assertStagedInNamed(
 interface StagedOutput {
   readonly named: NamedPartitions | null;
   readonly layouts: readonly OutputLayout[];
-  /** Present if the area holds only this member of `outputs()`. The names of its partitions start with it. */
+  /**
+   * Present if the area holds only this member of `outputs()`. The names of its partitions start
+   * with it.
+   */
   readonly member?: string | undefined;
 }

@@ -1,5 +1,5 @@
-// Compares one output of a load with the files of its table (ADR 76). `@lisping/formats/fit` does the
-// comparison for each format. This module chooses the files to compare, and builds the errors.
+// Compares one output of a load with the files of its table (ADR 76). `@lisping/formats/fit` does
+// the comparison for each format. This module chooses the files to compare, and builds the errors.
 import { posix } from 'node:path';
 import { compareStrings, errorCode, LispingError, shorten, type FileSchema } from '@lisping/core';
 import type { Fate, Fit, Misfit } from '@lisping/formats/fit';
@@ -14,8 +14,8 @@ import { assertNotNested, isNamedLikeData } from './overwrite.ts';
 import { columnsInPath, partitionOfFile, type OutputLayout } from './partitions.ts';
 
 /**
- * The maximum number of JSON property names to track. The limit bounds memory, since names may be data, such as
- * user ids.
+ * The maximum number of JSON property names to track. The limit bounds memory, since names may be
+ * data, such as user ids.
  */
 const PROPERTIES_MAX = 100_000;
 
@@ -37,7 +37,10 @@ export interface FitOptions extends RepairFlags {
   readonly compress?: 'gzip' | undefined;
 }
 
-/** Imports the formats on demand. They are slow to load, and a run that creates its output does not need them. */
+/**
+ * Imports the formats on demand. They are slow to load, and a run that creates its output does not
+ * need them.
+ */
 const loadFormats = () => import('@lisping/formats/fit');
 
 /** Checks that one output has the format, columns and compression of its table's existing files. */
@@ -53,7 +56,10 @@ export class TableFit {
   readonly #results = new Map<string, Fit>();
   /** The paths that `checkRewritten` has checked. */
   readonly #rewritten = new Set<string>();
-  /** The columns of the rewritten files, each mapped to a file that has it. Empty if the output declares columns. */
+  /**
+   * The columns of the rewritten files, each mapped to a file that has it. Empty if the output
+   * declares columns.
+   */
   readonly #oldColumns = new Map<string, FileRef>();
   /** The number of rows in the rewritten files that are JSON values other than objects. */
   #oldNonObjects = 0;
@@ -75,9 +81,9 @@ export class TableFit {
   }
 
   /**
-   * Compares the output with a file of the table's last partition, which usually has the newest columns, and
-   * returns that file. If the output is itself a partition, the file comes from another partition. Returns null
-   * if there is no file to compare with.
+   * Compares the output with a file of the table's last partition, which usually has the newest
+   * columns, and returns that file. If the output is itself a partition, the file comes from
+   * another partition. Returns null if there is no file to compare with.
    *
    * @throws `LISPING_E_TABLE_MISMATCH`, like the other `check` methods.
    */
@@ -92,7 +98,8 @@ export class TableFit {
       sample ??= await this.checkOneOf(files, 'kept');
       if (sample === null) continue;
       untyped ??= await this.#checkTypes(sample);
-      // A column of only nulls may have no type in the sample, so the newest file that has one decides.
+      // A column of only nulls may have no type in the sample, so the newest file that has one
+      // decides.
       for (const { ref } of candidatesAmong(files))
         if (untyped.length > 0) untyped = await this.#checkTypes(ref, untyped);
       if (untyped.length === 0) break;
@@ -100,7 +107,10 @@ export class TableFit {
     return sample;
   }
 
-  /** Compares the types of some columns, by default all, with a file's. Returns the columns that it gives no type. */
+  /**
+   * Compares the types of some columns, by default all, with a file's. Returns the columns that it
+   * gives no type.
+   */
   async #checkTypes(file: FileRef, names?: readonly string[]): Promise<readonly string[]> {
     if (this.#schema.format !== 'parquet') return [];
     const { compareTypes } = await loadFormats();
@@ -124,8 +134,8 @@ export class TableFit {
   }
 
   /**
-   * Compares the output with the last data file in `files` that is not empty, corrupt or being replaced.
-   * Returns that file, or null if there is none.
+   * Compares the output with the last data file in `files` that is not empty, corrupt or being
+   * replaced. Returns that file, or null if there is none.
    */
   async checkOneOf(files: readonly StoredFile[], fate: Fate = 'replaced'): Promise<FileRef | null> {
     for (const { ref } of candidatesAmong(files)) {
@@ -135,9 +145,9 @@ export class TableFit {
   }
 
   /**
-   * Compares the output with every file that the run reads and replaces. If the output declares no columns,
-   * records the files' columns for `checkWritten`. `isParsed` returns whether the run reads a text file as
-   * columns.
+   * Compares the output with every file that the run reads and replaces. If the output declares no
+   * columns, records the files' columns for `checkWritten`. `isParsed` returns whether the run
+   * reads a text file as columns.
    */
   async checkRewritten(
     files: readonly StoredFile[],
@@ -157,8 +167,8 @@ export class TableFit {
   }
 
   /**
-   * Checks that the new files have every column of the rewritten files. Does nothing if the output declares
-   * columns.
+   * Checks that the new files have every column of the rewritten files. Does nothing if the output
+   * declares columns.
    */
   async checkWritten(written: AsyncIterable<FileRef>): Promise<void> {
     if (this.#oldColumns.size === 0) return;
@@ -180,8 +190,9 @@ export class TableFit {
   }
 
   /**
-   * Checks that no object in the rewritten files has become another value, as when a `map` returns null for the rows
-   * that it does not change. Does nothing if the output declares columns, since its format then refuses such a row.
+   * Checks that no object in the rewritten files has become another value, as when a `map` returns
+   * null for the rows that it does not change. Does nothing if the output declares columns, since
+   * its format then refuses such a row.
    */
   async checkObjects(written: AsyncIterable<FileRef>): Promise<void> {
     if (this.#oldColumns.size === 0 || this.#schema.format !== 'jsonLines') return;
@@ -203,7 +214,10 @@ export class TableFit {
     }
   }
 
-  /** Compares the output's calendar with that of `sample`, a file of the table, and records the result for `checkDays`. */
+  /**
+   * Compares the output's calendar with that of `sample`, a file of the table, and records the
+   * result for `checkDays`.
+   */
   async noteCalendar(sample: FileRef): Promise<void> {
     if (this.#schema.format !== 'parquet') return;
     const { hasOtherCalendar } = await loadFormats();
@@ -211,7 +225,9 @@ export class TableFit {
     this.#hasOtherCalendar = (await unlessReplaced(reading)) ?? false;
   }
 
-  /** Checks that the new files have no day on which the table's calendar differs from the output's. */
+  /**
+   * Checks that the new files have no day on which the table's calendar differs from the output's.
+   */
   async checkDays(written: AsyncIterable<FileRef>): Promise<void> {
     if (!this.#hasOtherCalendar) return;
     const { findShiftedDays } = await loadFormats();
@@ -248,8 +264,8 @@ export class TableFit {
   }
 
   /**
-   * Returns the last data file in `files` if it has the output's format, whatever its columns, and otherwise
-   * null.
+   * Returns the last data file in `files` if it has the output's format, whatever its columns, and
+   * otherwise null.
    */
   async findSameFormat(files: readonly StoredFile[]): Promise<FileRef | null> {
     const file = candidatesAmong(files)[0]?.ref;
@@ -259,9 +275,9 @@ export class TableFit {
   }
 
   /**
-   * Handles the columns of a rewritten file that the schema comparison misses. If the output declares columns,
-   * checks that the output keeps the file's partition columns. Otherwise, records the file's columns in
-   * `#oldColumns`.
+   * Handles the columns of a rewritten file that the schema comparison misses. If the output
+   * declares columns, checks that the output keeps the file's partition columns. Otherwise, records
+   * the file's columns in `#oldColumns`.
    */
   async #checkUndeclared({ path, ref }: StoredFile): Promise<void> {
     const schema = this.#schema;
@@ -286,9 +302,9 @@ export class TableFit {
   }
 
   /**
-   * Yields the files of each partition below `path`, in descending order of partition name, and skips the
-   * output's own partition. Each of `steps` names the directory at one level. A step with a `=` matches any
-   * value of its column.
+   * Yields the files of each partition below `path`, in descending order of partition name, and
+   * skips the output's own partition. Each of `steps` names the directory at one level. A step with
+   * a `=` matches any value of its column.
    */
   async *#walkPartitions(path: string, steps: readonly string[]): AsyncGenerator<StoredFile[]> {
     const { table, output } = this.#target;
@@ -338,8 +354,8 @@ export class TableFit {
 }
 
 /**
- * Returns the files that can serve as a partition's sample, in descending order of path. Files that are named
- * like data are preferred, since a partition may also hold a README or a manifest.
+ * Returns the files that can serve as a partition's sample, in descending order of path. Files that
+ * are named like data are preferred, since a partition may also hold a README or a manifest.
  */
 function candidatesAmong(files: readonly StoredFile[]): StoredFile[] {
   const all = sortedByPath(files.filter(holdsData)).reverse();
@@ -351,7 +367,10 @@ function sortedByPath(files: readonly StoredFile[]): StoredFile[] {
   return files.toSorted((a, b) => compareStrings(a.path, b.path));
 }
 
-/** Returns null if another commit is replacing the file that is read. `Load` checks again once it holds the lock. */
+/**
+ * Returns null if another commit is replacing the file that is read. `Load` checks again once it
+ * holds the lock.
+ */
 export async function unlessReplaced<T>(reading: Promise<T>): Promise<T | null> {
   try {
     return await reading;

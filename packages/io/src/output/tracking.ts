@@ -1,8 +1,9 @@
-// Lets a process find out whether the commit of a dead process has taken effect, so that `lisping submit` does not apply
-// a change twice (ADR 70).
+// Lets a process find out whether the commit of a dead process has taken effect, so that
+// `lisping submit` does not apply a change twice (ADR 70).
 //
-// A tracked commit stores the id of its run atomically with its data. A lake table has the id in its history. A
-// directory gets an empty file with the id in its name, the receipt, which the run deletes as it cleans up.
+// A tracked commit stores the id of its run atomically with its data. A lake table has the id in
+// its history. A directory gets an empty file with the id in its name, the receipt, which the run
+// deletes as it cleans up.
 import type { LockOptions } from '../commit/lock.ts';
 import { describeRecovery, recoverTable } from '../commit/recovery.ts';
 import type { FileSystem } from '../file-system.ts';
@@ -13,13 +14,13 @@ import { RECEIPT_PREFIX, tableOf } from '../table/names.ts';
 export interface CommitTracker {
   readonly runId: string;
   /**
-   * The runs that have tried to commit the same change, and may yet succeed. A lake table that has the commit of one of
-   * them gets no second one.
+   * The runs that have tried to commit the same change, and may yet succeed. A lake table that has
+   * the commit of one of them gets no second one.
    */
   readonly earlierRunIds: readonly string[];
   /**
-   * Called before the first staged file moves, and again before each attempt to commit. If it throws, the output stays
-   * unchanged.
+   * Called before the first staged file moves, and again before each attempt to commit. If it
+   * throws, the output stays unchanged.
    */
   readonly beforeCommit: () => Promise<void>;
 }
@@ -44,8 +45,8 @@ export type CommitRecord =
     };
 
 /**
- * Returns true if the run has committed to the directory `location`. It first waits for a running commit to the table,
- * and completes or undoes an interrupted one.
+ * Returns true if the run has committed to the directory `location`. It first waits for a running
+ * commit to the table, and completes or undoes an interrupted one.
  *
  * @throws The errors of `recoverTable`.
  */
@@ -72,7 +73,10 @@ export async function deleteReceipt(
   for (const receipt of locateReceipt(record.location, runId)) await files.delete(receipt);
 }
 
-/** A receipt is in the table's directory. But a new partition that is created with one rename brings it along. */
+/**
+ * A receipt is in the table's directory. But a new partition that is created with one rename brings
+ * it along.
+ */
 function locateReceipt(location: string, runId: string): string[] {
   const directories = new Set([tableOf(location).table, location]);
   return [...directories].map((directory) => childOf(directory, RECEIPT_PREFIX + runId));

@@ -1,5 +1,5 @@
-// Fetches the ranges that a task's `ReadAhead` has chosen, all at once, and serves the task's reads from them (ADR 103).
-// A task blocks on its reads, so this runs in another thread or process.
+// Fetches the ranges that a task's `ReadAhead` has chosen, all at once, and serves the task's reads
+// from them (ADR 103). A task blocks on its reads, so this runs in another thread or process.
 import type { ByteRange, FileSlice } from '@lisping/core';
 import { readAll, type FileRef, type FileSystem } from '../file-system.ts';
 
@@ -37,7 +37,9 @@ export class Prefetcher {
     for (const each of previous) if (!this.#fetches.has(each)) each.controller.abort();
   }
 
-  /** Implements `FileSystem.read`. A fetched range has passed the same check of the file's version. */
+  /**
+   * Implements `FileSystem.read`. A fetched range has passed the same check of the file's version.
+   */
   async *read(file: FileRef, range: ByteRange): AsyncGenerator<Uint8Array, void, undefined> {
     const found = [...this.#fetches].find((each) => contains(each, { file, range }));
     const bytes = await found?.bytes;

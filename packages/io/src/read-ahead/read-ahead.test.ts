@@ -20,7 +20,10 @@ const CONTEXT = {
   warn() {},
 };
 
-/** Reads the files a, b and c, which all have this content. `misses` names the file of each read that was not predicted. */
+/**
+ * Reads the files a, b and c, which all have this content. `misses` names the file of each read
+ * that was not predicted.
+ */
 function readCopies(format: InputFormat<unknown>, content: Buffer, budgetBytes: number) {
   const size = content.length;
   const slices = ['a', 'b', 'c'].map((path) => ({

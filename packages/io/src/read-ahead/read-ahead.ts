@@ -1,8 +1,10 @@
-// Predicts what a map task will read next, so that a `Prefetcher` can fetch it while the task computes (ADR 103).
+// Predicts what a map task will read next, so that a `Prefetcher` can fetch it while the task
+// computes (ADR 103).
 //
-// It keeps two windows, each with half of the budget. One moves over the task's files, and the other over the ranges
-// that the parser has announced in the current file. For example, while a task decodes the first row group of the large
-// file `a`, the windows hold the small file `b`, the footer of the large file `c`, and the next groups of `a`.
+// It keeps two windows, each with half of the budget. One moves over the task's files, and the
+// other over the ranges that the parser has announced in the current file. For example, while a
+// task decodes the first row group of the large file `a`, the windows hold the small file `b`, the
+// footer of the large file `c`, and the next groups of `a`.
 import { isDeepStrictEqual } from 'node:util';
 import type { ByteRange, FileSlice } from '@lisping/core';
 import type { FileRef, Prefetch } from '../file-system.ts';
@@ -30,7 +32,10 @@ export class ReadAhead {
   #upcoming: readonly Slice[] = [];
   /** The announced ranges of the current file, from the one that was read last. */
   #announced: readonly Slice[] = [];
-  /** How much the parser has read at each end of a large file. It will probably do the same in the next files. */
+  /**
+   * How much the parser has read at each end of a large file. It will probably do the same in the
+   * next files.
+   */
   #headerBytes = 0;
   #footerBytes = 0;
   #requested: readonly Slice[] = [];
@@ -48,7 +53,10 @@ export class ReadAhead {
     this.#request();
   }
 
-  /** Implements `FormatContext.willRead`. A range that exceeds the window is streamed when its turn comes. */
+  /**
+   * Implements `FormatContext.willRead`. A range that exceeds the window is streamed when its turn
+   * comes.
+   */
   willRead(ranges: readonly ByteRange[]): void {
     const file = this.#largeFile();
     if (file === undefined) return;

@@ -1,5 +1,5 @@
-// Refuses directories whose files may not match the table's committed rows: tables with their own transaction
-// log, such as Delta Lake, and tables in the middle of a commit.
+// Refuses directories whose files may not match the table's committed rows: tables with their own
+// transaction log, such as Delta Lake, and tables in the middle of a commit.
 import { errorCode, LispingError } from '@lisping/core';
 import type { FileSystem, Listing } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
@@ -19,7 +19,9 @@ const MARKERS = {
 /** The names that Iceberg's catalogs give to the files in `metadata`. */
 export const ICEBERG_METADATA: RegExp =
   /^(v\d+|(\d+-)?[\da-f-]{36})(\.gz)?\.metadata\.json(\.gz)?$/;
-/** Matches the directories of Hive's transactional tables. The capture group is the first write id. */
+/**
+ * Matches the directories of Hive's transactional tables. The capture group is the first write id.
+ */
 const HIVE_DIRECTORY = /^(?:base|(?:delete_)?delta(?=_\d+_\d))_(\d+)(?:_v?\d+)*$/;
 const HIVE_ID_DIGITS = 7;
 const HIVE_FILE = /^(bucket_\d+|\d{6}_\d+|_orc_acid_version|_metadata_acid)/;
@@ -52,18 +54,22 @@ const HINTS_BY_MARKER: Readonly<Record<string, Record<Access, (table: string) =>
   },
 };
 
-/** @throws `LISPING_E_TABLE_FORMAT` if the new or existing Delta Lake table `root` would lie within another table. */
+/**
+ * @throws `LISPING_E_TABLE_FORMAT` if the new or existing Delta Lake table `root` would lie within
+ * another table.
+ */
 export async function assertNotInTable(files: Listing, root: string): Promise<void> {
   const outer = ancestorsOf(root).slice(1);
   await Promise.all(outer.map(({ directory }) => assertNoTableFormat(files, directory, 'write')));
 }
 
 /**
- * Checks that `directory` is not managed by a table format, such as Delta Lake or Iceberg. `names` are the
- * entries of `directory`. Without `names`, the markers are looked up one by one, which also works if the
- * directory is very large or the user may not list it.
+ * Checks that `directory` is not managed by a table format, such as Delta Lake or Iceberg. `names`
+ * are the entries of `directory`. Without `names`, the markers are looked up one by one, which also
+ * works if the directory is very large or the user may not list it.
  *
- * @throws `LISPING_E_TABLE_FORMAT` if `directory` is the root of a table that has a transaction log.
+ * @throws `LISPING_E_TABLE_FORMAT` if `directory` is the root of a table that has a transaction
+ * log.
  */
 export async function assertNoTableFormat(
   files: Listing,
@@ -94,8 +100,9 @@ export async function assertNoTableFormat(
 }
 
 /**
- * Returns true if `location` is a base or delta directory of a transactional Hive table. A name such as
- * `base_2025` is not enough: the id must have Hive's seven digits, or a file must have one of Hive's names.
+ * Returns true if `location` is a base or delta directory of a transactional Hive table. A name
+ * such as `base_2025` is not enough: the id must have Hive's seven digits, or a file must have one
+ * of Hive's names.
  */
 async function isHiveTransaction(files: Listing, location: string): Promise<boolean> {
   const [, id] = HIVE_DIRECTORY.exec(nameOf(location)) ?? [];
@@ -105,8 +112,9 @@ async function isHiveTransaction(files: Listing, location: string): Promise<bool
 }
 
 /**
- * Checks that no commit to the table `directory` overlaps `paths`. `recordName` is the name of the file to read: the
- * table's lock, or the intent in which a commit lists its changes. Both record which output of the table is changing.
+ * Checks that no commit to the table `directory` overlaps `paths`. `recordName` is the name of the
+ * file to read: the table's lock, or the intent in which a commit lists its changes. Both record
+ * which output of the table is changing.
  *
  * @throws `UnfinishedCommitError` if a commit to `directory` affects one of the `paths` below it.
  */
@@ -123,7 +131,10 @@ export async function assertNoCommit(
     throw new UnfinishedCommitError(directory);
 }
 
-/** Thrown when an unfinished commit to `table` blocks an operation. `retryAfterCommits` retries on this error. */
+/**
+ * Thrown when an unfinished commit to `table` blocks an operation. `retryAfterCommits` retries on
+ * this error.
+ */
 export class UnfinishedCommitError extends LispingError {
   readonly table: string;
 
@@ -136,8 +147,8 @@ export class UnfinishedCommitError extends LispingError {
 }
 
 /**
- * Returns the result of `operation`, or null if permission is denied. A user may have access to a directory,
- * but not to its ancestors.
+ * Returns the result of `operation`, or null if permission is denied. A user may have access to a
+ * directory, but not to its ancestors.
  */
 export async function unlessDenied<T>(operation: Promise<T>): Promise<T | null> {
   try {

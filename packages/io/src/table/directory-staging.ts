@@ -27,8 +27,8 @@ export function directoryStaging(
 }
 
 /**
- * Returns the hash in a workspace's name that identifies its output. For a local path, only the last component
- * is hashed, since containers may mount one directory at different paths.
+ * Returns the hash in a workspace's name that identifies its output. For a local path, only the
+ * last component is hashed, since containers may mount one directory at different paths.
  */
 export function workspaceTag(output: string): string {
   const resolver = new LocationResolver();

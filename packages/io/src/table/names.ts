@@ -21,10 +21,15 @@ export const FENCE_PREFIX = '_lisping.fence-';
 export const RECEIPT_PREFIX = '_lisping.receipt-';
 export const INTENT = '_lisping.intent';
 export const COMMIT_PREFIX = '_lisping.commit-';
-/** Starts the name of a file that a run commits with its data, and deletes once a Hive metastore knows that data. */
+/**
+ * Starts the name of a file that a run commits with its data, and deletes once a Hive metastore
+ * knows that data.
+ */
 export const UNREGISTERED_PREFIX = '_lisping-unregistered-';
 
-/** An output directory, as a part of a table. An output without partitions is a table of its own. */
+/**
+ * An output directory, as a part of a table. An output without partitions is a table of its own.
+ */
 export interface TableOutput {
   /** The location of the table. */
   readonly table: string;
@@ -33,8 +38,9 @@ export interface TableOutput {
 }
 
 /**
- * Returns the table that `location` belongs to: the nearest directory, from `location` upward, that is not a
- * partition. Commits to `sales` and to `sales/day=1` can change the same files, so both belong to one table.
+ * Returns the table that `location` belongs to: the nearest directory, from `location` upward, that
+ * is not a partition. Commits to `sales` and to `sales/day=1` can change the same files, so both
+ * belong to one table.
  */
 export function tableOf(location: string): TableOutput {
   const table = ancestorsOf(location).find(({ directory }) => !isPartition(nameOf(directory)));
@@ -68,8 +74,8 @@ export function isInternal(name: string): boolean {
 }
 
 /**
- * Reads a JSON object that another process may replace or delete at any time. Returns null if the file
- * does not exist, and an empty object if it is malformed.
+ * Reads a JSON object that another process may replace or delete at any time. Returns null if the
+ * file does not exist, and an empty object if it is malformed.
  */
 export async function readRecord(
   files: Pick<FileSystem, 'status' | 'read'>,
@@ -106,7 +112,10 @@ export function repairCommand(
   return commandOn(table, ['repair', table, ...flags], nameNode);
 }
 
-/** Returns a `lisping` command line with the arguments `words`. Adds `--namenode` if `location` is in HDFS. */
+/**
+ * Returns a `lisping` command line with the arguments `words`. Adds `--namenode` if `location` is
+ * in HDFS.
+ */
 export function commandOn(
   location: string,
   words: readonly string[],

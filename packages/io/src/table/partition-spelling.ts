@@ -1,7 +1,9 @@
-// Keeps one directory for each partition value, whatever a disk does with names. Two things could go wrong:
+// Keeps one directory for each partition value, whatever a disk does with names. Two things could
+// go wrong:
 //
 // - Two values get one directory. On a disk that ignores case, `country=us` opens `country=US`.
-// - One value gets two directories. Windows forbids Hive's name `age=<18`, so there the partition is `age=%3C18`.
+// - One value gets two directories. Windows forbids Hive's name `age=<18`, so there the partition
+//   is `age=%3C18`.
 import { LispingError, shellQuote } from '@lisping/core';
 import type { Listing } from '../file-system.ts';
 import { existsError } from '../load-rules/modes.ts';
@@ -10,7 +12,10 @@ import { pathStyleOf } from '../native-path.ts';
 import { StoredNames } from '../stored-names.ts';
 import { isPartition, nameOf } from './names.ts';
 
-/** Escapes what Windows forbids in a path, and Hive does not escape: `<`, `>`, `|`, and a dot or space that ends a name. */
+/**
+ * Escapes what Windows forbids in a path, and Hive does not escape: `<`, `>`, `|`, and a dot or
+ * space that ends a name.
+ */
 export function escapeForWindows(path: string): string {
   return path.replace(
     /[<>|]|[. ](?=\/|$)/g,
@@ -32,8 +37,8 @@ export function hasTwoSpellings(path: string): boolean {
 }
 
 /**
- * Spells each partition in the location of an output as its table does: in the way of Hive or of Windows. For example, `people/age=<18`
- * becomes `people/age=%3C18` if that directory exists.
+ * Spells each partition in the location of an output as its table does: in the way of Hive or of
+ * Windows. For example, `people/age=<18` becomes `people/age=%3C18` if that directory exists.
  *
  * @throws `LISPING_E_USAGE` if the table has both directories.
  */
@@ -73,7 +78,10 @@ export function assertStoredSpelling(
   }
 }
 
-/** Returns the error for rows that belong in the partition `location`, where the disk already has the directory `stored`. */
+/**
+ * Returns the error for rows that belong in the partition `location`, where the disk already has
+ * the directory `stored`.
+ */
 export function collisionError(location: string, stored: string): LispingError {
   return existsError(
     describeCollision(location, stored),

@@ -15,12 +15,18 @@ export interface StoredFile extends ListedFile {
 }
 
 export interface Directory {
-  /** The directory's path, relative to the top of the tree, like the paths in `files` and `subdirectories`. */
+  /**
+   * The directory's path, relative to the top of the tree, like the paths in `files` and
+   * `subdirectories`.
+   */
   readonly path: string;
   /** The names of all entries, including the internal ones. */
   readonly names: readonly string[];
   readonly files: readonly StoredFile[];
-  /** The paths of files such as `.DS_Store`. They are not among `files`, so no check mistakes them for content. */
+  /**
+   * The paths of files such as `.DS_Store`. They are not among `files`, so no check mistakes them
+   * for content.
+   */
   readonly desktopFiles: readonly string[];
   readonly subdirectories: readonly string[];
 }
@@ -50,8 +56,8 @@ export async function readDirectory(files: Listing, top: string, path = ''): Pro
 }
 
 /**
- * Walks a tree breadth-first, starting at `paths` below `top`. `visit` returns the subdirectories to descend
- * into.
+ * Walks a tree breadth-first, starting at `paths` below `top`. `visit` returns the subdirectories
+ * to descend into.
  */
 export async function walkTree(
   files: Listing,

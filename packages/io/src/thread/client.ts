@@ -43,7 +43,9 @@ class FileClient {
     return id;
   }
 
-  /** Omits the local files, which a task reads itself, and each file's `base`, which can be large. */
+  /**
+   * Omits the local files, which a task reads itself, and each file's `base`, which can be large.
+   */
   readonly prefetch: Prefetch = (all) => {
     const slices = all
       .filter(({ file }) => isUrl(file.location))

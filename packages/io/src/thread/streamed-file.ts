@@ -1,6 +1,6 @@
-// Gives random access to a file that another thread or process sends in ranges. The first request is
-// the range that the file was opened for, plus some read-ahead for a last record that crosses its end.
-// Each further request doubles the read-ahead.
+// Gives random access to a file that another thread or process sends in ranges. The first request
+// is the range that the file was opened for, plus some read-ahead for a last record that crosses
+// its end. Each further request doubles the read-ahead.
 import type { ByteRange } from '@lisping/core';
 import type { RandomAccessFile } from '../file-system.ts';
 

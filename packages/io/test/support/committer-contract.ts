@@ -109,7 +109,10 @@ async function crashBefore(marker: string, ...[files, ...args]: Parameters<typeo
   });
 }
 
-/** Returns a file system that calls `instead` when a marker would appear. In HDFS, a marker is moved into place. */
+/**
+ * Returns a file system that calls `instead` when a marker would appear. In HDFS, a marker is moved
+ * into place.
+ */
 function replacingCreation(
   files: FileSystem,
   marker: string,

@@ -1,5 +1,5 @@
-// One process's view of a shared file system, for a test whose scheduler orders all file operations.
-// The process can crash before or after any of them, and can lose any response.
+// One process's view of a shared file system, for a test whose scheduler orders all file
+// operations. The process can crash before or after any of them, and can lose any response.
 import { LispingError } from '@lisping/core';
 import type { Scheduler } from 'fast-check';
 import type { FileSystem } from '../../src/index.ts';

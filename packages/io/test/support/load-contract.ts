@@ -6,7 +6,10 @@ import { findFiles, toLocation, type OutputLayout } from '../../src/index.ts';
 import { commit, createTree, MODES, reading, stage, type Tree } from './committer-contract.ts';
 import { hasCode, treeOf, type WithFileSystem } from './contract.ts';
 
-/** Returns the layout of a table with this format, which is partitioned by the `int` columns `names`. */
+/**
+ * Returns the layout of a table with this format, which is partitioned by the `int` columns
+ * `names`.
+ */
 export function tableIn(format: { fileSchema?: FileSchema }, ...names: string[]): OutputLayout[] {
   const partitionBy = names.map((name) => ({ name, type: 'int' }));
   return [{ directory: '', partitionBy, schema: format.fileSchema }];

@@ -1,5 +1,6 @@
-// The property of commits to a directory. The real committer runs in two processes that race, crash and lose responses,
-// while a third reads the table. fast-check's scheduler chooses the order of their file operations.
+// The property of commits to a directory. The real committer runs in two processes that race, crash
+// and lose responses, while a third reads the table. fast-check's scheduler chooses the order of
+// their file operations.
 import { isLispingError } from '@lisping/core';
 import fc from 'fast-check';
 import { expect } from 'vitest';
@@ -30,8 +31,8 @@ const TABLE = `${MEMORY}/table`;
 const NO_FAULTS: Faults = { crash: null, lost: [] };
 
 /**
- * A run that writes two files for each of its days. `partition` names its first day in `--output`. `named` also
- * names day 2, which it then empties if it has no rows for it.
+ * A run that writes two files for each of its days. `partition` names its first day in `--output`.
+ * `named` also names day 2, which it then empties if it has no rows for it.
  */
 interface Writer {
   readonly kind: 'written' | 'named' | 'all' | 'partition';
@@ -73,7 +74,10 @@ const scenarios = fc.record({
 });
 type Scenario = typeof scenarios extends fc.Arbitrary<infer T> ? T : never;
 
-/** All writers use the name part-00000, so that a new file can hide an old one. A merge passes the `old` table. */
+/**
+ * All writers use the name part-00000, so that a new file can hide an old one. A merge passes the
+ * `old` table.
+ */
 function filesOf(writer: string, days: readonly number[], old: Tree = {}): Tree {
   const names = ['part-00000', `part-00001.${writer}`];
   const textOf = (day: number): string => (old[`day=${day}/part-00000`] ?? '') + writer;
@@ -213,8 +217,8 @@ async function runScenario(scenario: Scenario, planted: PlantedFault): Promise<v
   expect(Object.keys(table)).not.toContain('_lisping.intent');
   expect(Object.keys(table)).not.toContain('_lisping.lock');
   expect([a, b]).not.toContain('LISPING_E_INTERNAL');
-  // A writer without faults of its own succeeds, unless the scheduler starves the lock's owner. A merge may
-  // also lose its race, or find the table unreadable.
+  // A writer without faults of its own succeeds, unless the scheduler starves the lock's owner. A
+  // merge may also lose its race, or find the table unreadable.
   for (const [at, { faults, isMerge }] of scenario.writers.entries())
     if (faults.crash === null && faults.lost.length === 0 && !isMerge)
       expect(['acknowledged', 'LISPING_E_TABLE_LOCKED']).toContain([a, b][at]);

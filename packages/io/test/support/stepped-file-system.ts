@@ -1,4 +1,5 @@
-// A file system in memory that passes each request through a function, with which a test delays it or injects a fault.
+// A file system in memory that passes each request through a function, with which a test delays it
+// or injects a fault.
 import { LispingError } from '@lisping/core';
 import {
   contentOf,
@@ -96,8 +97,9 @@ export class SteppedFileSystem implements FileSystem {
   }
 
   /**
-   * A real rename also needs the target's parent. A directory in memory vanishes with its last file, so this is checked
-   * only for a commit's backup and a lock's fence, which always hold a file.
+   * A real rename also needs the target's parent. A directory in memory vanishes with its last
+   * file, so this is checked only for a commit's backup and a lock's fence, which always hold a
+   * file.
    */
   async #rename(source: string, target: string): Promise<void> {
     const exists = async (at: string): Promise<boolean> => (await this.#store.status(at)) !== null;

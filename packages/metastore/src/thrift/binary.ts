@@ -1,5 +1,6 @@
-// Thrift's binary protocol (https://github.com/apache/thrift/blob/master/doc/specs/thrift-binary-protocol.md).
-// The call `f(1: "a")` is:
+// Thrift's binary protocol
+// (https://github.com/apache/thrift/blob/master/doc/specs/thrift-binary-protocol.md). The call
+// `f(1: "a")` is:
 //
 //   80 01 00 01     00 00 00 01 66   00 00 00 07   0b 00 01        00 00 00 01 61   00
 //   version, call   "f"              sequence      string, field 1 "a"              stop
@@ -89,7 +90,10 @@ export async function readMessage(reader: ByteReader): Promise<Message> {
   return step.value;
 }
 
-/** Yields a number of bytes that have not yet arrived, and is resumed with them. This avoids a promise for each value. */
+/**
+ * Yields a number of bytes that have not yet arrived, and is resumed with them. This avoids a
+ * promise for each value.
+ */
 type Decoding<T> = Generator<number, T, Buffer>;
 
 class Decoder {

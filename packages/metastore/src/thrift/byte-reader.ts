@@ -1,7 +1,11 @@
-// Buffers the chunks of a stream, so that a parser can take bytes regardless of where the chunks end.
+// Buffers the chunks of a stream, so that a parser can take bytes regardless of where the chunks
+// end.
 import { MalformedReply } from './values.ts';
 
-/** The limit for a reply, and so for any length in it. The names of a million partitions take about 50 MB. */
+/**
+ * The limit for a reply, and so for any length in it. The names of a million partitions take about
+ * 50 MB.
+ */
 export const REPLY_BYTES_MAX: number = 256 * 2 ** 20;
 
 export class ByteReader {

@@ -1,5 +1,5 @@
-// Logs in with the user's Kerberos ticket, by SASL's mechanism GSSAPI (RFC 4752). Each message of the login is a status
-// byte and a frame:
+// Logs in with the user's Kerberos ticket, by SASL's mechanism GSSAPI (RFC 4752). Each message of
+// the login is a status byte and a frame:
 //
 //   client                                   server
 //   START "GSSAPI", OK ticket           →
@@ -23,7 +23,10 @@ import { framedTransport, type Transport } from './transport.ts';
 import { MalformedReply } from './values.ts';
 
 const STATUS = { start: 1, ok: 2, bad: 3, error: 4, complete: 5 } as const;
-/** The values of `hadoop.rpc.protection`, from the strongest to the weakest, with their bits in an offer. */
+/**
+ * The values of `hadoop.rpc.protection`, from the strongest to the weakest, with their bits in an
+ * offer.
+ */
 const PROTECTION = { privacy: 4, integrity: 2, authentication: 1 } as const;
 
 /** Whether a call without a login has failed because the server expects one. */
@@ -32,7 +35,8 @@ export function isLoginDemand(error: unknown): boolean {
 }
 
 /**
- * Returns the transport for the calls. `principal` is the server's, in which `_HOST` stands for its host.
+ * Returns the transport for the calls. `principal` is the server's, in which `_HOST` stands for its
+ * host.
  *
  * @throws `LISPING_E_KERBEROS` if there is no ticket, or if either side does not accept the other.
  */
@@ -83,7 +87,8 @@ async function fetchTicket(context: GssapiContext, pattern: string): Promise<Buf
       'Run the command on Linux, with MIT Kerberos (libgssapi_krb5.so.2) and the optional npm package koffi installed.',
     );
   }
-  // The host may be a short name or an alias. Like Hive's client, let the Kerberos library resolve the host and its realm.
+  // The host may be a short name or an alias. Like Hive's client, let the Kerberos library resolve
+  // the host and its realm.
   const text = principal.replace(/@.*/, '').replace('/', '@');
   const resolved = await context.request({ ...start, server: { type: 'service', text } });
   if (resolved.kind === 'ok') return resolved.bytes;
@@ -96,7 +101,10 @@ function chooseProtection([offered = 0]: Buffer): number {
   return protection;
 }
 
-/** The last three bytes limit the size of a protected frame from the server. They must be 0 if none is protected. */
+/**
+ * The last three bytes limit the size of a protected frame from the server. They must be 0 if none
+ * is protected.
+ */
 function encodeChoice(protection: number): Buffer {
   const size = protection === PROTECTION.authentication ? 0 : 0xff;
   return Buffer.of(protection, size, size, size);

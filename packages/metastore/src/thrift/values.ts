@@ -1,5 +1,6 @@
-// Thrift's values, with functions that build and read them. A value carries its type, and a struct keeps every field
-// by its number. So a table can be changed and sent back without losing the fields that a newer Hive has added.
+// Thrift's values, with functions that build and read them. A value carries its type, and a struct
+// keeps every field by its number. So a table can be changed and sent back without losing the
+// fields that a newer Hive has added.
 
 /** The codes of Thrift's types. */
 export const TYPE = {

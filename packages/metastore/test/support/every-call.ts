@@ -1,4 +1,5 @@
-// Makes every call of the client on a real metastore. The table is a managed one, whose files the server could delete.
+// Makes every call of the client on a real metastore. The table is a managed one, whose files the
+// server could delete.
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +23,10 @@ import {
 } from '../../src/testing.ts';
 import { openClient } from './fixture.ts';
 
-/** Together they exceed 64 KiB, which is the size of both a socket's chunk and the server's SASL buffer. */
+/**
+ * Together they exceed 64 KiB, which is the size of both a socket's chunk and the server's SASL
+ * buffer.
+ */
 const KEPT = { a: 'é'.repeat(20_000), b: 'b'.repeat(30_000) };
 const STATISTICS = {
   numRows: '7',

@@ -18,7 +18,10 @@ export function openClient(environment: Environment): MetastoreClient {
   return client;
 }
 
-/** Returns a directory with a hive-site.xml. A name gets the prefix `hive.metastore.`, unless it has Hive 3's. */
+/**
+ * Returns a directory with a hive-site.xml. A name gets the prefix `hive.metastore.`, unless it has
+ * Hive 3's.
+ */
 export function writeHiveSite(properties: Record<string, string>): string {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-hive-site-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));

@@ -58,8 +58,8 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
 }
 
 /**
- * Forgets the replicas that were lost long ago. Each new disk brings a new node id, so their records
- * would accumulate. Runs once per retention period, because it visits every task.
+ * Forgets the replicas that were lost long ago. Each new disk brings a new node id, so their
+ * records would accumulate. Runs once per retention period, because it visits every task.
  */
 export function pruneLostReplicas(state: PrimaryState, now: Microseconds): void {
   const { replicas, offers, replicasPrunedAt } = state;

@@ -203,8 +203,8 @@ function taskSpec({ job: { plan }, kind, index }: Task): TaskSpec {
  * Preempts the youngest reduce of a job that has a map waiting for a slot. Otherwise reduces could
  * hold every slot while they wait for that map. Returns true if a reduce was preempted.
  *
- * The slot may also be for another job's map. Otherwise two jobs could deadlock, each with a map that
- * avoids the replicas of its own reduces.
+ * The slot may also be for another job's map. Otherwise two jobs could deadlock, each with a map
+ * that avoids the replicas of its own reduces.
  */
 function preemptReduce(state: PrimaryState): boolean {
   if (state.liveReduces === 0) return false;

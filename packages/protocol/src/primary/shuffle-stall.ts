@@ -1,9 +1,10 @@
 /**
- * Fails a job if the fetches of one of its reduces keep failing. The remedies of fetch-failures.ts move
- * maps and reduces between replicas, which never ends if too few of the replicas can reach each other.
+ * Fails a job if the fetches of one of its reduces keep failing. The remedies of fetch-failures.ts
+ * move maps and reduces between replicas, which never ends if too few of the replicas can reach
+ * each other.
  *
- * A successful fetch is no sign of progress, because a reduce that has moved fetches the same segments
- * again. Progress is a reduce that has more segments than any of its earlier attempts had.
+ * A successful fetch is no sign of progress, because a reduce that has moved fetches the same
+ * segments again. Progress is a reduce that has more segments than any of its earlier attempts had.
  */
 import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';

@@ -96,7 +96,8 @@ function findStragglers(
 function wouldBeOvertaken({ timing }: PrimaryState, now: Microseconds, live: LiveAttempt): boolean {
   const elapsed = now - workingSince(live);
   const expected = expectedDuration(live.task);
-  // There is no baseline until a task has finished. Only an attempt that stops advancing stands out.
+  // There is no baseline until a task has finished. Only an attempt that stops advancing stands
+  // out.
   if (expected === 0) {
     // Progress measures neither the start of an attempt nor its final sort or upload.
     if (live.progress === 0 || live.progress === 1) return false;

@@ -76,7 +76,9 @@ export function sendClusterStatus(state: PrimaryState, now: Microseconds, to: No
   });
 }
 
-/** Returns the replicas in the order in which the primary learned of them, except those that left. */
+/**
+ * Returns the replicas in the order in which the primary learned of them, except those that left.
+ */
 export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEntry[] {
   const listed = [...state.replicas.values()].filter(
     ({ status, isDraining }) => status !== 'lost' || !isDraining,

@@ -168,7 +168,8 @@ export function onMapCommitted(state: PrimaryState, now: Microseconds, entry: Ma
   if (entry.version > 1) dropOldVersion(state, task);
   const live = task.live.find((other) => sameAttempt(other.attempt, entry.attempt));
   if (live === undefined) {
-    // The attempt was revoked during the write, perhaps because its replica was lost. Rerun the map.
+    // The attempt was revoked during the write, perhaps because its replica was lost. Rerun the
+    // map.
     enqueue(state, task);
     return;
   }
@@ -400,7 +401,9 @@ function sendReportAck(
   });
 }
 
-/** Ends any outage of the job, records a reduce's progress, and updates the speculation statistics. */
+/**
+ * Ends any outage of the job, records a reduce's progress, and updates the speculation statistics.
+ */
 function recordSuccess(state: PrimaryState, now: Microseconds, live: LiveAttempt): void {
   live.task.job.outage = null;
   recordShuffleProgress(live.task, 1);

@@ -21,7 +21,9 @@ export function exact<T>(schema: v.GenericSchema<unknown, T>): Schema<T> {
   return schema;
 }
 
-/** More than any page or number of slots, yet few enough for the state machines' quadratic loops. */
+/**
+ * More than any page or number of slots, yet few enough for the state machines' quadratic loops.
+ */
 const MAX_ITEMS = 4096;
 const MAX_DICTIONARY_ENTRIES = 100_000;
 

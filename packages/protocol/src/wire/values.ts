@@ -40,7 +40,9 @@ export const attemptIdSchema: Schema<ids.AttemptId> = exact(
   }),
 );
 
-/** A job's counters by name. A total may be negative, and a sum of safe integers need not be safe. */
+/**
+ * A job's counters by name. A total may be negative, and a sum of safe integers need not be safe.
+ */
 export const totals: Schema<TaskCounters> = exact(dictionary(v.pipe(v.number(), v.integer())));
 
 /** A task's counters by name. They are small enough for their sum over all tasks to be finite. */

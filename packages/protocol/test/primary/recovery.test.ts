@@ -8,7 +8,9 @@ import { mapped, PrimaryDriver, stored, summary } from '../support/primary-drive
 const { expiryTimeout, attemptsPerTask, maxStoreDelay, tickInterval } = TIMING;
 const NEXT_EPOCH = epoch(EPOCH + 1);
 
-/** Returns a journal file that has a checkpoint of several entries, and then every kind of entry. */
+/**
+ * Returns a journal file that has a checkpoint of several entries, and then every kind of entry.
+ */
 function richHistory(): readonly JournalEntry[] {
   const driver = new PrimaryDriver({ A: 1, B: 1 }, { checkpointEntries: 1_000 });
   driver.submit('a', 1, 2);

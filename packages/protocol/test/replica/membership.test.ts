@@ -1,5 +1,5 @@
-// How a replica fences messages, registers, and keeps its lease. A message that is wrong in one part
-// of its identity has no effect, and each timeout and limit is tested on both sides.
+// How a replica fences messages, registers, and keeps its lease. A message that is wrong in one
+// part of its identity has no effect, and each timeout and limit is tested on both sides.
 import { describe, expect, test } from 'vitest';
 import { checksumsDigest, epoch, incarnation, jobId, type Message } from '../../src/index.ts';
 import { HEARTBEAT_TIMER, LEASE_TIMER } from '../../src/replica/heartbeat.ts';

@@ -67,7 +67,9 @@ export class ReplicaDriver {
   readonly effects: Effect[] = [];
   private readonly timing: Timing;
 
-  /** Starts the replica with the default timing, and lets the primary of {@link EPOCH} register it. */
+  /**
+   * Starts the replica with the default timing, and lets the primary of {@link EPOCH} register it.
+   */
   constructor({ slots = 2, timing = {}, outputs = [] }: Options = {}) {
     this.timing = { ...TIMING, ...timing };
     this.replica = createReplica({
@@ -140,7 +142,9 @@ export class ReplicaDriver {
     return [...this.assign(name), ...this.complete(`run-map ${name}`, MAPPED)];
   }
 
-  /** Fires a timer after a time in which nothing happens. By default the timer sends a heartbeat. */
+  /**
+   * Fires a timer after a time in which nothing happens. By default the timer sends a heartbeat.
+   */
   tick(after: Microseconds = 0, timer: number = HEARTBEAT_TIMER): string[] {
     this.now += after;
     return this.call(() => this.replica.timer(this.now, timer));

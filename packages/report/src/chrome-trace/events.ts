@@ -11,7 +11,8 @@ import { compareNodes } from '../timeline/nodes.ts';
 /** One element of `traceEvents`. */
 export interface ChromeEvent {
   /**
-   * The type: metadata (M), slice (X), flow start and end (s, f), async begin and end (b, e), instant (i), counter (C).
+   * The type: metadata (M), slice (X), flow start and end (s, f), async begin and end (b, e),
+   * instant (i), counter (C).
    */
   readonly ph: 'M' | 'X' | 's' | 'f' | 'b' | 'e' | 'i' | 'C';
   readonly name: string;
@@ -201,7 +202,10 @@ class ChromeWriter {
     }
   }
 
-  /** Adds the counter track that shows how many attempts are mapping, shuffling and reducing over time. */
+  /**
+   * Adds the counter track that shows how many attempts are mapping, shuffling and reducing over
+   * time.
+   */
   #counter(bars: readonly Bar[]): void {
     const changes: { at: Microseconds; what: 'map' | 'shuffle' | 'reduce'; by: number }[] = [];
     for (const {

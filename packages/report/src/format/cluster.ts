@@ -1,4 +1,6 @@
-/** The status of a live cluster, as `lisping status --json` prints it and the dashboard reads it. */
+/**
+ * The status of a live cluster, as `lisping status --json` prints it and the dashboard reads it.
+ */
 import type { ScoreboardEntry } from '@lisping/protocol';
 
 /** The result of the latest request to the primary. */

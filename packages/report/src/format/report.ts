@@ -26,7 +26,9 @@ export interface Report {
   readonly lease: number;
   /** Empty for a single pass. */
   readonly graph: readonly GraphNode[];
-  /** The rows into and out of each operator of a dataset. Present for a real run that has succeeded. */
+  /**
+   * The rows into and out of each operator of a dataset. Present for a real run that has succeeded.
+   */
   readonly operators?: readonly ReportedOperators[];
   /** One run per pipeline pass, followed by the minimized schedule if there is one. */
   readonly runs: readonly EncodedRun[];
@@ -134,9 +136,9 @@ export interface EncodedRun {
   readonly shapes: readonly Shape[];
   readonly records: number;
   /**
-   * Per record: time since the previous record, shape, node, peer, subject, detail, value, and for a
-   * delivery the distance in records back to the send. The value is an incarnation, an epoch, or an index in
-   * `journals`.
+   * Per record: time since the previous record, shape, node, peer, subject, detail, value, and for
+   * a delivery the distance in records back to the send. The value is an incarnation, an epoch, or
+   * an index in `journals`.
    */
   readonly recordRows: string;
   /** The entries that each `journal` record has made durable. */

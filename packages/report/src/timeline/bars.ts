@@ -50,8 +50,9 @@ class BarReader {
   readonly #open = new Map<string, Map<string, OpenBar>>();
   readonly #closed: OpenBar[] = [];
   /**
-   * The bar that the latest `abandon` effect has closed as `killed`. A replica also uses that effect to delete the
-   * directory of a finished attempt, so a report at the same instant overrides the outcome.
+   * The bar that the latest `abandon` effect has closed as `killed`. A replica also uses that
+   * effect to delete the directory of a finished attempt, so a report at the same instant overrides
+   * the outcome.
    */
   #dropped: OpenBar | null = null;
   readonly #committed = new Set<string>();

@@ -1,8 +1,10 @@
 /**
- * The root component of the HTML report. It owns the `View` state and repaints the page when that changes.
+ * The root component of the HTML report. It owns the `View` state and repaints the page when that
+ * changes.
  *
- * A report has one run for each pass of the program, and one more if the simulator has minimized a failure. A run is
- * simulated (`lisping sim`) or real (`lisping run`). A record is one event of a run, identified by its index.
+ * A report has one run for each pass of the program, and one more if the simulator has minimized a
+ * failure. A run is simulated (`lisping sim`) or real (`lisping run`). A record is one event of a
+ * run, identified by its index.
  */
 import { plural } from '@lisping/core/strings';
 import { updateHeader, header, isDark, nextTheme, runPicker, tabBar } from './controls.ts';
@@ -140,7 +142,8 @@ export class App {
   }
 
   /**
-   * True for a report of `lisping run`. It has no messages, faults or checks, so the controls for them are left out.
+   * True for a report of `lisping run`. It has no messages, faults or checks, so the controls for
+   * them are left out.
    */
   get #isReal(): boolean {
     return this.#runs[0]?.role === 'real';
@@ -157,8 +160,8 @@ export class App {
   }
 
   /**
-   * Updates the view, and schedules one repaint for the next frame. Switching to another run resets the selection and
-   * the zoom, unless `change` has a time range.
+   * Updates the view, and schedules one repaint for the next frame. Switching to another run resets
+   * the selection and the zoom, unless `change` has a time range.
    */
   #change(change: Partial<View>): void {
     const before = this.#run;
@@ -470,7 +473,8 @@ export class App {
   }
 
   /**
-   * Handles Enter. In the search box it goes to the next match, and elsewhere to the other end of the selected message.
+   * Handles Enter. In the search box it goes to the next match, and elsewhere to the other end of
+   * the selected message.
    */
   #follow(): void {
     if (document.activeElement === this.#input) {

@@ -1,5 +1,6 @@
 /**
- * The tab that shows a failed simulation next to its minimized version: a simpler schedule of faults that still fails.
+ * The tab that shows a failed simulation next to its minimized version: a simpler schedule of
+ * faults that still fails.
  */
 import { plural } from '@lisping/core/strings';
 import { Diagram, type DiagramState } from './diagram.ts';

@@ -135,7 +135,10 @@ const SCOREBOARD: readonly LegendItem[] = [
   ['process stopped', 'process down'],
 ];
 
-/** Returns the legend for a pass of `lisping run`, with only the items of `WORK` that occur in that pass. */
+/**
+ * Returns the legend for a pass of `lisping run`, with only the items of `WORK` that occur in that
+ * pass.
+ */
 function realItems({ bars, shapes }: Run): LegendItem[] {
   const seen = new Set<string>(shapes.some(([event]) => event === 'stopped') ? ['down'] : []);
   for (let bar = 0; bar < bars.count; bar++) {

@@ -1,4 +1,7 @@
-/** The counters tab: the rows of each operator, and the partition sizes and the counters of each pass. */
+/**
+ * The counters tab: the rows of each operator, and the partition sizes and the counters of each
+ * pass.
+ */
 import { formatCount, plural } from '@lisping/core/strings';
 import type { PartitionSize, ReportedOperators } from '../format/report.ts';
 import { h } from '../page/dom.ts';

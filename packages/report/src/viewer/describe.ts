@@ -1,4 +1,7 @@
-/** Formats times and records for display. A record is one event of a run's trace, identified by its index. */
+/**
+ * Formats times and records for display. A record is one event of a run's trace, identified by its
+ * index.
+ */
 import { nodeName, shapeOf, textOf, type Run } from './model.ts';
 
 /** Formats microseconds as seconds: `4.100 s`. */

@@ -1,9 +1,10 @@
 /**
- * The space-time diagram of a run: a canvas with one horizontal lane per node and a zoomable time axis. This file
- * handles sizing and pointer input, and `draw/` does the drawing.
+ * The space-time diagram of a run: a canvas with one horizontal lane per node and a zoomable time
+ * axis. This file handles sizing and pointer input, and `draw/` does the drawing.
  *
- * The canvas is only as large as the viewport. An empty spacer gives the scroll bar the height of all lanes, and each
- * scroll redraws the canvas. A record is one trace event, and a bar is one task attempt. Times are in microseconds.
+ * The canvas is only as large as the viewport. An empty spacer gives the scroll bar the height of
+ * all lanes, and each scroll redraws the canvas. A record is one trace event, and a bar is one task
+ * attempt. Times are in microseconds.
  */
 import { h } from '../page/dom.ts';
 import { drawScoreboard } from './draw/scoreboard.ts';
@@ -17,7 +18,10 @@ import { describeRecord, formatTime } from './describe.ts';
 
 /** What the diagram displays. */
 export interface DiagramState {
-  /** `work` shows attempts and messages. `scoreboard` shows the state that the primary records for each replica. */
+  /**
+   * `work` shows attempts and messages. `scoreboard` shows the state that the primary records for
+   * each replica.
+   */
   readonly mode: 'work' | 'scoreboard';
   /** The visible time range. */
   readonly from: number;
@@ -201,7 +205,10 @@ export class Diagram {
     this.#events.onSelect(record ?? this.#state?.record ?? 0, node);
   }
 
-  /** Returns the record that ends the attempt under the pointer, or null. In a simulated run, it is always null. */
+  /**
+   * Returns the record that ends the attempt under the pointer, or null. In a simulated run, it is
+   * always null.
+   */
   #attemptEndAt(x: number, y: number, node: number): number | null {
     const run = this.#run;
     const state = this.#state;
@@ -240,7 +247,8 @@ export class Diagram {
   }
 
   /**
-   * Returns the fault under the pointer. A fault counts as at least 120 pixels wide, so that its label can be clicked.
+   * Returns the fault under the pointer. A fault counts as at least 120 pixels wide, so that its
+   * label can be clicked.
    */
   #faultAt(x: number, y: number): Run['faults'][number] | null {
     const state = this.#state;

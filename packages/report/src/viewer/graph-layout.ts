@@ -1,12 +1,14 @@
 /**
  * Lays out a graph in columns, from left to right, as in Sugiyama's layered drawing.
  *
- * For example, if pass 1 reads `sales`, and pass 2 joins the result with `shops`, both inputs are in column 0, and the
- * passes in columns 1 and 2. The edge from `shops` crosses column 1 in a lane: a gap beside the box of pass 1.
+ * For example, if pass 1 reads `sales`, and pass 2 joins the result with `shops`, both inputs are
+ * in column 0, and the passes in columns 1 and 2. The edge from `shops` crosses column 1 in a lane:
+ * a gap beside the box of pass 1.
  */
 
 /**
- * The size of a lane, which is laid out as an empty box so that its edge avoids the real boxes. Sizes are in pixels.
+ * The size of a lane, which is laid out as an empty box so that its edge avoids the real boxes.
+ * Sizes are in pixels.
  */
 const LANE = { width: 0, height: 0 };
 const GAP = { x: 40, y: 10 };
@@ -42,7 +44,9 @@ interface PlacedItem extends Item {
   readonly box: Box;
 }
 
-/** Returns a box for each node, the edges as one SVG path, and half the graph's height as `middle`. */
+/**
+ * Returns a box for each node, the edges as one SVG path, and half the graph's height as `middle`.
+ */
 export function layOut(nodes: readonly SizedNode[]): {
   boxes: Box[];
   edges: string;

@@ -1,6 +1,6 @@
 /**
- * The geometry of a run's diagram. Time runs left to right, and each node has a horizontal lane. Lengths are in pixels,
- * and times in microseconds.
+ * The geometry of a run's diagram. Time runs left to right, and each node has a horizontal lane.
+ * Lengths are in pixels, and times in microseconds.
  *
  *               0 s       1 s       2 s     the time axis
  *                 [crash replica-1]         rows of faults
@@ -47,7 +47,10 @@ function isReplica(name: string): boolean {
   return /^(replica|worker)-/.test(name);
 }
 
-/** Returns the nodes from top to bottom. Replicas without an attempt come last, since most of a large cluster may be idle. */
+/**
+ * Returns the nodes from top to bottom. Replicas without an attempt come last, since most of a
+ * large cluster may be idle.
+ */
 export function laneOrder(run: Run): number[] {
   const busy = new Set(run.bars.node);
   const isIdle = (node: number): boolean => isReplica(nodeName(run, node)) && !busy.has(node);
@@ -86,7 +89,10 @@ export function layOut(run: Run, height: number, isTall: boolean): Layout {
   return { faults: faults.placed, lanes, laneOf, height: top + 8 };
 }
 
-/** The most rows of faults. A fault that fits in none of them is put in the last row, where it overlaps others. */
+/**
+ * The most rows of faults. A fault that fits in none of them is put in the last row, where it
+ * overlaps others.
+ */
 const ROWS_MAX = 6;
 
 /** The approximate width of the whole run in characters, used to estimate label widths. */
@@ -96,7 +102,10 @@ function labelLength(fault: ReportedFault): number {
   return fault.text.length + 4;
 }
 
-/** Puts each fault in the first row where it overlaps neither an earlier fault nor that fault's label. */
+/**
+ * Puts each fault in the first row where it overlaps neither an earlier fault nor that fault's
+ * label.
+ */
 function packFaults(run: Run): { placed: FaultRow[]; rows: number } {
   const ends: number[] = [];
   const perColumn = run.end / COLUMNS;
@@ -126,7 +135,10 @@ export function timeAt({ from, to, width }: Span, x: number): number {
 
 const STEPS: readonly number[] = [1, 2, 5];
 
-/** Returns about `wanted` axis ticks at round times, each with the decimals that its label needs in seconds. */
+/**
+ * Returns about `wanted` axis ticks at round times, each with the decimals that its label needs in
+ * seconds.
+ */
 export function ticks({ from, to }: Span, wanted: number): { at: number; digits: number }[] {
   const raw = (to - from) / Math.max(1, wanted);
   const magnitude = Math.pow(10, Math.floor(Math.log10(Math.max(1, raw))));

@@ -1,6 +1,6 @@
 /**
- * Chooses the records (trace events) that the event list shows. Internal events, such as heartbeats and journal writes,
- * are hidden unless the user asks for them.
+ * Chooses the records (trace events) that the event list shows. Internal events, such as heartbeats
+ * and journal writes, are hidden unless the user asks for them.
  */
 import type { Shape } from '../format/report.ts';
 import type { Run } from './model.ts';
@@ -11,7 +11,8 @@ const INTERNAL_PREFIXES = ['journal', 'heartbeat', 'location', 'store', 'registe
 const INTERNAL_SUFFIXES = ['-ack', 'job-status'];
 
 function isInternal([event, what]: Shape): boolean {
-  // Most changes of a replica's state are routine. `suspect` and `lost` show that the primary has noticed a fault.
+  // Most changes of a replica's state are routine. `suspect` and `lost` show that the primary has
+  // noticed a fault.
   if (event === 'scoreboard' && (what === 'suspect' || what === 'lost')) return false;
   return (
     INTERNAL_EVENTS.has(event) ||

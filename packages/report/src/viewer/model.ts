@@ -1,8 +1,10 @@
 /**
- * Decodes a run, which is the trace of one pass, from the data embedded in the report. A record is one trace event, and
- * a bar is one task attempt. Since a run can have very many, each field is a typed array, indexed by record or bar.
+ * Decodes a run, which is the trace of one pass, from the data embedded in the report. A record is
+ * one trace event, and a bar is one task attempt. Since a run can have very many, each field is a
+ * typed array, indexed by record or bar.
  *
- * For example, record 7 happened `run.at[7]` microseconds into the run, on the node `run.nodes[run.node[7]]`.
+ * For example, record 7 happened `run.at[7]` microseconds into the run, on the node
+ * `run.nodes[run.node[7]]`.
  */
 import {
   OUTCOMES,
@@ -48,7 +50,10 @@ export interface Run extends Pick<
   /** The number of tasks that a worker can run at once. */
   readonly slots: number;
   readonly strings: readonly string[];
-  /** The distinct kinds of record, such as `['sent', 'heartbeat', 'lost']`. `shape` has indexes into this list. */
+  /**
+   * The distinct kinds of record, such as `['sent', 'heartbeat', 'lost']`. `shape` has indexes into
+   * this list.
+   */
   readonly shapes: readonly Shape[];
   readonly faults: readonly ReportedFault[];
   /** The number of records. */
@@ -63,20 +68,29 @@ export interface Run extends Pick<
   readonly detail: Uint32Array;
   /** Depending on the event: an incarnation, an epoch, or an index in `journals`. */
   readonly value: Uint32Array;
-  /** For the sending of a message, the record of its arrival, and vice versa. Otherwise -1, as for a lost message. */
+  /**
+   * For the sending of a message, the record of its arrival, and vice versa. Otherwise -1, as for a
+   * lost message.
+   */
   readonly link: Int32Array;
   readonly bars: Bars;
   /** For each node, its own records and those of the faults that target it. */
   readonly ofNode: readonly Uint32Array[];
   /** The `sent` records, in time order. */
   readonly arrows: Uint32Array;
-  /** The `arrows` whose message takes longer than `LONG`, and so may cross a time range that starts much later. */
+  /**
+   * The `arrows` whose message takes longer than `LONG`, and so may cross a time range that starts
+   * much later.
+   */
   readonly longArrows: Uint32Array;
   /** The time of the last record. */
   readonly end: number;
 }
 
-/** How far before the visible time range `draw/work.ts` searches for messages in flight, in microseconds. */
+/**
+ * How far before the visible time range `draw/work.ts` searches for messages in flight, in
+ * microseconds.
+ */
 const LONG: number = 200_000;
 
 export function decodeRun(encoded: EncodedRun): Run {
@@ -219,7 +233,9 @@ export function entriesOf(run: Run, record: number): readonly ReportedEntry[] {
   return run.journals[run.value[record] ?? 0] ?? [];
 }
 
-/** For a pass of `lisping run`: returns the bar of the attempt that a record starts or ends, or -1. */
+/**
+ * For a pass of `lisping run`: returns the bar of the attempt that a record starts or ends, or -1.
+ */
 export function barOf({ bars, subject }: Run, record: number): number {
   return bars.attempt.indexOf(subject[record] ?? 0);
 }

@@ -1,9 +1,9 @@
 /**
- * Reconstructs the state of a simulated node at any point of a run, for the side panel. The report has no snapshots of
- * the nodes, so this file replays their records (trace events) from the start.
+ * Reconstructs the state of a simulated node at any point of a run, for the side panel. The report
+ * has no snapshots of the nodes, so this file replays their records (trace events) from the start.
  *
- * For example, an attempt enters a replica's `running` when its `assign` message is delivered, becomes "mapping" when
- * `run-map` begins, and leaves when the primary's `report-ack` is delivered.
+ * For example, an attempt enters a replica's `running` when its `assign` message is delivered,
+ * becomes "mapping" when `run-map` begins, and leaves when the primary's `report-ack` is delivered.
  */
 import type { ReportedEntry } from '../format/report.ts';
 import { entriesOf, nodeName, shapeOf, textOf, type Run } from './model.ts';
@@ -18,7 +18,10 @@ interface Running {
 export interface NodeState {
   up: boolean;
   paused: boolean;
-  /** The number of the node's current process, which grows with each restart. It is 0 before the first start. */
+  /**
+   * The number of the node's current process, which grows with each restart. It is 0 before the
+   * first start.
+   */
   incarnation: number;
   readonly running: Map<string, Running>;
   /** Replica: the attempts whose map output is on the replica's disk. */
@@ -36,7 +39,8 @@ export interface NodeState {
   journaled: number;
   outcome: string;
   /**
-   * Store, which holds the job's output: the unpublished uploads, the published parts, and whether `_SUCCESS` exists.
+   * Store, which holds the job's output: the unpublished uploads, the published parts, and whether
+   * `_SUCCESS` exists.
    */
   readonly uploads: Set<string>;
   readonly parts: Set<string>;
@@ -71,7 +75,8 @@ function initialState(): NodeState {
 }
 
 /**
- * Computes the states of nodes. It keeps the last state, so that stepping forward on one node replays only new records.
+ * Computes the states of nodes. It keeps the last state, so that stepping forward on one node
+ * replays only new records.
  */
 export class NodeStates {
   readonly #run: Run;
@@ -87,7 +92,8 @@ export class NodeStates {
 
   /** Returns the state of `node` after `record`. The next call may mutate the result. */
   after(node: number, record: number): NodeState {
-    // An operation on the store is recorded at the node that requests it, so the store's state needs all records.
+    // An operation on the store is recorded at the node that requests it, so the store's state
+    // needs all records.
     const isStore = nodeName(this.#run, node) === 'store';
     const list = isStore ? null : (this.#run.ofNode[node] ?? new Uint32Array());
     const last =
@@ -170,7 +176,10 @@ export class NodeStates {
     }
   }
 
-  /** Resets the state for a new process of the node. Only the map outputs survive, since they are on disk. */
+  /**
+   * Resets the state for a new process of the node. Only the map outputs survive, since they are on
+   * disk.
+   */
   #start(incarnation: number): void {
     const { held } = this.#state;
     this.#state = initialState();

@@ -8,7 +8,10 @@ const HEIGHT = 46;
 /** The number of equal time intervals in which running attempts are counted. */
 const BINS = 600;
 
-/** What the minimap highlights: the diagram's time range, the selected event, and the events that match the search. */
+/**
+ * What the minimap highlights: the diagram's time range, the selected event, and the events that
+ * match the search.
+ */
 interface Strip {
   readonly from: number;
   readonly to: number;
@@ -131,8 +134,8 @@ export class Overview {
 }
 
 /**
- * Counts the running maps, shuffles and reduces in each time bin. An attempt that runs in the bins 2 to 4 adds 1 at bin
- * 2 and subtracts 1 at bin 5. The running sum of these changes is the count.
+ * Counts the running maps, shuffles and reduces in each time bin. An attempt that runs in the bins
+ * 2 to 4 adds 1 at bin 2 and subtracts 1 at bin 5. The running sum of these changes is the count.
  */
 function countsOf({ bars, end }: Run): readonly [Float64Array, Float64Array, Float64Array] {
   const changes = [0, 1, 2].map(() => new Float64Array(BINS + 1));

@@ -43,8 +43,8 @@ export function readPalette(): Palette {
 }
 
 /**
- * Returns the color of each CSS custom property. The properties use `light-dark()`, which a canvas cannot evaluate, so
- * each is applied to a temporary element, whose computed color is then read.
+ * Returns the color of each CSS custom property. The properties use `light-dark()`, which a canvas
+ * cannot evaluate, so each is applied to a temporary element, whose computed color is then read.
  */
 function resolve<Name extends string>(properties: Record<Name, string>): Record<Name, string> {
   const probe = document.head.appendChild(h('meta'));

@@ -1,5 +1,6 @@
 /**
- * Draws a program's inputs, passes and outputs as a graph, from left to right. Clicking a pass selects it.
+ * Draws a program's inputs, passes and outputs as a graph, from left to right. Clicking a pass
+ * selects it.
  */
 import type { GraphNode } from '../format/report.ts';
 import { button, h } from '../page/dom.ts';
@@ -8,7 +9,10 @@ import { layOut, type Size } from './graph-layout.ts';
 
 /** The width of the widest box. All sizes are in pixels. */
 const WIDTH_MAX = 300;
-/** The graph shrinks to fit the page. Below this factor its text would be illegible, so it scrolls instead. */
+/**
+ * The graph shrinks to fit the page. Below this factor its text would be illegible, so it scrolls
+ * instead.
+ */
 const ZOOM_MIN = 0.45;
 const PADDING = 26;
 const HEIGHT = { data: 26, title: 30, line: 16 };
@@ -33,8 +37,8 @@ export class PassGraph {
     sheet.style.width = `${sheetWidth}px`;
     sheet.style.height = `${2 * middle}px`;
     nodes.forEach(({ title, facts, operators, pass, status }, index) => {
-      // A pass may have several runs. A click opens the last: a loop's last round, or the minimized version of a
-      // failure.
+      // A pass may have several runs. A click opens the last: a loop's last round, or the minimized
+      // version of a failure.
       const run = runs.findLastIndex((each) => each.pass === pass);
       const element = pass === null ? h('div', { title }) : button('', title, () => onRun(run));
       element.append(h('b', {}, title), ...facts.map((fact) => h('span', {}, fact)));

@@ -15,7 +15,10 @@ import { keyEventsSection, type SummaryEvents } from './summary.ts';
 import { failureRecord } from './view.ts';
 
 const FAULTS_MAX = 5;
-/** The longest command that is wrapped for reading. A longer one holds a replay id, and is only meant to be copied. */
+/**
+ * The longest command that is wrapped for reading. A longer one holds a replay id, and is only
+ * meant to be copied.
+ */
 const READABLE_COMMAND_MAX = 200;
 
 export function problemsView({ failure, warnings }: Report, events: SummaryEvents): HTMLElement {
@@ -39,7 +42,10 @@ export function failureBanner({ failure }: Report, run: Run, onExplain: () => vo
   ];
 }
 
-/** Renders a failure or a warning. Its evidence is on the left and its fix on the right, so that both start in view. */
+/**
+ * Renders a failure or a warning. Its evidence is on the left and its fix on the right, so that
+ * both start in view.
+ */
 function problemArticle(
   problem: ReportedProblem,
   kind: 'failure' | 'warning',

@@ -5,7 +5,10 @@ import { describeRecord } from './describe.ts';
 
 /** The height of a row, in pixels. */
 const ROW = 21;
-/** The most rows that the list shows, since browsers limit an element's height to about ten million pixels. */
+/**
+ * The most rows that the list shows, since browsers limit an element's height to about ten million
+ * pixels.
+ */
 const ROWS_MAX = 400_000;
 
 export class RecordList {

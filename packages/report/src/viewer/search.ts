@@ -1,7 +1,7 @@
 /**
- * Full-text search over the records (trace events) of a run. A record must match every word of the query, so
- * `replica-2 assign` finds the assignments to that replica. A query that is a time, such as `12.5` or `12.5s`, jumps to
- * that time instead.
+ * Full-text search over the records (trace events) of a run. A record must match every word of the
+ * query, so `replica-2 assign` finds the assignments to that replica. A query that is a time, such
+ * as `12.5` or `12.5s`, jumps to that time instead.
  */
 import { lowerBound, type Run } from './model.ts';
 
@@ -36,8 +36,9 @@ export function search(run: Run, query: string): Found {
 }
 
 /**
- * One word of a query. Records refer to shared lists of strings, node names and kinds of event, so the word is matched
- * once against each entry of those lists. Testing a record then takes only a few array lookups.
+ * One word of a query. Records refer to shared lists of strings, node names and kinds of event, so
+ * the word is matched once against each entry of those lists. Testing a record then takes only a
+ * few array lookups.
  */
 class SearchTerm {
   readonly #run: Run;
@@ -67,7 +68,10 @@ class SearchTerm {
   }
 }
 
-/** Returns a test for texts that contain `word`. A final number must match in full: `map-3` does not match `map-30`. */
+/**
+ * Returns a test for texts that contain `word`. A final number must match in full: `map-3` does not
+ * match `map-30`.
+ */
 function matcher(word: string): (text: string) => boolean {
   if (!/\d$/.test(word)) return (text) => text.includes(word);
   return (text) => {

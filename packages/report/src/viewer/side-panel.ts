@@ -1,5 +1,6 @@
 /**
- * The side panel, which shows the selected record (trace event), and the state of the selected node after that event.
+ * The side panel, which shows the selected record (trace event), and the state of the selected node
+ * after that event.
  */
 import { formatCount, plural } from '@lisping/core/strings';
 import type { LabeledText } from '../format/report.ts';
@@ -81,7 +82,10 @@ export function nodePanel(run: Run, node: number, record: number, state: NodeSta
   );
 }
 
-/** Describes the selected attempt and node for a report of `lisping run`, which has no simulated node state. */
+/**
+ * Describes the selected attempt and node for a report of `lisping run`, which has no simulated
+ * node state.
+ */
 export function realPanels(run: Run, node: number, record: number): HTMLElement[] {
   const { bars, details } = run;
   const panel = (title: string, rows: readonly LabeledText[]): HTMLElement =>

@@ -1,9 +1,9 @@
 /**
- * Turns the events of a run into the intervals that the diagram draws: when each node is down or paused, and which
- * state each replica has on the scoreboard, the primary's record of its replicas.
+ * Turns the events of a run into the intervals that the diagram draws: when each node is down or
+ * paused, and which state each replica has on the scoreboard, the primary's record of its replicas.
  *
- * For example, `stopped` at 2 s and `started` at 5 s give the node a `down` interval from 2 s to 5 s. An interval lasts
- * until `run.end` unless a later event closes it.
+ * For example, `stopped` at 2 s and `started` at 5 s give the node a `down` interval from 2 s to 5
+ * s. An interval lasts until `run.end` unless a later event closes it.
  */
 import { shapeOf, type Run } from './model.ts';
 
@@ -27,7 +27,9 @@ export interface Spans {
   }[];
   /** When all faults healed, if they did. */
   readonly healedAt: number | null;
-  /** The status that each node has after the last event, when all half-open intervals have ended. */
+  /**
+   * The status that each node has after the last event, when all half-open intervals have ended.
+   */
   readonly final: { readonly at: number; readonly statuses: ReadonlyMap<number, NodeStatus> };
 }
 

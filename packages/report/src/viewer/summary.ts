@@ -5,7 +5,10 @@ import type { Run } from './model.ts';
 import { formatTime } from './describe.ts';
 
 export interface SummaryEvents {
-  /** Called when the user clicks a time, in microseconds. `node` is the name of the node concerned, or ''. */
+  /**
+   * Called when the user clicks a time, in microseconds. `node` is the name of the node concerned,
+   * or ''.
+   */
   onTime(at: number, node: string): void;
 }
 

@@ -1,7 +1,7 @@
 /**
- * What the report's page currently shows, and its encoding as a URL fragment so that a view can be shared. For example,
- * `#v=timeline&r=0&e=42&n=primary&z=0-2000000` shows the first two seconds of run 0, and selects event 42 and the
- * primary.
+ * What the report's page currently shows, and its encoding as a URL fragment so that a view can be
+ * shared. For example, `#v=timeline&r=0&e=42&n=primary&z=0-2000000` shows the first two seconds of
+ * run 0, and selects event 42 and the primary.
  */
 import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
@@ -30,7 +30,8 @@ export function tabsOf({ failure, warnings, runs }: Report): Tab[] {
 
 export interface View {
   /**
-   * The index of the selected run. A run is the trace of one pass, from the simulator or from `lisping run` (`real`).
+   * The index of the selected run. A run is the trace of one pass, from the simulator or from
+   * `lisping run` (`real`).
    */
   readonly run: number;
   readonly tab: Tab;
@@ -45,7 +46,10 @@ export interface View {
   readonly isTall: boolean;
   /** The filter of the event list. */
   readonly list: 'all' | 'node' | 'matches';
-  /** Whether the event list and the keys that step through it include internal events, such as heartbeats. */
+  /**
+   * Whether the event list and the keys that step through it include internal events, such as
+   * heartbeats.
+   */
   readonly showsInternal: boolean;
 }
 
@@ -121,7 +125,8 @@ function decoded(text: string): string {
  * Returns the index of the run on which the report opens:
  * - After a failure: the minimized simulation if there is one, or else the failed pass.
  * - After a successful `lisping run`: the slowest pass.
- * - After a passed simulation: the first pass with a lost or failed attempt, or else the first with a fault.
+ * - After a passed simulation: the first pass with a lost or failed attempt, or else the first with
+ *   a fault.
  */
 export function firstRun(runs: readonly Run[], verdict: Report['verdict']): number {
   const minimal = runs.findIndex(({ role }) => role === 'minimal');
@@ -168,15 +173,16 @@ export function firstView(run: Run): View {
 }
 
 /**
- * Returns the event at which an invariant was violated, or else the event at which the client learned that the job
- * failed. Returns null if the run has neither.
+ * Returns the event at which an invariant was violated, or else the event at which the client
+ * learned that the job failed. Returns null if the run has neither.
  */
 export function failureRecord(run: Run): number | null {
   const violation = run.timeline.find(({ isViolation }) => isViolation);
   if (violation !== undefined) {
     let record = lowerBound(run.count, (index) => run.at[index] ?? 0, violation.at + 1) - 1;
-    // Wrong output is detected only when the job reports success, and a violation ends the run. So the last events may
-    // only say "succeeded" or "end", which would not explain the failure. Select the event before them.
+    // Wrong output is detected only when the job reports success, and a violation ends the run. So
+    // the last events may only say "succeeded" or "end", which would not explain the failure.
+    // Select the event before them.
     while (record > 0 && /succeed|^end /.test(describeRecord(run, record))) record--;
     return Math.max(0, record);
   }

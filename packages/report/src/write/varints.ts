@@ -1,6 +1,7 @@
 // Writes unsigned LEB128 varints as base64.
 //
-// Each byte holds seven bits, lowest first, and its top bit says that another byte follows: 300 is `AC 02`.
+// Each byte holds seven bits, lowest first, and its top bit says that another byte follows: 300 is
+// `AC 02`.
 
 /** A growable buffer of integers from 0 to 2^53 - 1. */
 export class Varints {

@@ -12,7 +12,10 @@ export interface Traced {
   readonly result: SimulationResult;
 }
 
-/** Runs the start of the reference workload in 60 maps and 4 reduces, by default on eight replicas with two slots each. */
+/**
+ * Runs the start of the reference workload in 60 maps and 4 reduces, by default on eight replicas
+ * with two slots each.
+ */
 export function tracedRun(options: Partial<SimulationOptions>): Traced {
   const events: TraceEvent[] = [];
   const { job, inputs, splitBytes } = referenceWorkload();

@@ -27,7 +27,10 @@ export function listenForAsyncErrors(): AsyncErrorListener {
 export interface AsyncWorkWatcher {
   /** Pass this as `onLate` in each task's configuration. */
   readonly onLate: (error: LispingError) => void;
-  /** Awaits `settled`, then throws the error of a late call, or else `pending`, which reports leftover timers. */
+  /**
+   * Awaits `settled`, then throws the error of a late call, or else `pending`, which reports
+   * leftover timers.
+   */
   check(settled: () => Promise<void>, pending: LispingError | null): Promise<void>;
 }
 

@@ -1,5 +1,5 @@
-// The local engine as `submit` uses it, to run a small pass on the user's machine and save a Hadoop job. The input and
-// the side files of such a pass are remote.
+// The local engine as `submit` uses it, to run a small pass on the user's machine and save a Hadoop
+// job. The input and the side files of such a pass are remote.
 import { rm } from 'node:fs/promises';
 import { LocalCopies, type Engine } from '@lisping/driver';
 import { makeTemporaryDirectory } from '@lisping/io';
@@ -13,8 +13,8 @@ interface ClientHost extends Pick<LocalOptions, 'jobFile' | 'pool' | 'fileSystem
 }
 
 /**
- * Creates the engine. It writes the parts of a pass to local files. The `discard` of a result deletes those, and the
- * local copies of the side files.
+ * Creates the engine. It writes the parts of a pass to local files. The `discard` of a result
+ * deletes those, and the local copies of the side files.
  */
 export function clientEngine(options: ClientEngineOptions & ClientHost): Engine {
   return {

@@ -19,7 +19,10 @@ export interface EngineContext {
   /** Aborts when the run has ended. The engine must then stop writing to the workspace. */
   readonly signal: AbortSignal;
   readonly onNotice: (message: string) => void;
-  /** Tells the user of a retry. It is apart from `onNotice`, since a report shows the failed attempt instead. */
+  /**
+   * Tells the user of a retry. It is apart from `onNotice`, since a report shows the failed attempt
+   * instead.
+   */
   readonly onRetry: (message: string) => void;
   /** Present if the run writes a report. */
   readonly observer?: RunObserver | undefined;
@@ -37,17 +40,25 @@ export interface ClusterRun {
 /** A run's use of a cluster. It ends with one call of `release` or `abandon`. */
 export interface ClusterSession {
   /**
-   * Returns the time and the random seed with which the program must be evaluated. With `--attach`, they are those of
-   * the client that submitted the job.
+   * Returns the time and the random seed with which the program must be evaluated. With `--attach`,
+   * they are those of the client that submitted the job.
    */
   evaluationConditions(): EvaluationConditions;
-  /** With `--attach`: returns the versions of the lake tables that the submitting client has read. */
+  /**
+   * With `--attach`: returns the versions of the lake tables that the submitting client has read.
+   */
   tableVersions(
     context: Pick<EngineContext, 'signal' | 'onNotice'>,
   ): Promise<TableVersions | undefined>;
-  /** Connects to the cluster. Returns a function that creates the engine, to be called once the input can be read. */
+  /**
+   * Connects to the cluster. Returns a function that creates the engine, to be called once the
+   * input can be read.
+   */
   connect(context: EngineContext): Promise<(run: ClusterRun) => Engine>;
-  /** Deletes the cluster's copy of the output, which has been delivered. Returns the job id, if a pass has run. */
+  /**
+   * Deletes the cluster's copy of the output, which has been delivered. Returns the job id, if a
+   * pass has run.
+   */
   release(): Promise<string | undefined>;
   /** Cleans up after the run has failed with `error`, and returns the error to report. */
   abandon(error: unknown): Promise<unknown>;

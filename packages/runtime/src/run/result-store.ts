@@ -1,7 +1,7 @@
 // Keeps the result files of finished runs until their callers have read them.
 //
-// Each workspace has a listening socket, and a caller may never read its results. So the unread results of all runs
-// share one workspace, which is removed with the last of them.
+// Each workspace has a listening socket, and a caller may never read its results. So the unread
+// results of all runs share one workspace, which is removed with the last of them.
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import {
@@ -25,7 +25,10 @@ interface Store {
 let current: Store | undefined;
 let storedFiles = 0;
 
-/** Moves result files into the store, and takes over the run's `workspace`: it becomes the store, or is removed. */
+/**
+ * Moves result files into the store, and takes over the run's `workspace`: it becomes the store, or
+ * is removed.
+ */
 export function storeResults(files: readonly string[], workspace: LocalWorkspace): StoredResults {
   const store = findStoreBeside(workspace) ?? { workspace, unread: new Set() };
   const paths = files.map((file) => {
@@ -47,7 +50,10 @@ export function storeResults(files: readonly string[], workspace: LocalWorkspace
   return results;
 }
 
-/** Returns the store that is in use, unless `TMPDIR` has changed, or a cleaner of old files has deleted the store. */
+/**
+ * Returns the store that is in use, unless `TMPDIR` has changed, or a cleaner of old files has
+ * deleted the store.
+ */
 function findStoreBeside(workspace: LocalWorkspace): Store | undefined {
   if (current === undefined || current.unread.size === 0) return undefined;
   const { path } = current.workspace;

@@ -1,5 +1,5 @@
-// Makes an input file of stdin, of a stream of bytes, or of an iterable of rows. Each is copied to the workspace, since
-// splits and retries need to seek.
+// Makes an input file of stdin, of a stream of bytes, or of an iterable of rows. Each is copied to
+// the workspace, since splits and retries need to seek.
 import { fstatSync } from 'node:fs';
 import { join } from 'node:path';
 import { addAbortSignal, Readable } from 'node:stream';
@@ -27,7 +27,10 @@ type Sink = (content: Content) => Promise<unknown>;
 /** Copies a stream to `sink`, and returns the path under which the job sees the copy. */
 type Store = (sink: Sink, signal: AbortSignal) => Promise<string>;
 
-/** The inputs of one run. A placeholder stands for each stream, so that the other inputs are checked before it is read. */
+/**
+ * The inputs of one run. A placeholder stands for each stream, so that the other inputs are checked
+ * before it is read.
+ */
 export class StreamedInputs {
   readonly arguments: readonly InputArgument[];
   /** The function that copies each stream, by the location of the stream's placeholder. */
@@ -67,7 +70,10 @@ export class StreamedInputs {
     return { ...inputs, files: new Map(files) };
   }
 
-  /** Returns the size of each stream in bytes. Unless they have been stored, this consumes the streams. */
+  /**
+   * Returns the size of each stream in bytes. Unless they have been stored, this consumes the
+   * streams.
+   */
   async measure(signal: AbortSignal): Promise<readonly number[]> {
     if (this.#sizes !== undefined) return this.#sizes;
     const sizes: number[] = [];
@@ -127,7 +133,10 @@ async function* readStdin(signal: AbortSignal): AsyncGenerator<Uint8Array, void>
   }
 }
 
-/** The first item decides whether a stream has bytes or rows. An empty stream has no rows, in any format. */
+/**
+ * The first item decides whether a stream has bytes or rows. An empty stream has no rows, in any
+ * format.
+ */
 async function storeStream(
   name: string,
   stream: InputStream,
@@ -158,7 +167,10 @@ async function storeStream(
 /** The streams and iterators that a run has begun to read. */
 const consumed = new WeakSet<InputStream>();
 
-/** @throws `LISPING_E_USAGE` if the stream has been read before, since it would seem empty. A collection may be read again. */
+/**
+ * @throws `LISPING_E_USAGE` if the stream has been read before, since it would seem empty. A
+ * collection may be read again.
+ */
 function claim(name: string, stream: InputStream): void {
   const isReadable = stream instanceof Readable;
   if (consumed.has(stream) || (isReadable && stream.readableEnded))
@@ -188,7 +200,10 @@ async function* itemsOf(name: string, stream: InputStream): AsyncGenerator<unkno
   }
 }
 
-/** Strings are refused, since some streams yield chunks of text, and others yield lines without their line breaks. */
+/**
+ * Strings are refused, since some streams yield chunks of text, and others yield lines without
+ * their line breaks.
+ */
 function invalidItemError(name: string, item: unknown): LispingError {
   const message = `The stream of the input "${name}" must yield only rows or only bytes, but has yielded ${describeValue(item)}`;
   return new LispingError('LISPING_E_USAGE', message, {

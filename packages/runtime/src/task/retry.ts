@@ -8,8 +8,8 @@ const ATTEMPTS_MAX = 4;
 type OnRetry = (attempt: number, error: LispingError) => void;
 
 /**
- * Calls `attempt` with 0, 1, 2 and 3 until it succeeds. Only failures of the job itself (exit code 1)
- * are retried, and only if `canRetry` allows it.
+ * Calls `attempt` with 0, 1, 2 and 3 until it succeeds. Only failures of the job itself (exit
+ * code 1) are retried, and only if `canRetry` allows it.
  */
 export async function withRetries<T>(
   task: string,
@@ -34,8 +34,8 @@ export async function withRetries<T>(
 }
 
 /**
- * Removes the input record from an error. A failure such as a full disk is unrelated to the record that was being
- * processed.
+ * Removes the input record from an error. A failure such as a full disk is unrelated to the record
+ * that was being processed.
  */
 function withoutRecord({ code, message, hint, cause }: LispingError): LispingError {
   return new LispingError(code, message, { hint, cause });

@@ -1,6 +1,6 @@
-// Evaluates a job file in a worker thread for the commands that plan its passes: `submit`, `explain` and
-// `doctor`. The worker is that of a local run, so the job sees its tasks' environment, and `submit` can
-// run small passes in it.
+// Evaluates a job file in a worker thread for the commands that plan its passes: `submit`,
+// `explain` and `doctor`. The worker is that of a local run, so the job sees its tasks'
+// environment, and `submit` can run small passes in it.
 import { compileJobModule, type JobModule, type RunningCopy } from '@lisping/bundle';
 import {
   createSourceLocator,
@@ -30,7 +30,10 @@ export interface EvaluatedJob extends Pick<JobModule, 'file' | 'warnings'> {
   readonly connect: (files: FileSystem) => Program;
   /** Returns an engine that runs tasks in the evaluator's worker. Call `connect` first. */
   readonly localEngine: (options: ClientEngineOptions) => Engine;
-  /** Calls the `final` of a pass with the pairs that its tasks have captured in remote files. Call `connect` first. */
+  /**
+   * Calls the `final` of a pass with the pairs that its tasks have captured in remote files. Call
+   * `connect` first.
+   */
   readonly callFinal: (index: number, results: readonly FileRef[]) => Promise<void>;
 }
 
@@ -103,7 +106,10 @@ export class JobEvaluator {
     if (this.#workspace !== undefined) removeQuietly(this.#workspace);
   }
 
-  /** Wraps a worker, which takes one request at a time, so that concurrent calls wait for their turn. */
+  /**
+   * Wraps a worker, which takes one request at a time, so that concurrent calls wait for their
+   * turn.
+   */
   #queue(worker: TaskWorker): TaskWorker {
     return {
       finish: () => worker.finish(),

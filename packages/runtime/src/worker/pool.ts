@@ -13,7 +13,10 @@ export interface TaskWorker {
     request: R,
     onEvent?: OnTaskEvent,
   ): Promise<WorkerResponses[R['kind']]>;
-  /** Ends the worker's part in the run. Throws `LISPING_E_ASYNC` if the job left asynchronous work behind. */
+  /**
+   * Ends the worker's part in the run. Throws `LISPING_E_ASYNC` if the job left asynchronous work
+   * behind.
+   */
   finish(): Promise<void>;
   /** Terminates a thread, even inside a loop. A request in progress then never settles. */
   stop(): Promise<void>;
@@ -39,8 +42,8 @@ export class Pool {
   }
 
   /**
-   * Runs `count` tasks in order of their numbers, and returns their results in that order. It throws
-   * the error of the first task that fails in that order, as a single worker would.
+   * Runs `count` tasks in order of their numbers, and returns their results in that order. It
+   * throws the error of the first task that fails in that order, as a single worker would.
    *
    * @param slots - The most tasks that run at once.
    */
@@ -68,7 +71,10 @@ export class Pool {
     return results;
   }
 
-  /** Terminates the workers, so that later tasks get new ones. A worker whose task has failed takes no more requests. */
+  /**
+   * Terminates the workers, so that later tasks get new ones. A worker whose task has failed takes
+   * no more requests.
+   */
   async restart(): Promise<void> {
     await Promise.all(this.started.splice(0).map((worker) => worker.stop()));
   }
@@ -103,7 +109,8 @@ export function inCallingThread(program: Promise<CompiledProgram>, files: FileSy
       const onRetry: OnTaskEvent = (event) => event.kind === 'retry' && onEvent?.(event);
       return (await handleRequest(request, onRetry)) as WorkerResponses[R['kind']];
     },
-    // Uncaught errors are the calling program's business. Only let due callbacks reveal a late emit.
+    // Uncaught errors are the calling program's business. Only let due callbacks reveal a late
+    // emit.
     finish: () => host.finish(() => setImmediate()),
     stop: async () => void (isStopped = true),
     currentRecord: () => null,

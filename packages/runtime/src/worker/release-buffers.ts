@@ -5,30 +5,33 @@ import { runInNewContext } from 'node:vm';
 /** Below this, a collection costs more time than the memory is worth. */
 const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
 
-/** The fraction by which the heap may grow after a collection, on top of `GARBAGE_BYTES_MIN`, before the next one. */
+/**
+ * The fraction by which the heap may grow after a collection, on top of `GARBAGE_BYTES_MIN`, before
+ * the next one.
+ */
 const HEAP_GROWTH = 0.25;
 
 let gc = globalThis.gc;
 
 /**
- * Frees the buffers of a finished task, if they are a significant part of its budget. V8 would collect them
- * only after the next task has filled its own, which doubles the memory of a run.
+ * Frees the buffers of a finished task, if they are a significant part of its budget. V8 would
+ * collect them only after the next task has filled its own, which doubles the memory of a run.
  */
 export function releaseBuffers(memoryBytes: number): void {
   if (usedBytes() >= Math.max(GARBAGE_BYTES_MIN, memoryBytes / 4)) collectGarbage();
 }
 
 /**
- * Returns a function that a task calls now and then, to collect garbage once the thread exceeds the task's
- * budget. V8 would let the heap grow to four times the live objects.
+ * Returns a function that a task calls now and then, to collect garbage once the thread exceeds the
+ * task's budget. V8 would let the heap grow to four times the live objects.
  */
 export function createGarbageLimiter(memoryBytes: number): () => void {
   let limit = Math.max(memoryBytes, 2 * GARBAGE_BYTES_MIN);
   return () => {
     if (usedBytes() <= limit) return;
     collectGarbage();
-    // If live objects fill the budget, collecting again soon would only cost time. That time grows with the heap, but
-    // not with the buffers, such as the one for sorting.
+    // If live objects fill the budget, collecting again soon would only cost time. That time grows
+    // with the heap, but not with the buffers, such as the one for sorting.
     const allowance = getHeapStatistics().used_heap_size * HEAP_GROWTH + GARBAGE_BYTES_MIN;
     limit = Math.max(memoryBytes, usedBytes() + allowance);
   };

@@ -1,4 +1,5 @@
-// The entry point of a task worker. It answers the pool's requests, one at a time, for one run after another.
+// The entry point of a task worker. It answers the pool's requests, one at a time, for one run
+// after another.
 import { once } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
 import type { JobModule } from '@lisping/bundle';
@@ -34,13 +35,17 @@ interface RunStart {
   /** The variables of the calling thread, which may have changed since this thread started. */
   readonly inherited: NodeJS.ProcessEnv;
   /**
-   * Whether the thread waits for another run after this one, provided that the job has left no state or work behind.
+   * Whether the thread waits for another run after this one, provided that the job has left no
+   * state or work behind.
    */
   readonly mayStay: boolean;
 }
 
 export interface ToWorker {
-  /** `finish` checks for asynchronous work, and ends the run. The thread responds if it stays, and otherwise ends. */
+  /**
+   * `finish` checks for asynchronous work, and ends the run. The thread responds if it stays, and
+   * otherwise ends.
+   */
   readonly request: WorkerRequest | { readonly kind: 'finish' };
   /** Present in the first message of a run only. */
   readonly start?: RunStart | undefined;
@@ -48,7 +53,9 @@ export interface ToWorker {
 
 export type WorkerEvent = TaskEvent | { readonly kind: 'response'; readonly response: unknown };
 
-/** Listens only while idle, so that Node ends the thread if the evaluation of a job file never ends. */
+/**
+ * Listens only while idle, so that Node ends the thread if the evaluation of a job file never ends.
+ */
 async function receive({ requests }: WorkerData): Promise<ToWorker> {
   return (await once(requests, 'message'))[0] as ToWorker; // only the pool writes to this port
 }

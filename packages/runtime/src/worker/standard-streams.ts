@@ -1,6 +1,7 @@
 // Keeps a job away from the process's stdin and stdout, which carry data under `--input -`,
-// `--output -` and `--json`. Threads share their descriptors, and Node cannot duplicate one, so this
-// changes the arguments of the calls that take one. Streaming's child reopens its pipes instead.
+// `--output -` and `--json`. Threads share their descriptors, and Node cannot duplicate one, so
+// this changes the arguments of the calls that take one. Streaming's child reopens its pipes
+// instead.
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -25,8 +26,8 @@ export function isolateStandardStreams(): void {
 }
 
 /**
- * Passes what this thread writes to `process.stdout` to `print`. With Node's option `stdout: true` instead, a thread would
- * keep its process alive even after `unref()`.
+ * Passes what this thread writes to `process.stdout` to `print`. With Node's option `stdout: true`
+ * instead, a thread would keep its process alive even after `unref()`.
  */
 export function redirectStdout(print: (bytes: Uint8Array) => void): void {
   process.stdout._writev = (

@@ -1,6 +1,6 @@
-// Runs user code in a worker thread, so that the main thread can always handle Ctrl-C, draw progress
-// and terminate an infinite loop. Every path that the worker may create is known in advance (see
-// `OutputCommitter` and `makeJobDirectory`), so the main thread can clean up after it.
+// Runs user code in a worker thread, so that the main thread can always handle Ctrl-C, draw
+// progress and terminate an infinite loop. Every path that the worker may create is known in
+// advance (see `OutputCommitter` and `makeJobDirectory`), so the main thread can clean up after it.
 import { Worker, type MessagePort, type ResourceLimits } from 'node:worker_threads';
 import { removeJobDirectories } from '@lisping/bundle/evaluate';
 import {
@@ -43,9 +43,10 @@ export interface SupervisorOptions<Progress> {
 }
 
 /**
- * The flags with which a worker may fail to start. `--import tsx` is resolved again, perhaps after a `chdir`, and
- * `--input-type` forbids a file as the main module. The worker then inherits no flags, since Node rejects an explicit
- * list that has a flag of the whole process, such as `--max-old-space-size`. Such flags apply anyway.
+ * The flags with which a worker may fail to start. `--import tsx` is resolved again, perhaps after
+ * a `chdir`, and `--input-type` forbids a file as the main module. The worker then inherits no
+ * flags, since Node rejects an explicit list that has a flag of the whole process, such as
+ * `--max-old-space-size`. Such flags apply anyway.
  */
 const MAIN_PROGRAM_FLAG = /^(-r|--(import|require|(experimental-)?loader|input-type))(=|$)/;
 
@@ -142,7 +143,9 @@ function workerError(error: Error, place: string): LispingError {
     : toLispingError(error);
 }
 
-/** Node's exit code for an unsettled top-level await. Only the job file's top level can cause it. */
+/**
+ * Node's exit code for an unsettled top-level await. Only the job file's top level can cause it.
+ */
 const UNSETTLED_TOP_LEVEL_AWAIT = 13;
 
 /** The error for a job that ended its thread or process outside a task. */
@@ -165,7 +168,10 @@ export function processExitError(code: number, record?: RecordRef): LispingError
 
 type ServedFiles = Required<Pick<FileSystem, 'status' | 'list' | 'read' | 'openMetastore'>>;
 
-/** Returns the `files` of a thread that serves one caller after another. Each call goes to the `current` caller's files. */
+/**
+ * Returns the `files` of a thread that serves one caller after another. Each call goes to the
+ * `current` caller's files.
+ */
 export function forwardFiles(current: () => ServedFiles): ServedFiles {
   return {
     status: (location) => current().status(location),

@@ -1,4 +1,5 @@
-// The main thread's side of a thread that runs tasks. It serves one run at a time, and may go on to another (ADR 95).
+// The main thread's side of a thread that runs tasks. It serves one run at a time, and may go on to
+// another (ADR 95).
 import { Writable } from 'node:stream';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { JobModule } from '@lisping/bundle';
@@ -24,7 +25,9 @@ export interface ThreadRun {
 }
 
 export class TaskThread implements TaskWorker {
-  /** The module of the thread's first run. Node never unloads a module, so later runs use it too. */
+  /**
+   * The module of the thread's first run. Node never unloads a module, so later runs use it too.
+   */
   module: JobModule | undefined;
   /** Null between two runs. */
   #run: ThreadRun | null;
@@ -62,7 +65,10 @@ export class TaskThread implements TaskWorker {
     this.#thread.result.then(onEnd, onEnd);
   }
 
-  /** True if the thread has finished a run, and can serve another. It then does not keep the process alive. */
+  /**
+   * True if the thread has finished a run, and can serve another. It then does not keep the process
+   * alive.
+   */
   get isIdle(): boolean {
     return this.#run === null && !this.#hasEnded;
   }

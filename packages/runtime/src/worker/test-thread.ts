@@ -1,5 +1,6 @@
-// The main thread's side of a thread that runs `simulate()` or `check()`. A property test makes a hundred such calls, and
-// a new thread costs far more than one of them. So the thread may go on to another call (ADR 95).
+// The main thread's side of a thread that runs `simulate()` or `check()`. A property test makes a
+// hundred such calls, and a new thread costs far more than one of them. So the thread may go on to
+// another call (ADR 95).
 import { Writable } from 'node:stream';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { compileJobModule, type RunningCopy } from '@lisping/bundle';
@@ -21,7 +22,10 @@ interface Test {
   readonly task: object;
 }
 
-/** Like `supervise`, but compiles the job file, and reuses the thread of an earlier test of the same code. */
+/**
+ * Like `supervise`, but compiles the job file, and reuses the thread of an earlier test of the same
+ * code.
+ */
 export function superviseTest<Progress, Result>(
   { entry, job, running, timeZone, task }: Test,
   options: SupervisorOptions<Progress>,

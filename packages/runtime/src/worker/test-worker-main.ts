@@ -8,7 +8,10 @@ import type { HostOptions } from '@lisping/host';
 import { enterHost, resetVariables, watchThreadState } from './thread-state.ts';
 import { workerMain, type WorkerContext } from './worker-main.ts';
 
-/** The most memory that an idle thread may hold. The simulator's code alone nearly fills the limit of a task thread. */
+/**
+ * The most memory that an idle thread may hold. The simulator's code alone nearly fills the limit
+ * of a task thread.
+ */
 const IDLE_BYTES_MAX = 192 * 2 ** 20;
 
 /** What a thread must know of a test. All tests of one thread have the same code. */
@@ -18,7 +21,10 @@ export interface TestStart<Task> {
   readonly module: JobModule | null;
   /** The variables of the calling thread, which may have changed since this thread started. */
   readonly inherited: NodeJS.ProcessEnv;
-  /** Whether the thread waits for another test, provided that the job has left no state or work behind. */
+  /**
+   * Whether the thread waits for another test, provided that the job has left no state or work
+   * behind.
+   */
   readonly mayStay: boolean;
 }
 
@@ -27,7 +33,10 @@ export type TestEvent<Progress, Result> =
   | { readonly kind: 'progress'; readonly progress: Progress }
   | { readonly kind: 'result'; readonly result: Result };
 
-/** Makes this thread the host of the test's job file, and evaluates the file. A test calls it at most once. */
+/**
+ * Makes this thread the host of the test's job file, and evaluates the file. A test calls it at
+ * most once.
+ */
 export type EvaluateJobFile = (
   options: PlanningOptions & { readonly host: HostOptions },
 ) => Promise<EvaluatedJob>;
@@ -36,7 +45,10 @@ interface TestContext extends WorkerContext {
   readonly evaluateJobFile: EvaluateJobFile;
 }
 
-/** Runs `work` for one test after another, until it throws or the job leaves something behind. `work` must call `settled`. */
+/**
+ * Runs `work` for one test after another, until it throws or the job leaves something behind.
+ * `work` must call `settled`.
+ */
 export function testWorkerMain<Task, Progress, Result>(
   work: (
     task: Task,

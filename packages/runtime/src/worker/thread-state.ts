@@ -13,7 +13,10 @@ import { collectGarbage, usedBytes } from './release-buffers.ts';
 /** The most memory that an idle task thread may hold. */
 const IDLE_BYTES_MAX = 64 * 1024 * 1024;
 
-/** The variables as they are before `prepareHost` wraps them. Reading the wrapper would count as a read by the job. */
+/**
+ * The variables as they are before `prepareHost` wraps them. Reading the wrapper would count as a
+ * read by the job.
+ */
 const variables = process.env;
 
 /** Gives this thread the variables that a new thread would inherit from `parent`. */
@@ -32,8 +35,9 @@ export function enterHost(jobFile: string, host: HostOptions): Watchers {
 }
 
 /**
- * Records the thread's state before a run. The returned function compares that state once the run's asynchronous work has
- * settled, deletes the globals that the run has added, and resolves to true if the thread can serve another run.
+ * Records the thread's state before a run. The returned function compares that state once the run's
+ * asynchronous work has settled, deletes the globals that the run has added, and resolves to true
+ * if the thread can serve another run.
  */
 export function watchThreadState(bytesMax: number = IDLE_BYTES_MAX): () => Promise<boolean> {
   const globals = Object.entries(Object.getOwnPropertyDescriptors(globalThis)).filter(

@@ -1,4 +1,5 @@
-// A bucket in memory, which answers the client's requests in place of a server. Signing and HTTP are left out.
+// A bucket in memory, which answers the client's requests in place of a server. Signing and HTTP
+// are left out.
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
@@ -45,7 +46,10 @@ export class MemoryBucket {
   readonly objects = new Map<string, StoredObject>();
   /** The unfinished uploads, by their ids. */
   readonly uploads = new Map<string, Upload>();
-  /** Replies to each request. A test replaces it to inject faults. `execute` makes a request take effect. */
+  /**
+   * Replies to each request. A test replaces it to inject faults. `execute` makes a request take
+   * effect.
+   */
   intercept = (_request: Request, execute: (changed?: Request) => Reply): Reply => execute();
   #started = 0;
 

@@ -7,7 +7,10 @@ import type { SimReply, SimRequest } from '../messages.ts';
 import { createTraceFile, type TraceFile } from './trace.ts';
 
 export class Recorder {
-  /** Starts the next pass, and returns the listener for its events. Undefined without `--trace` and `--report`. */
+  /**
+   * Starts the next pass, and returns the listener for its events. Undefined without `--trace` and
+   * `--report`.
+   */
   readonly nextTrace: EngineOptions['nextTrace'];
   readonly #trace: TraceFile | null;
   readonly #report: RunCollector | null;

@@ -19,8 +19,8 @@ import { embedsInput } from '../subject.ts';
 export const SLOTS = 2;
 
 /**
- * The longest replay id that a report shows in full. A longer one is replaced by the path of a local file. The limit is
- * high, since a report is often opened on another machine.
+ * The longest replay id that a report shows in full. A longer one is replaced by the path of a
+ * local file. The limit is high, since a report is often opened on another machine.
  */
 const ID_CHARACTERS_MAX = 2000;
 
@@ -128,9 +128,9 @@ export class RunCollector {
 }
 
 /**
- * Returns the indexes of the steps that the report draws. A step is one execution of a pass, and loops and joins can
- * run a pass several times. The report shows one step per pass: the one that has failed, else the last in which a fault
- * has ended an attempt, else the last.
+ * Returns the indexes of the steps that the report draws. A step is one execution of a pass, and
+ * loops and joins can run a pass several times. The report shows one step per pass: the one that
+ * has failed, else the last in which a fault has ended an attempt, else the last.
  */
 function shownSteps({ passes }: SimReply, results: readonly SimulationResult[]): Set<number> {
   const steps = new Map(passes.map(({ index }, step) => [index, step]));

@@ -1,6 +1,7 @@
 // Hands out the indexes of schedules to threads, through shared memory.
 
-// The cells of the shared array: the next unclaimed schedule, the end of the available ones, and the number of all.
+// The cells of the shared array: the next unclaimed schedule, the end of the available ones, and
+// the number of all.
 const NEXT = 0;
 const LIMIT = 1;
 const TOTAL = 2;

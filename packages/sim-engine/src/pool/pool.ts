@@ -51,12 +51,15 @@ interface Helpers {
   readonly isSwarm: boolean;
 }
 
-/** Returns a function that runs a pass, and enlists as many helpers as its remaining work pays for. */
+/**
+ * Returns a function that runs a pass, and enlists as many helpers as its remaining work pays for.
+ */
 export function poolOf({ ports, start, jobHash, isSwarm }: Helpers): WithPool {
   if (ports.length === 0) return withoutPool;
   let count = 0;
   return (pass, options, simulate) => {
-    // A function cannot be sent to a thread, and the only generator of faults that a helper has itself is the swarm.
+    // A function cannot be sent to a thread, and the only generator of faults that a helper has
+    // itself is the swarm.
     if (typeof options.faults === 'function' && !isSwarm)
       return withoutPool(pass, options, simulate);
     const id = count++;
@@ -109,8 +112,8 @@ export function poolOf({ ports, start, jobHash, isSwarm }: Helpers): WithPool {
 }
 
 /**
- * Returns a function that estimates the remaining milliseconds when a schedule starts. It ignores schedule 0, which is
- * slow because it fills the cache of task results.
+ * Returns a function that estimates the remaining milliseconds when a schedule starts. It ignores
+ * schedule 0, which is slow because it fills the cache of task results.
  */
 function estimator(schedules: number): (schedule: number) => number {
   let began = 0;

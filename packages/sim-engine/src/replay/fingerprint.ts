@@ -1,6 +1,6 @@
 // The protocol fingerprint is a hash of the compiled code that determines a simulated execution:
-// core, formats, protocol, sim and the instruments, which give a job its clock and its random numbers. A replay id is valid only for the fingerprint
-// that produced it.
+// core, formats, protocol, sim and the instruments, which give a job its clock and its random
+// numbers. A replay id is valid only for the fingerprint that produced it.
 //
 // The hash covers the modules reachable by relative imports from each package's entry point, so
 // stale build output and source maps do not affect it.
@@ -43,7 +43,10 @@ interface Module {
   readonly code: string;
 }
 
-/** Returns the reachable modules sorted by URL, so that reordering imports has no effect on the order. */
+/**
+ * Returns the reachable modules sorted by URL, so that reordering imports has no effect on the
+ * order.
+ */
 function modulesFrom(entry: URL): Module[] {
   const modules = new Map<string, string>();
   const waiting = [entry.href];

@@ -17,7 +17,10 @@ const TERMINAL_CHARACTERS_MAX = 50;
 /** Ids are untrusted, and parsed JSON can take 20 times the memory of its text. */
 const INFLATED_MIB_MAX = 32;
 
-/** Encodes a record as a replay id of any length. The order in which its fields were set does not matter. */
+/**
+ * Encodes a record as a replay id of any length. The order in which its fields were set does not
+ * matter.
+ */
 export function encodeReplayId(record: ReplayRecord): string {
   const fields = Object.entries(packRecord(record)).sort(([a], [b]) => (a < b ? -1 : 1));
   const deflated = deflateRawSync(JSON.stringify(Object.fromEntries(fields)), { level: 9 });

@@ -65,8 +65,8 @@ export function inputRecord({
 }
 
 /**
- * Returns the faults as a replay id stores them. Those of the random generator (the swarm) become lists, so that a
- * replay does not depend on the generator.
+ * Returns the faults as a replay id stores them. Those of the random generator (the swarm) become
+ * lists, so that a replay does not depend on the generator.
  */
 function generatorOf(faults: SimFaults, { passes }: PassesResult): ReplayRecord['generator'] {
   if (faults.kind === 'fail-rate') {

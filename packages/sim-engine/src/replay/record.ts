@@ -31,11 +31,17 @@ interface ReplayInput extends HashedFile {
   readonly name?: string | undefined;
   /** The input directory or the table in which the file was found. */
   readonly base?: FileBase | undefined;
-  /** Present if only the start of the file was read, with this limit. `hash` is then that of the start. */
+  /**
+   * Present if only the start of the file was read, with this limit. `hash` is then that of the
+   * start.
+   */
   readonly limit?: number | undefined;
 }
 
-/** Identifies one schedule of a program, with all its passes, on one input. An absent setting has its default. */
+/**
+ * Identifies one schedule of a program, with all its passes, on one input. An absent setting has
+ * its default.
+ */
 export interface ReplayRecord extends Partial<IdentifyingSettings> {
   /** A hash of the Lisping code that determines a simulated run. */
   readonly fingerprint: string;
@@ -71,7 +77,9 @@ type Generator =
     }
   /** The same list in every pass, as in `--faults FILE`. */
   | ({ readonly kind: 'list' } & FaultList)
-  /** One generated list per pass. A job failure that such faults make inevitable is not a violation. */
+  /**
+   * One generated list per pass. A job failure that such faults make inevitable is not a violation.
+   */
   | { readonly kind: 'drawn'; readonly passes: readonly FaultList[] };
 
 /** The simulator validates the faults again on replay. */
@@ -163,7 +171,10 @@ const Schema: v.GenericSchema<unknown, ReplayRecord> = v.pipe(
   })),
 );
 
-/** Returns a record in the form that `parseReplayRecord` takes, in which each table's columns appear once. */
+/**
+ * Returns a record in the form that `parseReplayRecord` takes, in which each table's columns appear
+ * once.
+ */
 export function packRecord(record: ReplayRecord): object {
   const packer = new BasePacker();
   const inputs = record.inputs.map((input) => packer.pack(input));

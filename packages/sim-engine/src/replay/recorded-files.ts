@@ -1,5 +1,5 @@
-// Reads and verifies the files that a replay id names. An id is untrusted, so they must be local, and must have the
-// recorded content.
+// Reads and verifies the files that a replay id names. An id is untrusted, so they must be local,
+// and must have the recorded content.
 import { type CompiledProgram, isUrl, LispingError } from '@lisping/core';
 import { localFile, type FileSystems } from '@lisping/io';
 import { contentHash } from '../files/content-hash.ts';

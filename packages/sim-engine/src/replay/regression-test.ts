@@ -1,5 +1,5 @@
-// Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the verdict
-// and not a trace hash, so it stays meaningful after the protocol or the job changes.
+// Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the
+// verdict and not a trace hash, so it stays meaningful after the protocol or the job changes.
 import { reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import { staysInFile } from '../read-input.ts';
@@ -18,15 +18,16 @@ export function regressionTest(
 ): JobTest {
   const program = programOf(request.subject);
   const { faults, knobs } = result.resolved;
-  // The times and targets of faults fit only the pass for which they were drawn, so a test with faults or knobs runs
-  // only that pass. Otherwise it runs every pass that the replay did.
+  // The times and targets of faults fit only the pass for which they were drawn, so a test with
+  // faults or knobs runs only that pass. Otherwise it runs every pass that the replay did.
   const hasFaults = !isNondeterministic && faults.length + Object.keys(knobs).length > 0;
   const only =
     hasFaults && (prepared.program.passes.length > 1 || plan.index > 0) ? last : undefined;
   const pass = only && plan.index;
   const hasOwnInput =
     request.inputs.length + (replayOf(request.subject)?.record.inputs.length ?? 0) > 0;
-  // The test embeds its input, which `small-input.ts` may divide differently. Faults need the tasks that they had.
+  // The test embeds its input, which `small-input.ts` may divide differently. Faults need the tasks
+  // that they had.
   const keepsReduces = only !== undefined || (hasFaults && plan.independentOfSplits);
   const reduces = keepsReduces ? last.reduces : request.settings.reduces;
   // A number that the job chose itself is left out, because changing it may be the fix.

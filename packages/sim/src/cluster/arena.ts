@@ -14,9 +14,9 @@ export class Arena extends WorldMemory<MapReduce> {
 }
 
 /**
- * Decides whether an observer gets an event, given the `Interest` that it has declared. An omitted field matches
- * everything. A bare response is a heartbeat response that only acknowledges. It has a code of its own, so that
- * observers can skip it.
+ * Decides whether an observer gets an event, given the `Interest` that it has declared. An omitted
+ * field matches everything. A bare response is a heartbeat response that only acknowledges. It has
+ * a code of its own, so that observers can skip it.
  */
 export const INTEREST_FILTER: InterestFilter<Interest> = {
   wantsRole: ({ of }, role) =>

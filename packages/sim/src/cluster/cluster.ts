@@ -138,7 +138,10 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   private readonly replicaHosts: ReplicaHost[] = [];
   private readonly primaryHosts = new Map<number, PrimaryHost>();
   private readonly faults: FaultInjector<MapReduce>;
-  /** The replicas and faults that do not heal until the jobs have finished. Empty outside liveness mode. */
+  /**
+   * The replicas and faults that do not heal until the jobs have finished. Empty outside liveness
+   * mode.
+   */
   private readonly minority: Minority;
   private readonly completions = new Map<JobId, JobCompletion>();
   private completedAt: Microseconds = 0;
@@ -250,8 +253,8 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   }
 
   /**
-   * The number of events allowed for the fault phase. It covers heartbeats, and the journal reads of a primary that
-   * restarts in a loop because the journal is full.
+   * The number of events allowed for the fault phase. It covers heartbeats, and the journal reads
+   * of a primary that restarts in a loop because the journal is full.
    */
   private faultPhaseEvents(): number {
     const seconds = this.faults.healTime / 1_000_000;
@@ -355,7 +358,10 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     else this.world.queue.add(now + MAX_IDLE_TIME, EVENT.poll, CLIENT);
   }
 
-  /** Under a permanent partition, restarts the deadline if a reduce holds more segments than ever before. */
+  /**
+   * Under a permanent partition, restarts the deadline if a reduce holds more segments than ever
+   * before.
+   */
   fetched(attempt: AttemptId, maps: number): void {
     const { phase, world } = this;
     if (!isPartitioned(this.options.config) || phase.kind === 'faults') return;
@@ -387,7 +393,10 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     return [PRIMARY, SUCCESSOR].filter((node) => this.world.process(node).up).length;
   }
 
-  /** Ends the fault phase: ends the faults, restarts the nodes that a job needs, and sets the deadline. */
+  /**
+   * Ends the fault phase: ends the faults, restarts the nodes that a job needs, and sets the
+   * deadline.
+   */
   private heal(now: Microseconds): void {
     const { world } = this;
     this.faults.healAll(this.minority.faults);
@@ -436,7 +445,8 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
       if (now > phase.deadline) return this.finish('stuck');
       return void world.queue.add(phase.deadline + 1, EVENT.poll, CLIENT);
     }
-    // In liveness mode, some replicas are still faulty. They must recover before they can delete their data.
+    // In liveness mode, some replicas are still faulty. They must recover before they can delete
+    // their data.
     this.faults.healAll();
     const cleanupTime = recoveryDelay(this.timing, this.options.config) + this.timing.maxStoreDelay;
     const late = now > Math.max(this.completedAt, phase.healedAt) + cleanupTime;
@@ -449,7 +459,10 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     this.world.stopped = true;
   }
 
-  /** Whether cleanup is incomplete: a request is in flight, or the store or a live replica has data to delete. */
+  /**
+   * Whether cleanup is incomplete: a request is in flight, or the store or a live replica has data
+   * to delete.
+   */
   private hasLeftovers(): boolean {
     if (this.storeHost.store.temporaries() > 0 || this.world.requestsInFlight > 0) return true;
     if (this.store.outputs().some(({ job }) => this.isUnsuccessful(job))) return true;

@@ -14,7 +14,10 @@ export interface ClusterConfig {
   readonly network: NetworkConfig;
   /** Lengthens every transfer of segments or of a part, as if the data were large. */
   readonly extraTransferTime: Microseconds;
-  /** Whether control messages are encoded and decoded, as in a live cluster. If not, they have no size. */
+  /**
+   * Whether control messages are encoded and decoded, as in a live cluster. If not, they have no
+   * size.
+   */
   readonly roundTripsMessages: boolean;
   /** Replicas can fetch from each other only if their indexes are equal modulo this number. */
   readonly replicaGroups: number;

@@ -1,6 +1,6 @@
 /**
- * The state that all hosts of one run share, and the model of how long their work takes. A host simulates the I/O and
- * the computation of one node on behalf of its state machine.
+ * The state that all hosts of one run share, and the model of how long their work takes. A host
+ * simulates the I/O and the computation of one node on behalf of its state machine.
  */
 import { mixKey, type Draws } from '@lisping/host/instruments';
 import type {

@@ -3,8 +3,8 @@
  * within the recovery delay plus twice the fault-free makespan of the remaining work on the
  * surviving replicas. Under a permanent partition, the deadline is measured from the last progress.
  *
- * The makespan is the time from the start of the work to its end. For example, four maps of 10 s on two slots take at
- * most 10 + 30 / 2 = 25 s, so they are allowed 50 s plus the recovery delay.
+ * The makespan is the time from the start of the work to its end. For example, four maps of 10 s on
+ * two slots take at most 10 + 30 / 2 = 25 s, so they are allowed 50 s plus the recovery delay.
  */
 import type { AttemptId, Microseconds, Timing } from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
@@ -56,7 +56,9 @@ export function maxLatency({ network }: ClusterConfig): Microseconds {
   return network.latency + network.jitter;
 }
 
-/** The most that `extraTransferTime` adds to an attempt that fetches `segments` and uploads a part. */
+/**
+ * The most that `extraTransferTime` adds to an attempt that fetches `segments` and uploads a part.
+ */
 export function extraTransferBound(config: ClusterConfig, segments: number): Microseconds {
   return (segments + 1) * config.extraTransferTime;
 }
@@ -91,8 +93,8 @@ function phaseBound(durations: readonly Microseconds[], slots: number): Microsec
 }
 
 /**
- * The location log is the list from which reduces learn where map outputs are. The deadline allows this many entries
- * per map: an output, its loss, a rerun and a speculative output.
+ * The location log is the list from which reduces learn where map outputs are. The deadline allows
+ * this many entries per map: an output, its loss, a rerun and a speculative output.
  */
 const ENTRIES_PER_MAP = 4;
 
@@ -116,8 +118,8 @@ export function convergenceBound(
 
 /**
  * The time in which the jobs must succeed, fail or make progress under a permanent partition, given
- * the `usual` bound for their work without the reduces' transfers. A reduce that has moved fetches all its segments
- * again before it makes progress, and may have to move once more.
+ * the `usual` bound for their work without the reduces' transfers. A reduce that has moved fetches
+ * all its segments again before it makes progress, and may have to move once more.
  */
 export function partitionedBound(
   { shuffleTimeout }: Timing,
@@ -130,7 +132,8 @@ export function partitionedBound(
 
 /**
  * Recognizes progress under a permanent partition: a reduce holds more segments than any earlier
- * attempt of its task did. Repeated maps and fetches do not count, so a livelock runs out of progress.
+ * attempt of its task did. Repeated maps and fetches do not count, so a livelock runs out of
+ * progress.
  */
 export class ShuffleProgress {
   private readonly mostSegments = new Map<string, number>();

@@ -3,8 +3,9 @@
  * run and seeds its random draws. A digest covers the rest of its contents and feeds the trace
  * hash. This is the hot path, so nothing here builds a string.
  *
- * For example, a heartbeat's key covers its sender, receiver, incarnation, epoch and number, and decides its latency.
- * The attempts that it lists go into the digest, so they do not affect the latency.
+ * For example, a heartbeat's key covers its sender, receiver, incarnation, epoch and number, and
+ * decides its latency. The attempts that it lists go into the digest, so they do not affect the
+ * latency.
  */
 import { mixKey } from '@lisping/host/instruments';
 import {

@@ -6,13 +6,19 @@ import { plural } from '@lisping/core';
 import { LIVE_SHUFFLE_TIMEOUT, type Microseconds, type Timing } from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
 
-/** Overrides for one schedule. An absent knob keeps its default, or is off if it has none. Times are in microseconds. */
+/**
+ * Overrides for one schedule. An absent knob keeps its default, or is off if it has none. Times are
+ * in microseconds.
+ */
 export interface Knobs {
   /** The maximum length of any list in one message. [default: 128] */
   readonly page?: number | undefined;
   /** The number of attempts that each replica can run concurrently. [default: 2] */
   readonly slots?: number | undefined;
-  /** Shrinks the cluster to at most this many replicas, so that reduces outnumber the slots. [default: no limit] */
+  /**
+   * Shrinks the cluster to at most this many replicas, so that reduces outnumber the slots.
+   * [default: no limit]
+   */
   readonly maxReplicas?: number | undefined;
   /** The maximum number of concurrent fetch requests of one reduce. [default: 5] */
   readonly fetchesInFlight?: number | undefined;

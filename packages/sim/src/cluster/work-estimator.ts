@@ -1,4 +1,6 @@
-/** Finds the work that remains in a running cluster, and applies the bounds of `deadline.ts` to it. */
+/**
+ * Finds the work that remains in a running cluster, and applies the bounds of `deadline.ts` to it.
+ */
 import type { Microseconds } from '@lisping/protocol';
 import { replicaNode } from './nodes.ts';
 import {

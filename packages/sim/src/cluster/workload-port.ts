@@ -2,8 +2,8 @@
  * The interface through which hosts obtain job plans, task results and task durations. It is
  * implemented by real user code (`workload/memo.ts`) and by workload models (`test/support/model`).
  *
- * A host simulates the I/O and the computation of one node. A workload model runs no code: it only states the sizes and
- * durations of tasks.
+ * A host simulates the I/O and the computation of one node. A workload model runs no code: it only
+ * states the sizes and durations of tasks.
  */
 import type { LispingError } from '@lisping/core';
 import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/protocol';

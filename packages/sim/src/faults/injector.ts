@@ -112,8 +112,8 @@ export class FaultInjector<P extends InjectableProtocol> {
     const { world } = this.targets;
     if (isCrashAtWrite(fault)) {
       if (this.disarm(fault)) this.missed++;
-      // This fault can get two `repair` events: when it is no longer armed, and when the crashed process restarts. Only
-      // the restart ends it.
+      // This fault can get two `repair` events: when it is no longer armed, and when the crashed
+      // process restarts. Only the restart ends it.
       if (!healing && world.now < (this.restartTimes.get(fault) ?? 0)) return;
     }
     if (!this.active.delete(fault)) return;

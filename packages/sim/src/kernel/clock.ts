@@ -3,8 +3,8 @@
  * monotonic, as state machines require, so after a backward jump the clock holds its value until
  * time catches up.
  *
- * World time is the simulator's true time. If a clock jumps back by 2 s at world time 10 s, it reads 10 s until world
- * time 12 s, and then stays 2 s behind.
+ * World time is the simulator's true time. If a clock jumps back by 2 s at world time 10 s, it
+ * reads 10 s until world time 12 s, and then stays 2 s behind.
  */
 import type { Microseconds } from '@lisping/protocol';
 

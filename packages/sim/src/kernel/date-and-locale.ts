@@ -21,9 +21,10 @@ export function withOtherDateAndLocale<T>(work: () => T): T {
 }
 
 /**
- * Returns true if the results of a plain and a shifted run differ only because the shift replaces the class `Date`.
- * Code that was loaded before may have kept the real class, for `type === Date`, and is not at fault. So each result is
- * compared with that of a further run that has the same class, and the real time.
+ * Returns true if the results of a plain and a shifted run differ only because the shift replaces
+ * the class `Date`. Code that was loaded before may have kept the real class, for `type === Date`,
+ * and is not at fault. So each result is compared with that of a further run that has the same
+ * class, and the real time.
  */
 export function differsOnlyByDateClass<T>(
   run: () => T,

@@ -30,8 +30,9 @@ const HOT_HOOKS = ['sent', 'delivered', 'timerFired', 'asked', 'completed'] as c
 type HotHook = (typeof HOT_HOOKS)[number];
 
 /**
- * The subscribers of a hot hook, which is one that fires on nearly every event: their indices in the list of observers,
- * and their methods. Caching the methods avoids a megamorphic property lookup per call.
+ * The subscribers of a hot hook, which is one that fires on nearly every event: their indices in
+ * the list of observers, and their methods. Caching the methods avoids a megamorphic property
+ * lookup per call.
  */
 interface Subscribers<Method = unknown> {
   readonly indices: readonly number[];
@@ -147,8 +148,8 @@ class Routes {
   readonly asked: RouteTable;
   readonly completed: RouteTable;
   /**
-   * The class of each observer. It is null if the class does not determine the hooks, as for an object literal. Null
-   * matches no class, so such routes are never reused.
+   * The class of each observer. It is null if the class does not determine the hooks, as for an
+   * object literal. Null matches no class, so such routes are never reused.
    */
   private readonly classes: readonly unknown[];
 
@@ -179,7 +180,10 @@ class Routes {
 }
 
 const NO_ROUTES = new Routes([], NO_FILTER);
-/** The most `Routes` to cache. Runs alternate between a few lists of observers, such as for one job and for two. */
+/**
+ * The most `Routes` to cache. Runs alternate between a few lists of observers, such as for one job
+ * and for two.
+ */
 const MAX_CACHED = 8;
 /** The routes of earlier runs, newest first. */
 let cached: readonly Routes[] = [];

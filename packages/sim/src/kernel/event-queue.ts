@@ -51,7 +51,9 @@ export type TieOrder = 'first' | 'last' | 'shuffled';
 
 /** A pooled event. The queue reuses it once it is handled, so do not keep a reference. */
 export class QueuedEvent<P extends Protocol> {
-  /** The event's index in the pool. The heap and the lanes store this number instead of the object. */
+  /**
+   * The event's index in the pool. The heap and the lanes store this number instead of the object.
+   */
   readonly slot: number;
   type = 0;
   /** The node that handles the event. */

@@ -2,8 +2,9 @@
  * A ring buffer for events that are added in, or nearly in, the order in which they are due. For
  * such events it is cheaper than the event queue's heap.
  *
- * For example, timers that all last one second fire in the order in which they were set. An event is stored as three
- * numbers: its time, a sequence number that breaks ties, and its slot, which is its index in the queue's pool.
+ * For example, timers that all last one second fire in the order in which they were set. An event
+ * is stored as three numbers: its time, a sequence number that breaks ties, and its slot, which is
+ * its index in the queue's pool.
  */
 
 const INITIAL_CAPACITY = 256;

@@ -6,7 +6,10 @@ interface OnLink {
   readonly at: Microseconds;
   /** When the fault ends, in microseconds since the start. */
   readonly until: Microseconds;
-  /** `a->b` is one direction and `a<->b` is both. An end can be a group, as in `a,b<->c`, or `*` for any node. */
+  /**
+   * `a->b` is one direction and `a<->b` is both. An end can be a group, as in `a,b<->c`, or `*` for
+   * any node.
+   */
   readonly target: string;
 }
 

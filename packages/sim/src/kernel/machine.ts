@@ -2,9 +2,9 @@
  * The interfaces that a protocol implements to run in a world: its types, its state machines, and
  * the reduction of its messages to integers.
  *
- * A world is one simulated system with its clock and network. Its random numbers are keyed draws: each is a hash of the
- * seed and of a key that identifies the subject, such as a message. So removing one message from a run does not change
- * the latency of the others.
+ * A world is one simulated system with its clock and network. Its random numbers are keyed draws:
+ * each is a hash of the seed and of a key that identifies the subject, such as a message. So
+ * removing one message from a run does not change the latency of the others.
  */
 import type { EffectId, Microseconds, NodeId, TimerId } from '@lisping/protocol';
 

@@ -4,7 +4,8 @@
  *
  * There is no per-link state: without faults a packet costs one draw, and idle links cost nothing.
  *
- * A packet's key is an integer that identifies it. A draw is a random number that is computed from the seed and a key.
+ * A packet's key is an integer that identifies it. A draw is a random number that is computed from
+ * the seed and a key.
  */
 import { Draws, hashText, mixKey } from '@lisping/host/instruments';
 import type { Microseconds } from '@lisping/protocol';

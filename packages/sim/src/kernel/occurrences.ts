@@ -1,12 +1,13 @@
 /**
- * Counts how often each key has occurred in a run. A key identifies a message or an operation, and the simulator
- * computes its random choices from the seed and that key. A retransmission has the same key as the original, so if the
- * original was lost, every retry would be lost too. Mixing the count into the key prevents that. Counting per key,
- * rather than per link, leaves the choices for all other messages unchanged when one message is removed.
+ * Counts how often each key has occurred in a run. A key identifies a message or an operation, and
+ * the simulator computes its random choices from the seed and that key. A retransmission has the
+ * same key as the original, so if the original was lost, every retry would be lost too. Mixing the
+ * count into the key prevents that. Counting per key, rather than per link, leaves the choices for
+ * all other messages unchanged when one message is removed.
  *
- * A long run sends millions of messages, and the few that repeat do so soon. To bound memory, only the current and the
- * previous five-minute period are kept, and an older key starts again at 0. Whether a key expires depends only on the
- * times at which that key occurred.
+ * A long run sends millions of messages, and the few that repeat do so soon. To bound memory, only
+ * the current and the previous five-minute period are kept, and an older key starts again at 0.
+ * Whether a key expires depends only on the times at which that key occurred.
  */
 import type { Microseconds } from '@lisping/protocol';
 

@@ -1,6 +1,6 @@
 /**
- * Derives the seed of each schedule from the user's seed. A schedule is one simulated run, and all of its random
- * choices are computed from its seed (ADR 3).
+ * Derives the seed of each schedule from the user's seed. A schedule is one simulated run, and all
+ * of its random choices are computed from its seed (ADR 3).
  */
 import { createHash } from 'node:crypto';
 

@@ -1,4 +1,6 @@
-/** Tracks the request and response bodies that are being transferred, so that a fault can cut them. */
+/**
+ * Tracks the request and response bodies that are being transferred, so that a fault can cut them.
+ */
 import type { Microseconds } from '@lisping/protocol';
 import { ANY_NODE } from './network.ts';
 

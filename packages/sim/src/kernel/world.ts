@@ -3,9 +3,10 @@
  * node. The loop pops the earliest event, delivers it to the target's state machine or host, and
  * turns the resulting effects into new events. A run depends only on the seed and the faults.
  *
- * An effect is an action that a state machine requests. For example, a `send` at 5 ms on a link with a latency of 1 ms
- * becomes a `message` event at 6 ms. The world itself executes sends and timers. Other effects, such as disk writes, go
- * to the node's host, the object that simulates its I/O.
+ * An effect is an action that a state machine requests. For example, a `send` at 5 ms on a link
+ * with a latency of 1 ms becomes a `message` event at 6 ms. The world itself executes sends and
+ * timers. Other effects, such as disk writes, go to the node's host, the object that simulates its
+ * I/O.
  */
 import { assert } from '@lisping/core';
 import { mixKey } from '@lisping/host/instruments';
@@ -260,7 +261,10 @@ export class World<P extends Protocol> {
     this.drain(process, machine);
   }
 
-  /** Counts a handled event, and adds it to the trace hash. `content` is a digest of what it delivers. */
+  /**
+   * Counts a handled event, and adds it to the trace hash. `content` is a digest of what it
+   * delivers.
+   */
   private record(event: QueuedEvent<P>, content: number): void {
     this.events++;
     const { hash } = this;
@@ -479,7 +483,10 @@ export class World<P extends Protocol> {
     this.enqueueOperation(operation, EVENT.request, to, null);
   }
 
-  /** Records that a body is being sent, so that its time extends the timeout and a fault can interrupt it. */
+  /**
+   * Records that a body is being sent, so that its time extends the timeout and a fault can
+   * interrupt it.
+   */
   private beginTransfer(
     operation: OperationOf<P>,
     from: NodeId,

@@ -5,7 +5,10 @@ import { formatError } from './format-error.ts';
 import { NotLinearizableError, type ClientOperation } from './linearizable.ts';
 import type { Machine, MachineOutput } from './machine.ts';
 
-/** The state that a check can read. Users see it as `MachineWorld`, with the types of their own machines. */
+/**
+ * The state that a check can read. Users see it as `MachineWorld`, with the types of their own
+ * machines.
+ */
 export interface View {
   readonly now: Microseconds;
   readonly machine: (name: string) => Machine | null;

@@ -16,14 +16,18 @@ function userLocation(stack: string): string | null {
 }
 
 /**
- * Returns the directory that has the simulator's code, as stack traces spell it. It is taken from a stack trace, because
- * `import.meta.url` names this module even if its code runs as a part of Lisping's bundle.
+ * Returns the directory that has the simulator's code, as stack traces spell it. It is taken from a
+ * stack trace, because `import.meta.url` names this module even if its code runs as a part of
+ * Lisping's bundle.
  */
 function simulatorDirectory(): string {
   return `${dirname(dirname(innermostPosition(new Error().stack ?? '') ?? ''))}/`;
 }
 
-/** Returns `path:line:column` of the innermost frame outside Node. The path has forward slashes, and may be a URL. */
+/**
+ * Returns `path:line:column` of the innermost frame outside Node. The path has forward slashes, and
+ * may be a URL.
+ */
 function innermostPosition(stack: string): string | undefined {
   const frames = stack.replaceAll('\\', '/').split('\n');
   const frame = frames.find((line) => /^ +at .*\//.test(line) && !line.includes('node:'));

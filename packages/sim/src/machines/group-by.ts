@@ -1,4 +1,6 @@
-/** Divides items into groups with equal keys, and keeps their order. Node 20 lacks `Map.groupBy`. */
+/**
+ * Divides items into groups with equal keys, and keeps their order. Node 20 lacks `Map.groupBy`.
+ */
 export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): Item[][] {
   const groups = new Map<unknown, Item[]>();
   for (const item of items) {

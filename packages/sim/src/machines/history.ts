@@ -7,7 +7,10 @@ type CallId = number | string | undefined;
 export class History {
   /** In the order in which they began. A call that is still open has no response. */
   readonly calls: ClientOperation<unknown, unknown>[] = [];
-  /** The index in `calls` of each open call, by its client and id. A restart leaves calls open, so a client can resume them. */
+  /**
+   * The index in `calls` of each open call, by its client and id. A restart leaves calls open, so a
+   * client can resume them.
+   */
   private readonly open = new Map<string, number>();
 
   begin(now: Microseconds, client: string, id: CallId, input: unknown): void {

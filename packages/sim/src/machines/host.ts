@@ -131,7 +131,10 @@ export class MachineHost implements Host<UserProtocol> {
     world.completeAt(operation, this.busyUntil);
   }
 
-  /** I/O that starts on a slow disk stays slow even if the fault ends first. I/O that is still queued by then does not. */
+  /**
+   * I/O that starts on a slow disk stays slow even if the fault ends first. I/O that is still
+   * queued by then does not.
+   */
   private slowdownAt(start: Microseconds): number {
     let slowdown = 1;
     for (const { factor, until } of this.diskSlowdowns)

@@ -1,11 +1,12 @@
 /**
- * A linearizability checker. A history is linearizable if each call can be given one instant between its start and its
- * response, so that a sequential model gives the same responses in that order. For example, a read may return the old
- * value while a write is under way, but not if it began after that write had returned.
+ * A linearizability checker. A history is linearizable if each call can be given one instant
+ * between its start and its response, so that a sequential model gives the same responses in that
+ * order. For example, a read may return the old value while a write is under way, but not if it
+ * began after that write had returned.
  *
- * The search builds such an order one call at a time, and backtracks when the model rejects a response. It is from
- * J. Wing and C. Gong, "Testing and Verifying Concurrent Objects", 1993, with the memoization from G. Lowe, "Testing for
- * Linearizability", 2017.
+ * The search builds such an order one call at a time, and backtracks when the model rejects a
+ * response. It is from J. Wing and C. Gong, "Testing and Verifying Concurrent Objects", 1993, with
+ * the memoization from G. Lowe, "Testing for Linearizability", 2017.
  */
 import { LispingError } from '@lisping/core';
 import type { Microseconds } from '@lisping/protocol';
@@ -36,13 +37,15 @@ export interface SequentialModel<State, Input, Output> {
   /** The state before the first operation. */
   readonly initial: State;
   /**
-   * The next state, or null if `output` is impossible in `state`. Must not mutate `state`. `output` is undefined for a call
-   * that got no response, whose effect the model must then apply without checking the output.
+   * The next state, or null if `output` is impossible in `state`. Must not mutate `state`. `output`
+   * is undefined for a call that got no response, whose effect the model must then apply without
+   * checking the output.
    */
   after(state: State, input: Input, output: Output | undefined): State | null;
   /**
-   * Names the object that a call uses, if there are many independent ones, such as the keys of a store. `initial` and
-   * `after` then describe one object, and each is checked alone, which is much faster.
+   * Names the object that a call uses, if there are many independent ones, such as the keys of a
+   * store. `initial` and `after` then describe one object, and each is checked alone, which is much
+   * faster.
    */
   keyOf?(input: Input): unknown;
 }
@@ -68,12 +71,14 @@ export class NotLinearizableError extends LispingError {
 }
 
 /**
- * Asserts that the calls can be ordered, each at one instant between its start and its response, so that the model
- * produces their outputs. A call without a response may take effect at any later time, or never. It returns true, so that
- * a check can return its result. The cost is exponential in the number of concurrent calls on one object.
+ * Asserts that the calls can be ordered, each at one instant between its start and its response, so
+ * that the model produces their outputs. A call without a response may take effect at any later
+ * time, or never. It returns true, so that a check can return its result. The cost is exponential
+ * in the number of concurrent calls on one object.
  *
- * @throws LISPING_E_NOT_LINEARIZABLE if there is no such order. The message names the first call that fits none, which is the
- * earliest response that no order gets past, and the error's `call` is that element of `history`.
+ * @throws LISPING_E_NOT_LINEARIZABLE if there is no such order. The message names the first call
+ * that fits none, which is the earliest response that no order gets past, and the error's `call` is
+ * that element of `history`.
  *
  * @example
  * const history = [
@@ -103,7 +108,9 @@ export function linearizable<State, Input, Output>(
   return true;
 }
 
-/** The beginning of an order, given by the model's state after it and by the calls that it lacks. */
+/**
+ * The beginning of an order, given by the model's state after it and by the calls that it lacks.
+ */
 interface Prefix<State, Call> {
   readonly state: State;
   /** The calls from this index on have not been considered yet. */
@@ -118,7 +125,10 @@ class OrderSearch<State, Input, Output, Call extends ClientOperation<Input, Outp
   private readonly calls: readonly Call[];
   private readonly indices: ReadonlyMap<Call, number>;
   private readonly model: SequentialModel<State, Input, Output>;
-  /** The waiting calls of each prefix so far. Prefixes have the same key if they differ only in calls without a response. */
+  /**
+   * The waiting calls of each prefix so far. Prefixes have the same key if they differ only in
+   * calls without a response.
+   */
   private readonly seen = new Map<string, ReadonlySet<Call>[]>();
 
   constructor(calls: readonly Call[], model: SequentialModel<State, Input, Output>) {
@@ -127,7 +137,10 @@ class OrderSearch<State, Input, Output, Call extends ClientOperation<Input, Outp
     this.model = model;
   }
 
-  /** Returns the call at which the order that got furthest is stuck, or null if an order has all completed calls. */
+  /**
+   * Returns the call at which the order that got furthest is stuck, or null if an order has all
+   * completed calls.
+   */
   findUnorderable(): CompletedCall | null {
     let furthest: CompletedCall | null = null;
     const stack = [this.admitCalls({ state: this.model.initial, next: 0, waiting: [] })];
@@ -140,7 +153,10 @@ class OrderSearch<State, Input, Output, Call extends ClientOperation<Input, Outp
     return furthest;
   }
 
-  /** Adds the calls that can come next to the waiting ones. A call cannot overtake one that ended before it began. */
+  /**
+   * Adds the calls that can come next to the waiting ones. A call cannot overtake one that ended
+   * before it began.
+   */
   private admitCalls(prefix: Prefix<State, Call>): Prefix<State, Call> {
     const waiting = [...prefix.waiting];
     let deadline = firstToEnd(waiting)?.ended ?? Infinity;
@@ -153,7 +169,10 @@ class OrderSearch<State, Input, Output, Call extends ClientOperation<Input, Outp
     }
   }
 
-  /** Returns the new prefixes that are one call longer. Completed calls come first, since the others are rarely needed. */
+  /**
+   * Returns the new prefixes that are one call longer. Completed calls come first, since the others
+   * are rarely needed.
+   */
   private extensionsOf({ state, next, waiting }: Prefix<State, Call>): Prefix<State, Call>[] {
     const extensions: Prefix<State, Call>[] = [];
     const unanswered = waiting.filter((call) => !isCompleted(call));
@@ -168,7 +187,10 @@ class OrderSearch<State, Input, Output, Call extends ClientOperation<Input, Outp
     return extensions;
   }
 
-  /** An untyped model may mean to reject an output with false, or by returning nothing. Taken as a state, that would pass. */
+  /**
+   * An untyped model may mean to reject an output with false, or by returning nothing. Taken as a
+   * state, that would pass.
+   */
   private stateAfter(state: State, { input, output }: Call): State | null {
     const after = this.model.after(state, input, output);
     if ((after !== undefined && after !== false) || typeof after === typeof this.model.initial)
@@ -180,8 +202,9 @@ class OrderSearch<State, Input, Output, Call extends ClientOperation<Input, Outp
   }
 
   /**
-   * Returns false if an earlier prefix can be continued in every way that this one can. A call without a response is
-   * optional, so to have more of them left is never worse. Without this rule, 30 lost writes would give 2³⁰ prefixes.
+   * Returns false if an earlier prefix can be continued in every way that this one can. A call
+   * without a response is optional, so to have more of them left is never worse. Without this rule,
+   * 30 lost writes would give 2³⁰ prefixes.
    */
   private remember({ state, next, waiting }: Prefix<State, Call>): boolean {
     const completed = waiting.filter(isCompleted).map((call) => this.indices.get(call));
@@ -206,7 +229,10 @@ function firstToEnd(calls: readonly AnyCall[]): CompletedCall | null {
   return first;
 }
 
-/** Whether the client began this call at the very time of the response to an earlier one, which is still waiting. */
+/**
+ * Whether the client began this call at the very time of the response to an earlier one, which is
+ * still waiting.
+ */
 function followsOwnCall(call: AnyCall, waiting: readonly AnyCall[]): boolean {
   const earlier = waiting.slice(0, waiting.indexOf(call));
   return earlier.some(({ client, ended }) => client === call.client && ended === call.began);

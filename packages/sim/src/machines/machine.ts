@@ -46,11 +46,15 @@ export type MachineEffect<
   /** Records a value for the checks, such as a decision. */
   | { readonly kind: 'output'; readonly value: Output }
   /**
-   * Records in the history that this client begins a call. Record it once, and not for each retry. Concurrent calls of one
-   * node need different ids. If an earlier call with the same id is still open, it remains without a response.
+   * Records in the history that this client begins a call. Record it once, and not for each retry.
+   * Concurrent calls of one node need different ids. If an earlier call with the same id is still
+   * open, it remains without a response.
    */
   | { readonly kind: 'call'; readonly input: Input; readonly id?: number | string }
-  /** Records the response to this node's open call with this id. `output` must not be undefined; use null for no value. */
+  /**
+   * Records the response to this node's open call with this id. `output` must not be undefined; use
+   * null for no value.
+   */
   | { readonly kind: 'return'; readonly output: Response; readonly id?: number | string };
 
 /** The result of `write`, `read` or `work`. It always arrives unless the node crashes first. */

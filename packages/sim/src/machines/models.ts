@@ -10,10 +10,16 @@ export type RegisterCall<Value = unknown> =
   | { readonly kind: 'read' }
   /** The output is ignored. */
   | { readonly kind: 'write'; readonly value: Value }
-  /** Compare-and-set. It writes `value` if the register holds `expected`, and the output is whether it did. */
+  /**
+   * Compare-and-set. It writes `value` if the register holds `expected`, and the output is whether
+   * it did.
+   */
   | { readonly kind: 'cas'; readonly expected: Value; readonly value: Value };
 
-/** A call on one key of a store. A key that is absent has the value null, and the output of `delete` is ignored. */
+/**
+ * A call on one key of a store. A key that is absent has the value null, and the output of `delete`
+ * is ignored.
+ */
 export type KeyValueCall<Value = unknown> = { readonly key: string | number } & (
   RegisterCall<Value | null> | { readonly kind: 'delete' }
 );

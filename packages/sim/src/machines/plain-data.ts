@@ -22,7 +22,8 @@ function copy(value: unknown): unknown {
   throw notPlainData(value);
 }
 
-// V8 makes a shallow copy in one step. So the next two functions begin with that, and then replace what is nested.
+// V8 makes a shallow copy in one step. So the next two functions begin with that, and then replace
+// what is nested.
 
 function copyItems(array: readonly unknown[]): unknown[] {
   const items = array.slice();
@@ -50,8 +51,8 @@ function isScalar(value: unknown): boolean {
 export type PlainObject = Readonly<Record<string, unknown>>;
 
 /**
- * Whether a value is a plain object, judged by its prototype alone. The test in `@lisping/core` also lists the keys,
- * which is too slow for every part of every message.
+ * Whether a value is a plain object, judged by its prototype alone. The test in `@lisping/core`
+ * also lists the keys, which is too slow for every part of every message.
  */
 export function isPlainObject(value: unknown): value is PlainObject {
   if (typeof value !== 'object' || value === null) return false;
@@ -70,7 +71,10 @@ export function digestOf(value: unknown): number {
   throw notPlainData(value);
 }
 
-/** Serializes a value so that different values give different strings. `order` applies to the members of maps and sets. */
+/**
+ * Serializes a value so that different values give different strings. `order` applies to the
+ * members of maps and sets.
+ */
 export function canonicalText(value: unknown, order: 'inserted' | 'sorted' = 'inserted'): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}n`;

@@ -71,8 +71,8 @@ export class UserKeys implements KeyReader<UserProtocol> {
 }
 
 /**
- * Returns the kind of a message, by which a fault can select it. That is its `kind` or `type`, or else its first string,
- * as in `{ op: 'vote' }`, `['vote', 3]` or `'vote'`.
+ * Returns the kind of a message, by which a fault can select it. That is its `kind` or `type`, or
+ * else its first string, as in `{ op: 'vote' }`, `['vote', 3]` or `'vote'`.
  */
 export function kindOf(message: unknown): string | null {
   if (typeof message === 'string') return message;
@@ -172,7 +172,10 @@ function requireEffectId(effect: number): EffectId {
   return effect as EffectId; // the kernel only passes the id back
 }
 
-/** In a history, undefined stands for no response, which every model accepts. A lost write would then go unnoticed. */
+/**
+ * In a history, undefined stands for no response, which every model accepts. A lost write would
+ * then go unnoticed.
+ */
 function requireResponse(output: unknown): unknown {
   if (output !== undefined) return output;
   throw new Error(

@@ -23,7 +23,10 @@ export interface MachineFailure {
   readonly faults: readonly BaseFault[];
   /** The events that lead to the failure, in a few readable lines. */
   readonly timeline: readonly TimelineLine[];
-  /** Every event of the run, including those that `timeline` omits. It has no line for the violation. */
+  /**
+   * Every event of the run, including those that `timeline` omits. It has no line for the
+   * violation.
+   */
   readonly fullTimeline: readonly TimelineLine[];
   /** The number of events until the failure. */
   readonly events: number;
@@ -34,8 +37,8 @@ export interface MachineFailure {
 /** The result of {@link simulateMachines}. Counts are summed over all schedules that ran. */
 export interface MachinesResult {
   /**
-   * `no-convergence` means that an `eventually` check failed. `inconclusive` means that no schedule reached one of the goals, or
-   * that the clients recorded calls but no response.
+   * `no-convergence` means that an `eventually` check failed. `inconclusive` means that no schedule
+   * reached one of the goals, or that the clients recorded calls but no response.
    */
   readonly verdict: 'passed' | 'failed' | 'no-convergence' | 'inconclusive';
   /** The number of schedules that ran. */
@@ -99,7 +102,10 @@ function goalLines({ goals, schedules }: Pick<MachinesResult, 'goals' | 'schedul
   });
 }
 
-/** Returns true if there are calls but no response. Such a history is linearizable whatever the system does. */
+/**
+ * Returns true if there are calls but no response. Such a history is linearizable whatever the
+ * system does.
+ */
 export function lacksResponses({ calls, responses }: MachinesResult['history']): boolean {
   return calls > 0 && responses === 0;
 }

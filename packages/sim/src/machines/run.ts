@@ -112,7 +112,8 @@ export class MachineRun
     this.hosts = Object.values(config.nodes).map((boot) => new MachineHost(context, boot));
     this.view = this.createView();
     this.faults = new FaultInjector<UserProtocol>(this);
-    // A fault at time 0 precedes the starts, so that it affects their messages, unless it needs a running process.
+    // A fault at time 0 precedes the starts, so that it affects their messages, unless it needs a
+    // running process.
     const isEarly = (fault: BaseFault): boolean =>
       fault.at === 0 && !this.faults.needsRunningTarget(fault);
     this.faults.plan(faults.filter(isEarly));
@@ -272,7 +273,10 @@ export class MachineRun
     this.evaluate();
   }
 
-  /** Evaluates the goals and the `always` checks, and ends the run once all `eventually` checks hold. */
+  /**
+   * Evaluates the goals and the `always` checks, and ends the run once all `eventually` checks
+   * hold.
+   */
   private evaluate(): void {
     const { world, checks, settledAt } = this;
     if (this.violation !== null) return;

@@ -56,7 +56,10 @@ class MachineTrials extends BudgetedRunner<MachineCandidate> {
   };
 }
 
-/** Returns a seed and faults with which `check` still fails, but no longer does if any one fault is removed. */
+/**
+ * Returns a seed and faults with which `check` still fails, but no longer does if any one fault is
+ * removed.
+ */
 export function shrinkSchedule(
   first: MachineCandidate,
   check: string,
@@ -77,7 +80,10 @@ export function shrinkSchedule(
 }
 
 const SEEDS = 200;
-/** A long run, such as one that times out, is tried with fewer seeds, so that all take about this many events. */
+/**
+ * A long run, such as one that times out, is tried with fewer seeds, so that all take about this
+ * many events.
+ */
 const SEEDS_BUDGET = 200_000;
 
 /** Tries other seeds and keeps the one that fails after the fewest events, for a short timeline. */

@@ -1,6 +1,6 @@
 /**
- * The `context` argument that user functions get in the oracle, the sequential run with which a simulation's output is
- * compared. It validates counters but discards them.
+ * The `context` argument that user functions get in the oracle, the sequential run with which a
+ * simulation's output is compared. It validates counters but discards them.
  */
 import type { MapContext } from '@lisping/core';
 import { createRandom } from './random.ts';

@@ -1,7 +1,7 @@
 /**
- * Encodes keys and values for the oracle, the sequential run with which a simulation's output is compared. It holds
- * bytes as Latin-1 strings, which `<` compares as unsigned bytes and a `Map` accepts as keys. This is slow, but simple
- * and independent of the engine.
+ * Encodes keys and values for the oracle, the sequential run with which a simulation's output is
+ * compared. It holds bytes as Latin-1 strings, which `<` compares as unsigned bytes and a `Map`
+ * accepts as keys. This is slow, but simple and independent of the engine.
  */
 import type { AnyJob } from '@lisping/core';
 

@@ -1,4 +1,7 @@
-/** The result of the oracle, the sequential reference run: the parts that a job must produce, or how it must fail. */
+/**
+ * The result of the oracle, the sequential reference run: the parts that a job must produce, or how
+ * it must fail.
+ */
 import type { AnyJob, LispingError } from '@lisping/core';
 import type { TaskError } from '@lisping/protocol';
 

@@ -1,4 +1,7 @@
-/** The job and the input of the oracle, the sequential run with which a simulation's output is compared. */
+/**
+ * The job and the input of the oracle, the sequential run with which a simulation's output is
+ * compared.
+ */
 import type { AnyJob, InputBytes, Split } from '@lisping/core';
 
 export interface OracleInput {

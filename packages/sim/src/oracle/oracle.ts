@@ -4,7 +4,8 @@
  * functions, its codecs and the parser of its input format.
  *
  * Like the simulated cluster, it combines once per map task, and passes a key's values to reduce in
- * map task order and then in emit order. So the outputs must be equal even if the job depends on it.
+ * map task order and then in emit order. So the outputs must be equal even if the job depends on
+ * it.
  */
 import {
   cloneValue,

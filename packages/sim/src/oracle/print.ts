@@ -1,11 +1,15 @@
 /**
- * Writes part files for the oracle, the sequential run with which a simulation's output is compared. It implements the
- * default text format again, so that it cannot share a bug with the engine.
+ * Writes part files for the oracle, the sequential run with which a simulation's output is
+ * compared. It implements the default text format again, so that it cannot share a bug with the
+ * engine.
  */
 import { isOutputFormat, json, type AnyJob, type PartFormatter } from '@lisping/core';
 import { byteString, encode, latin1, nameOf } from './encoding.ts';
 
-/** Collects the output of one task. A header precedes the first record, and a footer follows the last. */
+/**
+ * Collects the output of one task. A header precedes the first record, and a footer follows the
+ * last.
+ */
 export class PartWriter {
   private readonly job: AnyJob;
   private readonly formatter: PartFormatter | null;
@@ -38,8 +42,8 @@ function bytesOf(piece: string | Uint8Array): string {
 
 function formatLine(job: AnyJob, key: unknown, value: unknown, isFirst: boolean): string {
   const field = formatField(job, key, 'key', value === undefined ? /[\n\r]/g : /[\n\r\t]/g);
-  // `escapesBackslash` means that the next pass of a pipeline reads this part. That pass drops one byte order mark from
-  // the start, so a mark that belongs to the first key is written twice.
+  // `escapesBackslash` means that the next pass of a pipeline reads this part. That pass drops one
+  // byte order mark from the start, so a mark that belongs to the first key is written twice.
   const start = isFirst && job.escapesBackslash ? field.replace(/^\xef\xbb\xbf/, '$&$&') : field;
   if (value === undefined) return `${start}\n`;
   return `${start}\t${formatField(job, value, 'value', /[\n\r]/g)}\n`;

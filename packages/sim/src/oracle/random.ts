@@ -1,7 +1,7 @@
 /**
- * The generator behind `context.random()`: sfc32 (from PractRand), seeded by the pass, the job name, the task
- * kind and the task number. It deliberately duplicates the engine's, so that the oracle checks that
- * every host produces the same sequence.
+ * The generator behind `context.random()`: sfc32 (from PractRand), seeded by the pass, the job
+ * name, the task kind and the task number. It deliberately duplicates the engine's, so that the
+ * oracle checks that every host produces the same sequence.
  */
 export function createRandom(key: string): () => number {
   const state = new Int32Array([0x9e3779b9, 0x243f6a88, 0xb7e15162, 1]);

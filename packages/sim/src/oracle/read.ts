@@ -60,8 +60,9 @@ export function readTasks({ job, inputs, splits }: OracleInput): TaskInput[] {
     const isWhole = !format.splittable && own.length === 1;
     if (!format.splittable)
       for (const each of own) each.range = alignToLines(each.range, input.bytes);
-    // A split that was cut at an arbitrary byte follows Hadoop's rule. Other splits, which a format has planned or which
-    // were aligned above, start exactly at a record, so they own the records within their range.
+    // A split that was cut at an arbitrary byte follows Hadoop's rule. Other splits, which a format
+    // has planned or which were aligned above, start exactly at a record, so they own the records
+    // within their range.
     const belongs = format.splittable && format.planSplits === undefined ? owns : contains;
     runParser(input.path, () => {
       for (const read of readFile(mapper, input))
@@ -114,7 +115,10 @@ function drain(source: NonNullable<AnyJob['source']>, file = 0): TaskInput {
   }
 }
 
-/** Moves both ends of a split of a scanned CSV file past the next line feed. The start of the file stays. */
+/**
+ * Moves both ends of a split of a scanned CSV file past the next line feed. The start of the file
+ * stays.
+ */
 function alignToLines({ file, start, length }: Split, bytes: Uint8Array): Split {
   const nextLine = (offset: number): number => {
     const lineFeed = bytes.indexOf(0x0a, offset);

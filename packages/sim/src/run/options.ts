@@ -78,7 +78,9 @@ export interface SimulationOptions {
    * [default: measured by an extra, fault-free run]
    */
   readonly makespan?: Microseconds;
-  /** Adds `jobTimes` to the result, which may cost one more run, without faults. [default: false] */
+  /**
+   * Adds `jobTimes` to the result, which may cost one more run, without faults. [default: false]
+   */
   readonly timesJob?: boolean;
   /**
    * Receives every event of the first failing schedule, or of the last schedule if all pass. That

@@ -27,7 +27,10 @@ interface Totals {
   readonly schedules: number;
   /** The number of simulated events. */
   readonly events: number;
-  /** The virtual time of all schedules together, which go on after the job until their faults have ended. */
+  /**
+   * The virtual time of all schedules together, which go on after the job until their faults have
+   * ended.
+   */
   readonly simulatedMicroseconds: number;
   /** The number of injected faults, by kind. */
   readonly faults: Readonly<Record<string, number>>;
@@ -47,7 +50,10 @@ interface Totals {
   readonly traceHash: string;
 }
 
-/** When the client has learned of the job's success. A schedule goes on after that, until its faults have ended. */
+/**
+ * When the client has learned of the job's success. A schedule goes on after that, until its faults
+ * have ended.
+ */
 interface JobTimes {
   /** By the index of each schedule in which the job has succeeded. */
   readonly bySchedule: ReadonlyMap<number, Microseconds>;
@@ -66,7 +72,10 @@ export interface SimulationResult extends Totals {
    * The simulated duration of the job without faults. Pass it as an option to skip measuring it.
    */
   readonly makespan: Microseconds;
-  /** Present with the option `timesJob`, if the job has succeeded in a schedule, and does so without faults. */
+  /**
+   * Present with the option `timesJob`, if the job has succeeded in a schedule, and does so without
+   * faults.
+   */
   readonly jobTimes?: JobTimes | undefined;
   /** The checks of the first failing schedule, or of the last schedule if all passed. */
   readonly checks: readonly Check[];

@@ -5,9 +5,9 @@
  * threads, but the loop accepts such a summary only if running the schedule itself would have
  * produced the same one. The result is therefore the same with any pool, or with none (ADR 34).
  *
- * A schedule is one simulated run of the job. Schedules affect each other only through the memo, the cache of task
- * results, of which each thread has its own. So a summary lists the entries of its thread's memo. If the loop's memo
- * lacks one of them, the loop runs the schedule itself.
+ * A schedule is one simulated run of the job. Schedules affect each other only through the memo,
+ * the cache of task results, of which each thread has its own. So a summary lists the entries of
+ * its thread's memo. If the loop's memo lacks one of them, the loop runs the schedule itself.
  */
 import { LispingError } from '@lisping/core';
 import type { JobCompleted, Microseconds } from '@lisping/protocol';
@@ -156,7 +156,8 @@ function runAheadInLoop(runner: ScheduleRunner<ScheduleRun>): RunAhead {
 /** Runs ahead on another thread, which has a memo of its own. */
 export function runAheadInHelper(runner: ScheduleRunner<ScheduleRun>): RunAhead {
   return (schedule) => {
-    // The first run may add results to the memo, and then gives no summary. A second run can reuse them.
+    // The first run may add results to the memo, and then gives no summary. A second run can reuse
+    // them.
     const summary = summarizeIfCached(runner, schedule) ?? summarizeIfCached(runner, schedule);
     return summary === null ? null : { ...summary, assumes: [...runner.memo.signatures] };
   };

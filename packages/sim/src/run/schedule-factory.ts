@@ -3,8 +3,9 @@
  * search use it. It applies a schedule's knobs to the cluster, the workload and the expected
  * result.
  *
- * A schedule is one simulated run of the job. Its knobs are the settings in which it differs from the default, such as
- * one slot per replica. The expected result comes from the oracle, a sequential run, and the memo caches task results.
+ * A schedule is one simulated run of the job. Its knobs are the settings in which it differs from
+ * the default, such as one slot per replica. The expected result comes from the oracle, a
+ * sequential run, and the memo caches task results.
  */
 import { jobId, type JobSpec, type Microseconds, type Timing } from '@lisping/protocol';
 import {

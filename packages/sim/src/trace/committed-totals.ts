@@ -17,7 +17,9 @@ type Commit<Kind> = Extract<JournalEntry, { readonly kind: Kind }>;
 
 export class CommitCollector implements Observer {
   private readonly job: JobId;
-  /** The latest commit of each task. A map commits again if a rerun has produced different output. */
+  /**
+   * The latest commit of each task. A map commits again if a rerun has produced different output.
+   */
   private readonly maps = new Map<number, Commit<'map-committed'>>();
   private readonly parts = new Map<number, Commit<'part-committed'>>();
 

@@ -2,7 +2,8 @@
  * Records the injection points of a schedule: its journal writes, its store operations and all
  * messages except the periodic ones.
  *
- * The fault generator times faults by these events, for example to crash the primary during a particular write.
+ * The fault generator times faults by these events, for example to crash the primary during a
+ * particular write.
  */
 import {
   attemptName,

@@ -264,7 +264,8 @@ export class Timeline implements Observer {
     const failed = checks.filter(({ ok }) => !ok);
     const details = failed.map(({ detail }) => detail ?? '');
     const subjects = subjectsIn([...details, this.jobError].join(' ').toLowerCase());
-    // A part differs because of its reduce or of a map, and only a map that was retried can differ from the reference run.
+    // A part differs because of its reduce or of a map, and only a map that was retried can differ
+    // from the reference run.
     const hasWrongOutput = failed.some(({ name }) => name === 'output-equals-oracle');
     const suspects = new Set(
       hasWrongOutput ? this.entries.filter((each) => each.isRetriedMap) : [],

@@ -63,9 +63,14 @@ const NO_COUNTERS: TaskCounters = {};
 const FEED_BYTES = 65_536;
 /** The task timeout never shrinks below this. */
 const MIN_TIMEOUT_MS = 200;
-/** A `source` or a job's own format can yield records forever, so only this many count as progress. */
+/**
+ * A `source` or a job's own format can yield records forever, so only this many count as progress.
+ */
 const RECORD_STEPS_MAX = 1_000_000;
-/** The further records that count as progress for each byte of input. It leaves room for compression. */
+/**
+ * The further records that count as progress for each byte of input. It leaves room for
+ * compression.
+ */
 const RECORD_STEPS_PER_BYTE = 1_000;
 
 /** Whether the job's only input is its `source`, so that it has no files. */
@@ -74,9 +79,9 @@ export function readsOnlySource({ source, mappers }: AnyJob): boolean {
 }
 
 /**
- * Returns one split per map task, in task order. The split of a compressed file covers its decompressed bytes. It uses
- * the driver's `planned` splits if there are any. Otherwise, as for the inputs that shrinking tries, it plans the
- * splits.
+ * Returns one split per map task, in task order. The split of a compressed file covers its
+ * decompressed bytes. It uses the driver's `planned` splits if there are any. Otherwise, as for the
+ * inputs that shrinking tries, it plans the splits.
  */
 export function splitsOf(
   job: AnyJob,
@@ -131,7 +136,10 @@ function plannedSplits(
   }));
 }
 
-/** Adds the splits to a job. `{ ...spec, splits }` would give every plan its own hidden class in V8 (ADR 27). */
+/**
+ * Adds the splits to a job. `{ ...spec, splits }` would give every plan its own hidden class in V8
+ * (ADR 27).
+ */
 export function planOf(spec: JobSpec, splits: readonly PlannedSplit[]): JobPlan {
   return Object.assign({}, spec, { splits });
 }
@@ -286,9 +294,11 @@ export class JobWorkload {
   }
 
   /**
-   * Runs an attempt under the watchdog, and blocks its side effects. `where` returns its current record or key.
+   * Runs an attempt under the watchdog, and blocks its side effects. `where` returns its current
+   * record or key.
    *
-   * @throws `LISPING_E_TASK_STUCK`, and `LISPING_E_SIDE_EFFECT` even if the job has caught the blocked call.
+   * @throws `LISPING_E_TASK_STUCK`, and `LISPING_E_SIDE_EFFECT` even if the job has caught the
+   * blocked call.
    */
   private runGuarded<T>(where: () => RecordRef | undefined, prepare: (step: Step) => () => T): T {
     let blocked: LispingError | undefined;

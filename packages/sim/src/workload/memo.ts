@@ -250,7 +250,10 @@ export class MemoizingExecutor implements WorkloadPort {
     return result;
   }
 
-  /** Whether a memoized result may stand in for the task's `run`-th execution in this schedule, counted from 1. */
+  /**
+   * Whether a memoized result may stand in for the task's `run`-th execution in this schedule,
+   * counted from 1.
+   */
   private canReuse(run: number, error: LispingError | null): boolean {
     if (!this.memo.enabled) return false;
     // Never wait for the same timeout twice.

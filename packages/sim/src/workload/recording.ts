@@ -41,7 +41,9 @@ export class RecordingWorkload implements WorkloadPort {
     return result;
   }
 
-  /** Returns the error of an attempt whose side effect was blocked, even if a retry has succeeded. */
+  /**
+   * Returns the error of an attempt whose side effect was blocked, even if a retry has succeeded.
+   */
   findSideEffect(): LispingError | null {
     const errors = [...this.maps, ...this.reduces].map(({ error }) => error);
     return errors.find((error) => error?.code === 'LISPING_E_SIDE_EFFECT') ?? null;

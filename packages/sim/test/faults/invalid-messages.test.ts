@@ -99,7 +99,10 @@ function runnerOf(cluster: string): (tamper: (fields: Field[]) => void) => void 
   };
 }
 
-/** A simulated host asserts that the nodes and tasks in an effect exist. A live host reports an error. */
+/**
+ * A simulated host asserts that the nodes and tasks in an effect exist. A live host reports an
+ * error.
+ */
 function isFromSimulatedHost(error: unknown): boolean {
   const frames = error instanceof Error ? (error.stack ?? '').split('\n').slice(1) : [];
   const origin = frames.find((frame) => !frame.includes('/errors/')) ?? '';
@@ -129,7 +132,9 @@ test.each(['default', 'map-only'])('no state machine throws in a %s job', (clust
   );
   const paths = [...seen.keys()];
 
-  /** Runs the job, and replaces about ten occurrences of each target, each time with another value. */
+  /**
+   * Runs the job, and replaces about ten occurrences of each target, each time with another value.
+   */
   function corrupt(targets: readonly string[], offset: number): void {
     const occurrences = new Map(targets.map((path) => [path, offset]));
     run((fields) => {

@@ -1,4 +1,5 @@
-// Each message draws its latency from its own key, so a fault does not shift the draws of the others.
+// Each message draws its latency from its own key, so a fault does not shift the draws of the
+// others.
 import type { Message, Microseconds, NodeId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';

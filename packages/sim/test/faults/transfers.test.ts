@@ -1,4 +1,5 @@
-// Control messages have their encoded size only with the codec, and a fault can cut a long transfer of data.
+// Control messages have their encoded size only with the codec, and a fault can cut a long transfer
+// of data.
 import {
   encodeMessage,
   type Effect,

@@ -73,7 +73,8 @@ describe('task failures', () => {
     },
   );
 
-  // The replica crashed while the fourth failure was being journaled, and the task ran a fifth time.
+  // The replica crashed while the fourth failure was being journaled, and the task ran a fifth
+  // time.
   test('a retry waits for the failure to be journaled, even if the replica crashes', () => {
     const run = runSchedule('failing record', {
       seed: 'failing',

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { referenceOptions, runSchedule } from '../support/run-schedule.ts';
 
-// The late heartbeat still listed the attempt. The primary forced a resync and lost its assignments.
+// The late heartbeat still listed the attempt. The primary forced a resync and lost its
+// assignments.
 test('a report that overtakes a heartbeat costs no attempt', () => {
   const { tasks } = runSchedule(referenceOptions(), {
     seed: '12c4817525373a17',

@@ -117,7 +117,8 @@ test('an idle primary steps down when it has a successor', () => {
   expect(statuses).toEqual(['succeeded']);
 });
 
-// After a pause, store operations wait for a fencing check, which only a journal write used to start.
+// After a pause, store operations wait for a fencing check, which only a journal write used to
+// start.
 test('a primary with nothing to journal resumes its store operations after a pause', () => {
   const { statuses, finishedAt } = runSchedule('more replicas than work', {
     seed: 'fe088a9cb25d80bc',
@@ -171,8 +172,8 @@ test.each([
   expect(finishedAt).toBeLessThan(120_000_000);
 });
 
-// The replica was lost and registered again in a loop. Each return cancelled the re-runs of its maps,
-// and each loss started them again and preempted the reduces.
+// The replica was lost and registered again in a loop. Each return cancelled the re-runs of its
+// maps, and each loss started them again and preempted the reduces.
 test('a job finishes while a replica with map outputs keeps losing its lease', () => {
   const until = 300_000_000;
   const target = 'replica-0<->primary';

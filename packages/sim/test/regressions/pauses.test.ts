@@ -24,7 +24,8 @@ test.each([jump(14_000_000), pause(14_000_000)])(
   },
 );
 
-// The attempts that ran during the jump raised the mean duration, so no attempt counted as a straggler.
+// The attempts that ran during the jump raised the mean duration, so no attempt counted as a
+// straggler.
 test('a straggler gets a speculative attempt after a clock jump', () => {
   const slow: Fault = {
     at: 5_000_000,

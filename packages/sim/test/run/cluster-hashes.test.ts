@@ -1,6 +1,7 @@
 // Runs a few schedules of the swarm on each small cluster. They must pass every check, and give the
-// recorded trace hashes, which change with any change of the protocol's behavior in these schedules.
-// After an intended change, record them again and say in the commit message why they changed:
+// recorded trace hashes, which change with any change of the protocol's behavior in these
+// schedules. After an intended change, record them again and say in the commit message why they
+// changed:
 //
 //   REWRITE=1 npx vitest run packages/sim/test/run/cluster-hashes.test.ts
 import { readFileSync, writeFileSync } from 'node:fs';

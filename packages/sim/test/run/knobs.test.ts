@@ -120,7 +120,8 @@ test('with two jobs, a cancel fault affects only the one that it names', () => {
     const { ends, result } = observed({ secondJob: 3_000_000 }, [cancel]);
     expect(result.verdict).toBe('passed');
     const statuses = new Map(ends);
-    const names = ['word-count', 'word-count-again'] as JobId[]; // The ids that the simulator assigns.
+    // The ids that the simulator assigns.
+    const names = ['word-count', 'word-count-again'] as JobId[];
     expect(names.map((name) => statuses.get(name))).toEqual(
       jobIndex === 0 ? ['cancelled', 'succeeded'] : ['succeeded', 'cancelled'],
     );

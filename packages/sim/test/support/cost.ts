@@ -1,7 +1,7 @@
 /**
  * Measures what a run cost. Checkers accept any correct scheduler, so a scheduler that only wastes
- * time or work passes them all. `cost.long.test.ts` catches it by comparing these totals with recorded
- * budgets. The observer counts outcomes and never asks why the scheduler made a decision.
+ * time or work passes them all. `cost.long.test.ts` catches it by comparing these totals with
+ * recorded budgets. The observer counts outcomes and never asks why the scheduler made a decision.
  */
 import {
   attemptName,

@@ -1,4 +1,5 @@
-// Runs one fixed schedule and records what happened in it, so that a test can assert on it directly.
+// Runs one fixed schedule and records what happened in it, so that a test can assert on it
+// directly.
 import type {
   AttemptId,
   Effect,

@@ -1,5 +1,5 @@
-// Authorizes the requests to a REST catalog: with a bearer token, with OAuth's client credentials, or with AWS
-// Signature Version 4. No error here may quote a secret.
+// Authorizes the requests to a REST catalog: with a bearer token, with OAuth's client credentials,
+// or with AWS Signature Version 4. No error here may quote a secret.
 import { LispingError } from '@lisping/core';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -18,18 +18,25 @@ export interface Authorization {
   readonly secrets: readonly string[];
   /** Returns the headers with which to send a request. */
   headersFor(request: CatalogRequest): Promise<CatalogRequest['headers']>;
-  /** Forgets a token that the catalog has rejected. Returns true if another attempt would have a new one. */
+  /**
+   * Forgets a token that the catalog has rejected. Returns true if another attempt would have a new
+   * one.
+   */
   renew(): boolean;
 }
 
 /** Captures the service and the region of a catalog that AWS runs. */
 const AWS_HOST = /^(glue|s3tables)\.([\w-]+)\.amazonaws\.com$/;
-/** Matches a token that is safe in a header. We test this first, since Node's own error would quote the token. */
+/**
+ * Matches a token that is safe in a header. We test this first, since Node's own error would quote
+ * the token.
+ */
 const HEADER_VALUE = /^[!-~]+$/;
 
 /**
- * Chooses how to authorize requests. It takes the first that applies: a fixed token, OAuth's client credentials, a
- * signature if AWS runs the catalog, or nothing. `fetchToken` posts a form to OAuth's endpoint, and returns the token.
+ * Chooses how to authorize requests. It takes the first that applies: a fixed token, OAuth's client
+ * credentials, a signature if AWS runs the catalog, or nothing. `fetchToken` posts a form to
+ * OAuth's endpoint, and returns the token.
  */
 export function authorizationFor(
   catalog: URL,
@@ -85,7 +92,8 @@ function withClientCredentials(
     client_secret: secret,
     scope,
   });
-  // An error reply may quote the secret as the form has encoded it, so that spelling is redacted too.
+  // An error reply may quote the secret as the form has encoded it, so that spelling is redacted
+  // too.
   const secrets = [secret, new URLSearchParams({ '': secret }).toString().slice('='.length)];
   let token: string | undefined;
   return {

@@ -7,7 +7,9 @@ import { CommitRefusedError } from '../errors.ts';
 import { createLocationCheck, type ClientSettings } from '../metadata/trust.ts';
 import type { RestClient } from './rest-client.ts';
 
-/** An atomic change to a table. The catalog applies the `updates` only if all `requirements` hold. */
+/**
+ * An atomic change to a table. The catalog applies the `updates` only if all `requirements` hold.
+ */
 export interface CommitRequest {
   readonly requirements: readonly object[];
   readonly updates: readonly object[];
@@ -17,9 +19,15 @@ export interface CommitRequest {
 export interface CatalogTable {
   /** Such as `table://shop.sales`. */
   readonly name: string;
-  /** Returns the table's current metadata as `parseExactJson` gives it, or null if there is no such table. */
+  /**
+   * Returns the table's current metadata as `parseExactJson` gives it, or null if there is no such
+   * table.
+   */
   load(): Promise<object | null>;
-  /** Creates the table, unless it exists. `definition` has its schema, its partition spec and its properties. */
+  /**
+   * Creates the table, unless it exists. `definition` has its schema, its partition spec and its
+   * properties.
+   */
   create(definition: object): Promise<void>;
   /**
    * Returns `conflict` if a requirement does not hold.
@@ -31,10 +39,16 @@ export interface CatalogTable {
 
 const NOT_FOUND = 404;
 const CONFLICT = 409;
-/** The statuses after which a commit has certainly not happened. After another, such as 500, it may have. */
+/**
+ * The statuses after which a commit has certainly not happened. After another, such as 500, it may
+ * have.
+ */
 const REFUSALS = [400, 401, 403, NOT_FOUND, 422];
 
-/** The part of the catalog's reply about a table that we keep. Its `config` is dropped, as it may hold credentials. */
+/**
+ * The part of the catalog's reply about a table that we keep. Its `config` is dropped, as it may
+ * hold credentials.
+ */
 const LoadedTable = v.object({
   metadata: v.custom<object>((value) => typeof value === 'object' && value !== null),
 });

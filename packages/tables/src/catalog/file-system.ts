@@ -1,6 +1,7 @@
-// Presents a catalog as a read-only file system, in which `table://NAME` is a file with the table's current metadata.
-// A thread that resolves inputs can then reach the catalog as it reaches S3, through the main thread, and never holds
-// its secrets. A Hive metastore has no such files, and is reached through `openMetastore`.
+// Presents a catalog as a read-only file system, in which `table://NAME` is a file with the table's
+// current metadata. A thread that resolves inputs can then reach the catalog as it reaches S3,
+// through the main thread, and never holds its secrets. A Hive metastore has no such files, and is
+// reached through `openMetastore`.
 import { createHash } from 'node:crypto';
 import { LispingError, withOverrides } from '@lisping/core';
 import { inputChangedError, TABLE_SCHEME, type FileSystem, type Metastore } from '@lisping/io';
@@ -30,7 +31,8 @@ const NO_DIRECTORIES = {
 };
 
 /**
- * Returns the file system of `table://`, for the Hive metastore or the Iceberg REST catalog that the variables configure.
+ * Returns the file system of `table://`, for the Hive metastore or the Iceberg REST catalog that
+ * the variables configure.
  *
  * @throws `LISPING_E_CONFIG` if they configure neither.
  */
@@ -64,7 +66,10 @@ function withLocationCheck(metastore: Metastore, checkLocation: LocationCheck): 
 
 function restFileSystem(settings: ClientSettings): FileSystem {
   const client = new RestClient(settings.environment);
-  /** The metadata that `status` has fetched, by its hash. `read` serves these bytes without another request. */
+  /**
+   * The metadata that `status` has fetched, by its hash. `read` serves these bytes without another
+   * request.
+   */
   const contents = new Map<string, Buffer>();
   return {
     ...NO_DIRECTORIES,

@@ -61,7 +61,10 @@ export class RestClient {
     this.#authorization = authorizationFor(url, environment, (form) => this.#fetchToken(form));
   }
 
-  /** Returns the path of a namespace below `/v1/`. The catalog's configuration decides how it is spelled. */
+  /**
+   * Returns the path of a namespace below `/v1/`. The catalog's configuration decides how it is
+   * spelled.
+   */
   async namespacePath(names: readonly string[]): Promise<string> {
     const warehouse = this.#environment['LISPING_CATALOG_WAREHOUSE'];
     const query = warehouse ? `?warehouse=${encodeURIComponent(warehouse)}` : '';
@@ -73,7 +76,8 @@ export class RestClient {
   }
 
   /**
-   * Gets a path below `/v1/`, or posts `body` to it. A POST is repeated only if the catalog has rejected its token.
+   * Gets a path below `/v1/`, or posts `body` to it. A POST is repeated only if the catalog has
+   * rejected its token.
    *
    * @throws `LISPING_E_NETWORK` if there is no reply.
    */
@@ -105,7 +109,9 @@ export class RestClient {
     );
   }
 
-  /** Converts an unsuccessful reply to an error, with secrets removed from the catalog's message. */
+  /**
+   * Converts an unsuccessful reply to an error, with secrets removed from the catalog's message.
+   */
   errorOf(reply: Reply): LispingError {
     const json = tryParseExactJson(reply.text);
     const message = shorten(
@@ -199,7 +205,10 @@ function createExchange(transport: Transport): Exchange {
   };
 }
 
-/** Parses the URL in an environment variable. Its error does not quote the value, which may hold a password. */
+/**
+ * Parses the URL in an environment variable. Its error does not quote the value, which may hold a
+ * password.
+ */
 function parseUrl(environment: Variables, variable: string, furtherHint = ''): URL {
   const text = environment[variable]?.trim() ?? '';
   if (/^https?:\/\/[^@?#]+$/i.test(text) && URL.canParse(text)) return new URL(text);

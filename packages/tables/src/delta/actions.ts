@@ -1,5 +1,5 @@
-// The actions in the log of a Delta Lake table, as PROTOCOL.md in delta-io/delta defines them. A commit is JSON Lines,
-// and a checkpoint is Parquet with the same fields.
+// The actions in the log of a Delta Lake table, as PROTOCOL.md in delta-io/delta defines them. A
+// commit is JSON Lines, and a checkpoint is Parquet with the same fields.
 import { parquet } from '@lisping/formats';
 import * as v from 'valibot';
 import { MetadataBudget } from '../metadata/budget.ts';
@@ -9,9 +9,15 @@ import { Count, Long, mapOf, parseJsonAs, validate, type Schema } from '../metad
 type Optional<T> = T | null | undefined;
 type TextMap = ReadonlyMap<string, string | null>;
 
-/** Says where a deletion vector is stored: a bitmap of the rows of one data file that count as deleted. */
+/**
+ * Says where a deletion vector is stored: a bitmap of the rows of one data file that count as
+ * deleted.
+ */
 export interface VectorDescriptor {
-  /** `i` is inline, `u` is a file with a UUID in the table's directory, and `p` is a file at an absolute path. */
+  /**
+   * `i` is inline, `u` is a file with a UUID in the table's directory, and `p` is a file at an
+   * absolute path.
+   */
   readonly storageType: 'i' | 'u' | 'p';
   readonly pathOrInlineDv: string;
   readonly offset?: Optional<number>;
@@ -30,8 +36,8 @@ export interface FileAction {
 }
 
 /**
- * Removes a file from the table, but not from storage. Later checkpoints keep the action as a "tombstone", which tells
- * a vacuum when the file was last current.
+ * Removes a file from the table, but not from storage. Later checkpoints keep the action as a
+ * "tombstone", which tells a vacuum when the file was last current.
  */
 export interface RemoveAction extends FileAction {
   readonly deletionTimestamp: number;
@@ -40,7 +46,10 @@ export interface RemoveAction extends FileAction {
   readonly partitionValues: TextMap;
 }
 
-/** A marker with which a writer avoids committing twice, such as a stream's last batch or an `--append NAME`. */
+/**
+ * A marker with which a writer avoids committing twice, such as a stream's last batch or an
+ * `--append NAME`.
+ */
 export interface Transaction {
   readonly appId: string;
   readonly version: bigint;
@@ -56,7 +65,10 @@ export interface DomainMetadata {
 
 export interface AddAction extends FileAction {
   readonly size: number;
-  /** The file's partition values, by each column's physical name, which differs from its name under column mapping. */
+  /**
+   * The file's partition values, by each column's physical name, which differs from its name under
+   * column mapping.
+   */
   readonly partitionValues: TextMap;
   /** The statistics, as JSON. */
   readonly stats?: Optional<string>;
@@ -82,7 +94,10 @@ export interface Metadata {
   readonly configuration: TextMap;
 }
 
-/** Metadata as the log has it. The schema may be absent, since Delta Live Tables sets it in a later commit. */
+/**
+ * Metadata as the log has it. The schema may be absent, since Delta Live Tables sets it in a later
+ * commit.
+ */
 export interface MetadataAction extends Omit<Metadata, 'schemaString'> {
   readonly schemaString?: Optional<string>;
 }
@@ -99,7 +114,10 @@ export interface Action {
   readonly txn?: Optional<Transaction>;
   /** Names a file with more actions of a checkpoint. */
   readonly sidecar?: Optional<{ readonly path: string }>;
-  /** A description of the commit, such as its time and its writer. The protocol allows any JSON here. */
+  /**
+   * A description of the commit, such as its time and its writer. The protocol allows any JSON
+   * here.
+   */
   readonly commitInfo?: unknown;
 }
 
@@ -183,7 +201,10 @@ const CHECKPOINT_COLUMNS = [
   'sidecar',
 ];
 
-/** Reads a commit, or a file of a checkpoint. @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_INPUT_MISSING`. */
+/**
+ * Reads a commit, or a file of a checkpoint. @throws `LISPING_E_TABLE_FORMAT` or
+ * `LISPING_E_INPUT_MISSING`.
+ */
 export async function readActions(
   files: ReadableFiles,
   location: string,

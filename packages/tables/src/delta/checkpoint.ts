@@ -1,8 +1,9 @@
-// Writes the checkpoints of a Delta Lake table. A checkpoint is a Parquet file with the table's whole state at one
-// version. With a checkpoint of version 10, a reader of version 12 reads that file and the commits 11 and 12.
+// Writes the checkpoints of a Delta Lake table. A checkpoint is a Parquet file with the table's
+// whole state at one version. With a checkpoint of version 10, a reader of version 12 reads that
+// file and the commits 11 and 12.
 //
-// Other tools delete the commits that a checkpoint covers. So the checkpoint must also keep the state that only those
-// tools use, such as the progress of a stream.
+// Other tools delete the commits that a checkpoint covers. So the checkpoint must also keep the
+// state that only those tools use, such as the progress of a stream.
 import { createWarning, errorMessage, type Warning } from '@lisping/core';
 import { mapOf, nullable, parquet, type Schema } from '@lisping/formats';
 import { contentOf, type FileSystem } from '@lisping/io';
@@ -30,7 +31,8 @@ const FILE: Schema = {
 };
 
 /**
- * The fields of each action, from "Checkpoint Schema" in PROTOCOL.md. A row has one action, and null for the others.
+ * The fields of each action, from "Checkpoint Schema" in PROTOCOL.md. A row has one action, and
+ * null for the others.
  */
 const ACTIONS: Readonly<Record<string, Schema>> = {
   txn: { appId: 'string?', version: 'bigint?', lastUpdated: 'bigint?' },
@@ -58,7 +60,10 @@ const ACTIONS: Readonly<Record<string, Schema>> = {
 /** The structs whose fields an action may omit, by the name of the member that holds them. */
 const STRUCTS: Readonly<Record<string, Schema>> = { ...ACTIONS, deletionVector: VECTOR };
 
-/** Checkpoints `version`, which has just been committed on top of `previous`, if enough commits have accumulated. */
+/**
+ * Checkpoints `version`, which has just been committed on top of `previous`, if enough commits have
+ * accumulated.
+ */
 export async function writeCheckpointIfDue(
   files: FileSystem,
   previous: Snapshot,
@@ -74,7 +79,8 @@ export async function writeCheckpointIfDue(
       `Version ${version} of ${root} is committed, but has no checkpoint: ${reason}`,
     ),
   ];
-  // With this setting, checkpoints have statistics only as structs. Lisping does not read those, and would lose them.
+  // With this setting, checkpoints have statistics only as structs. Lisping does not read those,
+  // and would lose them.
   if (metadata.configuration.get('delta.checkpoint.writeStatsAsJson')?.toLowerCase() === 'false')
     return warn('the table sets delta.checkpoint.writeStatsAsJson to false');
   try {
@@ -88,13 +94,17 @@ export async function writeCheckpointIfDue(
 async function writeCheckpoint(files: FileSystem, snapshot: Snapshot): Promise<void> {
   const { root, version } = snapshot;
   const actions = actionsOf(snapshot);
-  // Never overwrite a checkpoint: another writer may have made one of this version, and a reader may be using it.
+  // Never overwrite a checkpoint: another writer may have made one of this version, and a reader
+  // may be using it.
   if (!(await files.createExclusive(checkpointLocation(root, version), encode(actions)))) return;
   const pointer = JSON.stringify({ version, size: actions.length });
   await files.create(`${logDirectoryOf(root)}/_last_checkpoint`, contentOf(pointer));
 }
 
-/** Returns the rows of a checkpoint. It records a removed file only until the table's retention has passed. */
+/**
+ * Returns the rows of a checkpoint. It records a removed file only until the table's retention has
+ * passed.
+ */
 function actionsOf(snapshot: Snapshot): Action[] {
   const { protocol, metadata, transactions, domains, files, tombstones } = snapshot;
   const cutoff = Date.now() - retentionMsOf(snapshot);
@@ -118,7 +128,10 @@ function encode(actions: readonly Action[]): Buffer {
   return Buffer.concat([...pieces, file.footer?.()].filter((piece) => piece instanceof Uint8Array));
 }
 
-/** Gives a value the form that Parquet takes: a Map becomes pairs, and each of `fields` that it omits becomes null. */
+/**
+ * Gives a value the form that Parquet takes: a Map becomes pairs, and each of `fields` that it
+ * omits becomes null.
+ */
 function toStored(value: unknown, fields: Schema | undefined): unknown {
   if (value instanceof Map) return [...value];
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value ?? null;

@@ -1,5 +1,6 @@
-// Commits to a Delta Lake table, by creating the next file of its log. If two writers have both read version 4, both
-// try to create `_delta_log/00000000000000000005.json`. The create is exclusive, so only one of them succeeds.
+// Commits to a Delta Lake table, by creating the next file of its log. If two writers have both
+// read version 4, both try to create `_delta_log/00000000000000000005.json`. The create is
+// exclusive, so only one of them succeeds.
 import type { FileSystem } from '@lisping/io';
 import * as v from 'valibot';
 import { stringifyExactJson } from '../metadata/json.ts';
@@ -49,8 +50,8 @@ export function prepareCommit(
       } catch (error) {
         if ((await files.status(location)) === null) throw error;
       }
-      // The file exists, but it may be our own: a request can succeed although its response is lost. The run id in the
-      // file tells which writer has created it.
+      // The file exists, but it may be our own: a request can succeed although its response is
+      // lost. The run id in the file tells which writer has created it.
       const OwnInfo = v.object({ txnId: v.literal(runId) });
       const found = await readActions(files, location);
       return found.some((action) => v.is(OwnInfo, action.commitInfo)) ? String(version) : null;
@@ -60,8 +61,8 @@ export function prepareCommit(
 }
 
 /**
- * Returns the action that removes a file. The log identifies a file by its path and its deletion vector together, so
- * the action must repeat the vector, or it would remove nothing.
+ * Returns the action that removes a file. The log identifies a file by its path and its deletion
+ * vector together, so the action must repeat the vector, or it would remove nothing.
  */
 export function removeAction(
   { path, size, partitionValues, deletionVector }: AddAction,
@@ -82,14 +83,18 @@ export function removeAction(
 }
 
 /**
- * Returns the `txn` action that marks the NAME of an `--append NAME` as taken, so that a repeated run is skipped. Its
- * `version` holds the digest of the input, or 0, since a checkpoint keeps no other field for the writer.
+ * Returns the `txn` action that marks the NAME of an `--append NAME` as taken, so that a repeated
+ * run is skipped. Its `version` holds the digest of the input, or 0, since a checkpoint keeps no
+ * other field for the writer.
  */
 export function takeAppendName(name: string, inputDigest: number | null): Action {
   return transactionAction(name, BigInt(inputDigest ?? 0));
 }
 
-/** Returns the action with which a restore frees a name. The log cannot delete a `txn`, so version -1 stands for "free". */
+/**
+ * Returns the action with which a restore frees a name. The log cannot delete a `txn`, so version
+ * -1 stands for "free".
+ */
 export function freeAppendName(name: string): Action {
   return transactionAction(name, -1n);
 }

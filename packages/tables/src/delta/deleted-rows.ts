@@ -1,5 +1,6 @@
-// Finds and reads the deletion vector of a data file in a Delta Lake table: a bitmap of the rows that count as deleted.
-// The vector is either inline in the log, as Z85 text, or in a file that may hold several vectors.
+// Finds and reads the deletion vector of a data file in a Delta Lake table: a bitmap of the rows
+// that count as deleted. The vector is either inline in the log, as Z85 text, or in a file that may
+// hold several vectors.
 import { corruptError } from '../errors.ts';
 import { decodeDeletionVector, FRAME_BYTES, unframe } from '../metadata/deletion-vector.ts';
 import { readBytes, type ReadableFiles } from '../metadata/files.ts';
@@ -12,7 +13,9 @@ const UUID_CHARACTERS = 20;
 /** The offset of the first vector in a file, after one byte with the version of the format. */
 const FIRST_OFFSET = 1;
 
-/** Returns the positions of the deleted rows, in the run-length encoding of `DeletedRowsEncoder`. */
+/**
+ * Returns the positions of the deleted rows, in the run-length encoding of `DeletedRowsEncoder`.
+ */
 export async function readDeletedRows(
   files: ReadableFiles,
   root: string,
@@ -39,7 +42,10 @@ export function locateVector(
   return storageType === 'p' ? resolvePath(root, text) : locateByUuid(root, text);
 }
 
-/** Returns the location of a vector's file. `text` is an optional subdirectory, followed by a UUID in Z85. */
+/**
+ * Returns the location of a vector's file. `text` is an optional subdirectory, followed by a UUID
+ * in Z85.
+ */
 function locateByUuid(root: string, text: string): string {
   const hex = decodeZ85(text.slice(-UUID_CHARACTERS), root).toString('hex');
   const uuid = hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');

@@ -7,8 +7,9 @@ import { parseSchema } from './schema.ts';
 
 const WRITER_VERSION_MAX = 7;
 /**
- * The writer features that a table's protocol may list. Some ask nothing of a writer that only adds and removes whole
- * files. The others, such as `checkConstraints`, matter only if the table uses them, which `assertWritable` checks.
+ * The writer features that a table's protocol may list. Some ask nothing of a writer that only adds
+ * and removes whole files. The others, such as `checkConstraints`, matter only if the table uses
+ * them, which `assertWritable` checks.
  */
 const WRITER_FEATURES = [
   'allowColumnDefaults',
@@ -26,7 +27,9 @@ const WRITER_FEATURES = [
   'v2Checkpoint',
   'vacuumProtocolCheck',
 ];
-/** The keys in the metadata of a field that set a rule for its values, with the name of that rule. */
+/**
+ * The keys in the metadata of a field that set a rule for its values, with the name of that rule.
+ */
 const RULES_OF_FIELDS: ReadonlyMap<string, string> = new Map([
   ['delta.invariants', 'a constraint on a column'],
   ['delta.generationExpression', 'a generated column'],
@@ -35,7 +38,10 @@ const RULES_OF_FIELDS: ReadonlyMap<string, string> = new Map([
   ['__CHAR_VARCHAR_TYPE_STRING', 'a constraint on the length of a column'],
 ]);
 
-/** @throws `LISPING_E_TABLE_FORMAT` if the protocol asks something of writers that Lisping does not know. */
+/**
+ * @throws `LISPING_E_TABLE_FORMAT` if the protocol asks something of writers that Lisping does not
+ * know.
+ */
 export function assertKnownProtocol({ root, protocol }: Snapshot): void {
   const { minWriterVersion: version, writerFeatures: features } = protocol;
   if (version > WRITER_VERSION_MAX)

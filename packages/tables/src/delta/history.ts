@@ -32,7 +32,10 @@ const SEARCHED_COMMITS = 16;
 
 export interface Commit extends Pick<TableVersion, 'program' | 'mode'> {
   readonly version: number;
-  /** In milliseconds since 1970. Writers have their own clocks, so a later commit may have an earlier time. */
+  /**
+   * In milliseconds since 1970. Writers have their own clocks, so a later commit may have an
+   * earlier time.
+   */
   readonly time: number;
   readonly runId: string | null;
   /** True for a restore by any tool. */
@@ -76,9 +79,9 @@ export function readCommits(
 }
 
 /**
- * Reads the earliest version from which the log is complete, if old commits have been deleted. If the commits 0 to 14
- * are gone, and 10, 20 and 30 have checkpoints, that is version 20. Returns null if no commit is missing, or if no
- * checkpoint covers the missing ones.
+ * Reads the earliest version from which the log is complete, if old commits have been deleted. If
+ * the commits 0 to 14 are gone, and 10, 20 and 30 have checkpoints, that is version 20. Returns
+ * null if no commit is missing, or if no checkpoint covers the missing ones.
  */
 export async function readBase(
   files: ReadableFiles,
@@ -133,13 +136,15 @@ export class DeltaHistory implements TableHistory {
     const commits = await requestAll(locations, (location) => readActions(this.#files, location));
     const added = new Map<string, AddAction>();
     for (const [at, actions] of commits.entries()) {
-      // Actions without `dataChange` come from a compaction, and are ignored. A compacted file may mix rows from before
-      // `since` with later ones, so we read the files that the appends originally added.
+      // Actions without `dataChange` come from a compaction, and are ignored. A compacted file may
+      // mix rows from before `since` with later ones, so we read the files that the appends
+      // originally added.
       if (actions.some(({ remove }) => remove?.dataChange))
         throw notAppendedError(root, since, `version ${first + 1 + at} removes or changes rows`);
       for (const { add } of actions) if (add?.dataChange) added.set(fileKeyOf(root, add), add);
     }
-    // A commit may add a file that the table already had, for example to update its statistics. Its rows are not new.
+    // A commit may add a file that the table already had, for example to update its statistics. Its
+    // rows are not new.
     for (const old of await filesIfReadable(this.#files, root, first))
       added.delete(fileKeyOf(root, old));
     return { ...deltaTable(this.#files, { ...last, files: [...added.values()] }), since };
@@ -160,8 +165,9 @@ export class DeltaHistory implements TableHistory {
   }
 
   /**
-   * A restore need not name the version that it restores, so that version is found by its files. Say 5 restores 2. Going
-   * back over 5, 4 and 3, each file that one of them adds is removed by another, and so those three cancel out.
+   * A restore need not name the version that it restores, so that version is found by its files.
+   * Say 5 restores 2. Going back over 5, 4 and 3, each file that one of them adds is removed by
+   * another, and so those three cancel out.
    */
   async isUndone(version: string): Promise<boolean> {
     const { commits, newest } = await listLog(this.#files, this.#root);

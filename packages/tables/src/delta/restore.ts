@@ -1,6 +1,7 @@
-// Restores an old version of a Delta Lake table, with a new commit. If the old version has the files A and B, and the
-// current one has B and C, the commit adds A and removes C. It also resets the names that `--append NAME` has recorded,
-// so that an append which the restore undoes can run again.
+// Restores an old version of a Delta Lake table, with a new commit. If the old version has the
+// files A and B, and the current one has B and C, the commit adds A and removes C. It also resets
+// the names that `--append NAME` has recorded, so that an append which the restore undoes can run
+// again.
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { FileSystem } from '@lisping/io';

@@ -1,10 +1,12 @@
-// Finds the files that the recent versions of a Delta Lake table need, so that a vacuum does not delete them.
+// Finds the files that the recent versions of a Delta Lake table need, so that a vacuum does not
+// delete them.
 //
-// Say the retention is 7 days, and the versions 4, 5 and 6 are 20, 2 and 1 days old. Version 4 was current until two
-// days ago, so all three are retained. Each of their files is either current, or was removed by commit 5 or 6.
+// Say the retention is 7 days, and the versions 4, 5 and 6 are 20, 2 and 1 days old. Version 4 was
+// current until two days ago, so all three are retained. Each of their files is either current, or
+// was removed by commit 5 or 6.
 //
-// We find the removed files by reading those commits. A checkpoint also lists removed files, as "tombstones", but only
-// for the table's own retention, and the user may ask for a longer one.
+// We find the removed files by reading those commits. A checkpoint also lists removed files, as
+// "tombstones", but only for the table's own retention, and the user may ask for a longer one.
 import { requestAll } from '@lisping/io';
 import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
@@ -71,8 +73,8 @@ async function planExpiry(
   const { root } = current;
   const log = await listWholeLog(files, root);
   const commits = await readCommits(files, root, log.commits);
-  // Each writer stamps its commit with its own clock, so times may go backward. To be safe, all commits after the first
-  // recent one count as recent.
+  // Each writer stamps its commit with its own clock, so times may go backward. To be safe, all
+  // commits after the first recent one count as recent.
   const loaded = commits.filter(({ version }) => version <= current.version);
   const firstRecent = (await readLatestTimes(files, root, loaded)).findIndex(
     (time) => time >= cutoff,
@@ -83,8 +85,8 @@ async function planExpiry(
   const known = new Set([...log.commits, ...log.checkpoints.map(({ version }) => version)]);
   const versions = [...known].filter((version) => version >= oldestRetained).sort((a, b) => b - a);
 
-  // Other tools delete old commits. The files that such a commit has removed are known only from a checkpoint's
-  // tombstones, and from the last version before the gap.
+  // Other tools delete old commits. The files that such a commit has removed are known only from a
+  // checkpoint's tombstones, and from the last version before the gap.
   const tombstones = (await readBase(files, root, log))?.tombstones ?? [];
   const neededFiles: (readonly FileAction[])[] = [
     current.files,
@@ -111,8 +113,8 @@ async function planExpiry(
 }
 
 /**
- * Returns for each commit the later of the time that it states and that of its file. A writer with a wrong clock would
- * otherwise make a file that it has just removed seem long expired.
+ * Returns for each commit the later of the time that it states and that of its file. A writer with
+ * a wrong clock would otherwise make a file that it has just removed seem long expired.
  */
 function readLatestTimes(
   files: ReadableFiles,
@@ -125,7 +127,9 @@ function readLatestTimes(
   });
 }
 
-/** Returns the locations of all files that some commits add or remove, with their change data files. */
+/**
+ * Returns the locations of all files that some commits add or remove, with their change data files.
+ */
 function locationsIn(root: string, commits: readonly Commit[]): string[] {
   return commits
     .flatMap(({ actions }) => actions)
@@ -137,8 +141,9 @@ function locationsIn(root: string, commits: readonly Commit[]): string[] {
 }
 
 /**
- * Lists the log, and throws if it ends before the version that `_last_checkpoint` names, as an incomplete copy may. The
- * files of the missing commits would seem to belong to no version, and the vacuum could delete them.
+ * Lists the log, and throws if it ends before the version that `_last_checkpoint` names, as an
+ * incomplete copy may. The files of the missing commits would seem to belong to no version, and the
+ * vacuum could delete them.
  */
 async function listWholeLog(files: ReadableFiles, root: string): Promise<LogListing> {
   const pointer = `${logDirectoryOf(root)}/_last_checkpoint`;

@@ -85,11 +85,17 @@ export function parseSparkFields(json: string, file: string): readonly SparkFiel
   return parseJsonAs(Struct, json, file).fields;
 }
 
-/** How a table finds its columns in a file: by their names, by names that never change, or by field ids. */
+/**
+ * How a table finds its columns in a file: by their names, by names that never change, or by field
+ * ids.
+ */
 type ColumnMapping = 'none' | 'name' | 'id';
 
 interface DeltaSchema {
-  /** The columns. Each has one entry in `storedNames`: the name that the log uses in partitions and statistics. */
+  /**
+   * The columns. Each has one entry in `storedNames`: the name that the log uses in partitions and
+   * statistics.
+   */
   readonly columns: readonly TableColumn[];
   readonly partitionColumns: readonly TableColumn[];
   readonly mapping: ColumnMapping;
@@ -154,8 +160,8 @@ function columnMappingOf({ root, metadata, protocol }: Snapshot): ColumnMapping 
     throw unsupportedError(root, 'read', `the column mapping "${mode}"`);
   if (protocol.minReaderVersion === 2 || protocol.readerFeatures?.includes('columnMapping'))
     return mode;
-  // The table sets a mapping mode, but its protocol lacks the feature. Other readers disagree on whether the mapping
-  // then applies, so we do not guess.
+  // The table sets a mapping mode, but its protocol lacks the feature. Other readers disagree on
+  // whether the mapping then applies, so we do not guess.
   throw unsupportedError(root, 'read', 'a column mapping that its protocol does not enable');
 }
 
@@ -164,7 +170,10 @@ export function formatSchema(columns: readonly TableColumn[]): string {
   return stringifyExactJson(formatStruct(columns));
 }
 
-/** Returns the table's `schemaString` with the fields of `written` that it lacks, or null if it lacks none. */
+/**
+ * Returns the table's `schemaString` with the fields of `written` that it lacks, or null if it
+ * lacks none.
+ */
 export function extendSchema(
   { root, metadata }: Snapshot,
   written: readonly TableColumn[],
@@ -175,8 +184,8 @@ export function extendSchema(
 }
 
 /**
- * Adds to a nested type the struct fields that it lacks, at any depth. `written` are the children of the same type in
- * the program's output. Existing fields keep their comments and other metadata.
+ * Adds to a nested type the struct fields that it lacks, at any depth. `written` are the children
+ * of the same type in the program's output. Existing fields keep their comments and other metadata.
  */
 function extendType(type: SparkType, written: readonly TableColumn[] = []): SparkType {
   if (typeof type === 'string') return type;

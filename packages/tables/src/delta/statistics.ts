@@ -1,8 +1,10 @@
-// Reads and writes the statistics of a data file in a Delta Lake table, by which readers skip files. They are JSON:
+// Reads and writes the statistics of a data file in a Delta Lake table, by which readers skip
+// files. They are JSON:
 //
 //   {"numRecords":3,"minValues":{"id":1},"maxValues":{"id":9},"nullCount":{"id":0}}
 //
-// Rows hold times to the microsecond, but statistics only to the millisecond, so the maximum of a time needs care.
+// Rows hold times to the microsecond, but statistics only to the millisecond, so the maximum of a
+// time needs care.
 import type { ColumnRange, TableColumn } from '@lisping/core';
 import { stringifyExactJson, tryParseExactJson } from '../metadata/json.ts';
 import { canonicalText, hasRanges, integerText, isTime } from '../metadata/values.ts';
@@ -11,7 +13,10 @@ import type { NewFile } from '../lake-table.ts';
 /** The last three of a time's six digits after the point. */
 const MICROSECONDS = /(?<=\.\d{3})\d{3}/;
 
-/** Implements `DataFile.rangesOf`. Statistics are optional, so those that cannot be read count as absent. */
+/**
+ * Implements `DataFile.rangesOf`. Statistics are optional, so those that cannot be read count as
+ * absent.
+ */
 export function parseRanges(
   json: string,
   columns: readonly TableColumn[],
@@ -24,7 +29,8 @@ export function parseRanges(
     const min = boundText(type, find('minValues'));
     const max = boundText(type, find('maxValues'));
     if (min === undefined || max === undefined) continue;
-    // Most writers truncate a time to milliseconds, so the true maximum may be up to 999 microseconds later.
+    // Most writers truncate a time to milliseconds, so the true maximum may be up to 999
+    // microseconds later.
     ranges.set(name, {
       min,
       max: max.replace(MICROSECONDS, '999'),
@@ -34,7 +40,10 @@ export function parseRanges(
   return ranges;
 }
 
-/** Returns the number of rows in a file, including the deleted ones, or null if its statistics lack that. */
+/**
+ * Returns the number of rows in a file, including the deleted ones, or null if its statistics lack
+ * that.
+ */
 export function parseRowCount(json: string): number | null {
   const count = memberOf(tryParseExactJson(json), 'numRecords');
   return typeof count === 'number' ? count : null;
@@ -62,8 +71,9 @@ export function formatStatistics({ rows, statistics }: NewFile): string {
     nullCount.set(name, nulls);
     if (bounds === null) continue;
     minValues.set(name, formatBound(type, bounds.min));
-    // `formatBound` truncates a time to milliseconds. Adding 999 microseconds first rounds the maximum up, so that it
-    // is an upper bound even for a reader that does not allow for truncation.
+    // `formatBound` truncates a time to milliseconds. Adding 999 microseconds first rounds the
+    // maximum up, so that it is an upper bound even for a reader that does not allow for
+    // truncation.
     maxValues.set(name, formatBound(type, isTime(type) ? bounds.max + 999n : bounds.max));
   }
   return stringifyExactJson({ numRecords: rows, minValues, maxValues, nullCount });

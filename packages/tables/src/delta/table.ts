@@ -12,7 +12,10 @@ import { parseSchema } from './schema.ts';
 import { parseRanges, parseRowCount } from './statistics.ts';
 
 const READER_VERSION_MAX = 3;
-/** The reader features that Lisping accepts. It cannot read a `variant` column, but can read the columns beside it. */
+/**
+ * The reader features that Lisping accepts. It cannot read a `variant` column, but can read the
+ * columns beside it.
+ */
 const READER_FEATURES = [
   'columnMapping',
   'deletionVectors',
@@ -25,7 +28,10 @@ const READER_FEATURES = [
 ];
 const COMMITS_WITHOUT_CHECKPOINT_MAX = 1000;
 
-/** @throws `LISPING_E_TABLE_FORMAT` if the table is corrupt, or has a feature that Lisping cannot read. */
+/**
+ * @throws `LISPING_E_TABLE_FORMAT` if the table is corrupt, or has a feature that Lisping cannot
+ * read.
+ */
 export function deltaTable(files: ReadableFiles, snapshot: Snapshot): LakeTable {
   assertReadable(snapshot);
   const { root, version } = snapshot;
@@ -106,7 +112,8 @@ function createPartitionReader(
   const convert = (text: string): string => {
     const converted =
       type === 'bytes' ? Buffer.from(text).toString('base64') : canonicalText(type, text);
-    // A value that Lisping's types cannot hold, such as NaN, keeps its text. Only a program that reads it then fails.
+    // A value that Lisping's types cannot hold, such as NaN, keeps its text. Only a program that
+    // reads it then fails.
     known.set(text, converted ?? text);
     return converted ?? text;
   };

@@ -1,5 +1,5 @@
-// Finds the columns of a table that has `avro.schema.literal` or `avro.schema.url`. Hive takes them from that schema,
-// and the metastore's own list may be empty or out of date.
+// Finds the columns of a table that has `avro.schema.literal` or `avro.schema.url`. Hive takes them
+// from that schema, and the metastore's own list may be empty or out of date.
 import type { TableColumn } from '@lisping/core';
 import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
@@ -39,7 +39,10 @@ const SCALARS: ReadonlyMap<string, string> = new Map([
 
 type Type = Pick<TableColumn, 'type' | 'children'>;
 
-/** Returns null unless an Avro schema defines the table's columns. @throws `LISPING_E_TABLE_FORMAT` if it is invalid. */
+/**
+ * Returns null unless an Avro schema defines the table's columns. @throws `LISPING_E_TABLE_FORMAT`
+ * if it is invalid.
+ */
 export async function readAvroColumns(
   files: ReadableFiles,
   table: HiveTable,

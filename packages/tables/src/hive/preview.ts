@@ -1,4 +1,5 @@
-// The schema and the first rows of a Hive table, for `lisping head`. It looks only at the partitions that it needs.
+// The schema and the first rows of a Hive table, for `lisping head`. It looks only at the
+// partitions that it needs.
 import { errorCode, isLispingError, plural, type LispingError, type Warning } from '@lisping/core';
 import { hive, type Schema } from '@lisping/formats';
 import { findConsistently, type FileRef, type MetastoreReader } from '@lisping/io';
@@ -75,7 +76,9 @@ class Sample {
     return this.#rows.length >= this.#count;
   }
 
-  /** Passes over a partition in a format that is refused, since a program can skip it with a filter. */
+  /**
+   * Passes over a partition in a format that is refused, since a program can skip it with a filter.
+   */
   async readPartition(fetching: Promise<HiveDirectory[]>): Promise<void> {
     const directories = await fetching.catch((error: unknown) => {
       if (!isLispingError(error) || error.code !== 'LISPING_E_TABLE_FORMAT') throw error;

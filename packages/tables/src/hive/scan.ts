@@ -1,8 +1,9 @@
 // Turns a Hive table into the list of files that a run reads.
 //
-// The metastore, and not the table's directory, says which partitions exist and where they are. For example, with a
-// filter on `dt === '2026-03-01'`, one call gives the names of all partitions, the filter keeps one name, a second call
-// gives its location and format, and only that directory is listed.
+// The metastore, and not the table's directory, says which partitions exist and where they are. For
+// example, with a filter on `dt === '2026-03-01'`, one call gives the names of all partitions, the
+// filter keeps one name, a second call gives its location and format, and only that directory is
+// listed.
 import {
   compareStrings,
   createWarning,
@@ -72,7 +73,10 @@ export async function listPartitionNames(
   return (await metastore.listPartitionNames(name)).sort(compareStrings);
 }
 
-/** Returns the partitions sorted by their values, since the order of the metastore's database must not decide an output. */
+/**
+ * Returns the partitions sorted by their values, since the order of the metastore's database must
+ * not decide an output.
+ */
 export async function fetchDirectories(
   metastore: MetastoreReader,
   table: HiveTable,
@@ -115,7 +119,9 @@ function describeFiles(table: HiveTable, partition: MetastorePartition): TableFi
   return { ...metadata, textLayout: parseTextLayout(properties, refuse) };
 }
 
-/** Lists the selected directories, with their subdirectories, and without hidden and empty files. */
+/**
+ * Lists the selected directories, with their subdirectories, and without hidden and empty files.
+ */
 export async function listDirectories(
   finder: InputFinder,
   table: HiveTable,

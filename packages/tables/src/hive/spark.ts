@@ -1,7 +1,7 @@
 // Interprets the properties with which Spark marks its own tables, those of `CREATE TABLE … USING`.
 //
-// Spark usually also describes such a table for Hive. If it cannot, as for a type that Hive lacks, it leaves
-// placeholders for the columns and the location, and only the properties have the truth.
+// Spark usually also describes such a table for Hive. If it cannot, as for a type that Hive lacks,
+// it leaves placeholders for the columns and the location, and only the properties have the truth.
 import type { MetastoreColumn, MetastoreTable, Properties } from '@lisping/io';
 import { parseSparkFields, type SparkType } from '../delta/schema.ts';
 import type { Refuse } from './storage.ts';
@@ -13,7 +13,9 @@ const HIVE_NAMES: ReadonlyMap<string, string> = new Map([
   ['long', 'bigint'],
 ]);
 
-/** Refuses a table of Spark whose rows Hive's serdes and the metastore's partitions would not give. */
+/**
+ * Refuses a table of Spark whose rows Hive's serdes and the metastore's partitions would not give.
+ */
 export function assertKnownProvider(table: MetastoreTable, refuse: Refuse): void {
   const { storage, properties, partitionColumns } = table;
   const provider = properties['spark.sql.sources.provider']?.toLowerCase() ?? 'hive';
@@ -36,7 +38,10 @@ export function findLocation({ storage }: MetastoreTable): string {
   return location.endsWith('__PLACEHOLDER__') ? (serdeProperties['path'] ?? location) : location;
 }
 
-/** Returns the stored columns from Spark's schema, or null if the metastore's own columns are the true ones. */
+/**
+ * Returns the stored columns from Spark's schema, or null if the metastore's own columns are the
+ * true ones.
+ */
 export function findSparkColumns(table: MetastoreTable, name: string): MetastoreColumn[] | null {
   const { storage, properties, partitionColumns } = table;
   const isPlaceholder = storage.columns.every(

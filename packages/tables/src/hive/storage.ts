@@ -1,4 +1,5 @@
-// Interprets the storage descriptor of a table or a partition: its format, its directory, and the layout of its text.
+// Interprets the storage descriptor of a table or a partition: its format, its directory, and the
+// layout of its text.
 import type { TextLayout } from '@lisping/core';
 import { DEFAULT_TEXT_LAYOUT } from '@lisping/formats/tables';
 import type { Properties, StorageDescriptor } from '@lisping/io';
@@ -37,7 +38,10 @@ const TEXT_DEFAULTS = {
   'hive.lazysimple.extended_boolean_literal': IS_OFF,
   'hive.serialization.decode.binary.as.base64': /^true$/i,
 };
-/** The properties that change how Hive reads a format, each with the values at which Lisping reads it alike. */
+/**
+ * The properties that change how Hive reads a format, each with the values at which Lisping reads
+ * it alike.
+ */
 const SUPPORTED_VALUES: Readonly<Record<StoredFormat, Readonly<Record<string, RegExp>>>> = {
   text: TEXT_DEFAULTS,
   SequenceFile: { ...TEXT_DEFAULTS, 'skip.header.line.count': /^0$/ },
@@ -47,8 +51,8 @@ const SUPPORTED_VALUES: Readonly<Record<StoredFormat, Readonly<Record<string, Re
 };
 
 /**
- * Returns the format of a table's or a partition's files, and refuses one that Lisping would not read as Hive does.
- * `properties` are those that the serde gets: its own, and the table's.
+ * Returns the format of a table's or a partition's files, and refuses one that Lisping would not
+ * read as Hive does. `properties` are those that the serde gets: its own, and the table's.
  */
 export function identifyFormat(
   { serde, inputFormat }: StorageDescriptor,
@@ -76,7 +80,10 @@ function describeProperty(key: string, value: string): string {
 
 /** Reads the properties that `ROW FORMAT DELIMITED` sets, as Hive's LazySerDeParameters does. */
 export function parseTextLayout(properties: Properties, refuse: Refuse): TextLayout {
-  /** Returns the character that the first of these properties gives. It may be spelled as its number, such as `9`. */
+  /**
+   * Returns the character that the first of these properties gives. It may be spelled as its
+   * number, such as `9`.
+   */
   const findCharacter = (...keys: string[]): string | undefined => {
     const key = keys.find((each) => Object.hasOwn(properties, each)) ?? '';
     const text = properties[key];

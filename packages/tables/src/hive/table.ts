@@ -1,4 +1,5 @@
-// Looks up a table in a Hive metastore, and refuses the kinds whose rows are not simply those of their files.
+// Looks up a table in a Hive metastore, and refuses the kinds whose rows are not simply those of
+// their files.
 import { LispingError, type TableColumn } from '@lisping/core';
 import {
   TABLE_SCHEME,
@@ -13,7 +14,10 @@ import { assertKnownProvider, findLocation, findSparkColumns } from './spark.ts'
 import type { Refuse } from './storage.ts';
 import { parseColumn } from './types.ts';
 
-/** A table whose rows are in the directories that the metastore names. Unlike a lake table, it has no versions. */
+/**
+ * A table whose rows are in the directories that the metastore names. Unlike a lake table, it has
+ * no versions.
+ */
 export interface HiveTable extends Table {
   readonly kind: 'Hive';
   /** As the user has named it, such as `table://shop.sales`. */
@@ -70,7 +74,10 @@ export async function lookUpTable(
   };
 }
 
-/** Returns the URL of a table's directory, or for an Iceberg table that of its current metadata file. */
+/**
+ * Returns the URL of a table's directory, or for an Iceberg table that of its current metadata
+ * file.
+ */
 export function findUrlOfTable(definition: MetastoreTable): string {
   return findIcebergMetadata(definition) ?? findLocation(definition);
 }

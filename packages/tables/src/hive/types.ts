@@ -1,9 +1,12 @@
-// Parses the types of a Hive table's columns. For example, `map<string,array<int>>` becomes a map with two children:
-// a key of the type `string`, and a value that is a list of `int32`.
+// Parses the types of a Hive table's columns. For example, `map<string,array<int>>` becomes a map
+// with two children: a key of the type `string`, and a value that is a list of `int32`.
 import type { TableColumn } from '@lisping/core';
 import type { MetastoreColumn } from '@lisping/io';
 
-/** The scalar types whose names differ in a `TableColumn`. The others, such as `char(5)`, keep Hive's name. */
+/**
+ * The scalar types whose names differ in a `TableColumn`. The others, such as `char(5)`, keep
+ * Hive's name.
+ */
 const SCALARS: ReadonlyMap<string, string> = new Map([
   ['tinyint', 'byte'],
   ['smallint', 'short'],
@@ -22,7 +25,10 @@ const SCALARS: ReadonlyMap<string, string> = new Map([
 const TOKEN = /`[^`]*`|[<>,:]|[^<>,:(]+(?:\([^)]*\))?/g;
 const DEPTH_MAX = 100;
 
-/** A column whose type cannot be parsed, or has a union in it, keeps that type's text. No schema can read it. */
+/**
+ * A column whose type cannot be parsed, or has a union in it, keeps that type's text. No schema can
+ * read it.
+ */
 export function parseColumn({ name, type }: MetastoreColumn): TableColumn {
   const tokens = (type.match(TOKEN) ?? []).map((token) => token.trim()).filter(Boolean);
   const column = parseType(name, tokens, 0);
@@ -33,7 +39,10 @@ function createColumn(name: string, type: string, children?: readonly TableColum
   return { name, storedNames: [name], type, isNullable: true, ...(children && { children }) };
 }
 
-/** Removes the tokens of one type from the start of `tokens`. Returns null if they are no known type. */
+/**
+ * Removes the tokens of one type from the start of `tokens`. Returns null if they are no known
+ * type.
+ */
 function parseType(name: string, tokens: string[], depth: number): TableColumn | null {
   const word = tokens.shift()?.toLowerCase();
   if (word === undefined || depth > DEPTH_MAX) return null;

@@ -1,10 +1,12 @@
-// Records the names of appends in an Iceberg table. A run with `--append NAME` "takes" its name, and a later run with a
-// taken name is skipped. Restoring an old snapshot must reset the taken names to those of that snapshot and its
-// ancestors, so that an append which was undone can run again.
+// Records the names of appends in an Iceberg table. A run with `--append NAME` "takes" its name,
+// and a later run with a taken name is skipped. Restoring an old snapshot must reset the taken
+// names to those of that snapshot and its ancestors, so that an append which was undone can run
+// again.
 //
-// Ancestors expire, but their names must stay taken. So the names, and the points where a restore has forked the
-// history, are kept in properties of the table. Say the appends `a` and `b` create the snapshots ID1 and ID2, with the
-// sequence numbers 1 and 2. Then 1 is restored, and then `c` is appended as 3:
+// Ancestors expire, but their names must stay taken. So the names, and the points where a restore
+// has forked the history, are kept in properties of the table. Say the appends `a` and `b` create
+// the snapshots ID1 and ID2, with the sequence numbers 1 and 2. Then 1 is restored, and then `c` is
+// appended as 3:
 //
 //   lisping.append.a = ID1,1     taken
 //   lisping.append.c = ID3,3
@@ -19,7 +21,10 @@ const TAKEN = 'lisping.append.';
 const FREED = 'lisping.freed.';
 const FORK = 'lisping.fork.';
 
-/** `origin` is the snapshot that has made the append, as `ID,SEQUENCE_NUMBER`, and then any `,INPUT_DIGEST`. */
+/**
+ * `origin` is the snapshot that has made the append, as `ID,SEQUENCE_NUMBER`, and then any
+ * `,INPUT_DIGEST`.
+ */
 type Append = readonly [name: string, origin: string];
 
 export function appendNamesOf(metadata: Metadata): AppendNames {
@@ -49,7 +54,10 @@ function originOf({ id, sequenceNumber }: NewSnapshot, inputDigest: unknown): st
     : `${id},${sequenceNumber}`;
 }
 
-/** Returns whether a snapshot that was once current is still the current one, or one of its ancestors. */
+/**
+ * Returns whether a snapshot that was once current is still the current one, or one of its
+ * ancestors.
+ */
 export function isAncestorOfCurrent(metadata: Metadata, id: bigint): boolean | 'unknown' {
   const hasId = (snapshot: Snapshot): boolean => snapshot['snapshot-id'] === id;
   const lineage = lineageOf(metadata, metadata.currentSnapshotId);
@@ -82,8 +90,9 @@ export function restoreAppendNames(metadata: Metadata, target: Snapshot): object
 }
 
 /**
- * Returns the origin of each append that `target` or an ancestor has made, by name. Ancestors that still exist are
- * found by their parent ids. Beyond the oldest of them, ancestry is inferred from sequence numbers and forks.
+ * Returns the origin of each append that `target` or an ancestor has made, by name. Ancestors that
+ * still exist are found by their parent ids. Beyond the oldest of them, ancestry is inferred from
+ * sequence numbers and forks.
  */
 function appendsUpTo(metadata: Metadata, target: Snapshot): Map<string, string> {
   const lineage = lineageOf(metadata, target['snapshot-id']);
@@ -105,7 +114,8 @@ function appendsUpTo(metadata: Metadata, target: Snapshot): Map<string, string> 
 }
 
 /**
- * Returns a test for the sequence numbers of a snapshot's ancestors: all lower ones, except those that a fork skips.
+ * Returns a test for the sequence numbers of a snapshot's ancestors: all lower ones, except those
+ * that a fork skips.
  */
 function createAncestorTest(
   metadata: Metadata,

@@ -1,8 +1,9 @@
-// Writes the Avro files of Iceberg's metadata (https://avro.apache.org/docs/current/specification). It knows only the
-// types that those have, and writes one block without compression.
+// Writes the Avro files of Iceberg's metadata (https://avro.apache.org/docs/current/specification).
+// It knows only the types that those have, and writes one block without compression.
 //
-// The library avsc would add a dependency, and save little. Its `long` cannot hold a 64-bit snapshot id without a type
-// of our own, and it writes a container file only through an asynchronous stream.
+// The library avsc would add a dependency, and save little. Its `long` cannot hold a 64-bit
+// snapshot id without a type of our own, and it writes a container file only through an
+// asynchronous stream.
 import { randomBytes } from 'node:crypto';
 import { assert } from '@lisping/core';
 
@@ -25,7 +26,9 @@ export interface AvroField {
 const MAGIC = Buffer.from('Obj\x01');
 const SYNC_MARKER_BYTES = 16;
 
-/** Returns an object container file. `header` has the entries of its metadata besides the schema. */
+/**
+ * Returns an object container file. `header` has the entries of its metadata besides the schema.
+ */
 export function encodeAvroFile(
   schema: AvroType,
   header: Readonly<Record<string, string>>,

@@ -10,11 +10,17 @@ export const SUMMARY = {
   mode: 'lisping.mode',
   appendName: 'lisping.append',
   inputDigest: 'lisping.input-digest',
-  /** The rows that the commit removes. Unlike Iceberg's `deleted-records`, it omits rows that were already deleted. */
+  /**
+   * The rows that the commit removes. Unlike Iceberg's `deleted-records`, it omits rows that were
+   * already deleted.
+   */
   removedRows: 'lisping.removed-rows',
 } as const;
 
-/** Returns the requirements that the table still has the snapshot, the schema and the partitioning of `metadata`. */
+/**
+ * Returns the requirements that the table still has the snapshot, the schema and the partitioning
+ * of `metadata`.
+ */
 export function requireUnchanged({
   uuid,
   currentSnapshotId,
@@ -30,8 +36,9 @@ export function requireUnchanged({
 }
 
 /**
- * Returns the update that points the main branch at a snapshot, which makes the snapshot current. The update replaces
- * the branch's whole definition, so it must repeat the branch's retention settings.
+ * Returns the update that points the main branch at a snapshot, which makes the snapshot current.
+ * The update replaces the branch's whole definition, so it must repeat the branch's retention
+ * settings.
  */
 export function moveMainTo({ refs }: Metadata, snapshotId: bigint): object {
   const retention = Object.entries(refs.get(MAIN_BRANCH) ?? {}).filter(
@@ -47,11 +54,12 @@ export function moveMainTo({ refs }: Metadata, snapshotId: bigint): object {
 }
 
 /**
- * Sends a commit to the catalog. Returns true if it took effect, and false if another commit has come first.
+ * Sends a commit to the catalog. Returns true if it took effect, and false if another commit has
+ * come first.
  *
- * A commit that seems to fail may have succeeded: its reply may be lost, or a proxy may repeat the request and pass on
- * the conflict that the repetition causes. In both cases we fetch the metadata again, and `isApplied` tells whether it
- * shows the commit.
+ * A commit that seems to fail may have succeeded: its reply may be lost, or a proxy may repeat the
+ * request and pass on the conflict that the repetition causes. In both cases we fetch the metadata
+ * again, and `isApplied` tells whether it shows the commit.
  */
 export async function sendCommit(
   catalog: CatalogTable,

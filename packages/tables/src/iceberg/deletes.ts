@@ -1,9 +1,11 @@
-// Finds the deleted rows of each data file in an Iceberg snapshot ("Scan Planning" in the specification).
+// Finds the deleted rows of each data file in an Iceberg snapshot ("Scan Planning" in the
+// specification).
 //
-// Iceberg can delete rows without rewriting their data file, by adding a delete file. Position deletes name a data file
-// and row numbers. Equality deletes name column values, and Lisping detects but cannot read them. Each commit has a
-// sequence number, and a delete never applies to later data: position deletes with the number 5 may apply to the data
-// files of their partition with numbers up to 5, but not to one with the number 6.
+// Iceberg can delete rows without rewriting their data file, by adding a delete file. Position
+// deletes name a data file and row numbers. Equality deletes name column values, and Lisping
+// detects but cannot read them. Each commit has a sequence number, and a delete never applies to
+// later data: position deletes with the number 5 may apply to the data files of their partition
+// with numbers up to 5, but not to one with the number 6.
 import { parquet } from '@lisping/formats';
 import { DeletedRowsEncoder, encodeDeletedRows, mergeDeletedRows } from '@lisping/formats/tables';
 import { corruptError, unsupportedError } from '../errors.ts';
@@ -25,7 +27,10 @@ export interface PartitionedEntry {
 /** The deleted positions as the text of `DeletedRowsEncoder`, by the path of their data file. */
 type Positions = ReadonlyMap<string, string>;
 
-/** The delete files of a snapshot, indexed by their scope: one data file, one partition, or the whole table. */
+/**
+ * The delete files of a snapshot, indexed by their scope: one data file, one partition, or the
+ * whole table.
+ */
 export class DeleteIndex {
   readonly #files: ReadableFiles;
   readonly #table: string;
@@ -58,7 +63,8 @@ export class DeleteIndex {
       ...(this.#byPartition.get(partitionKey) ?? []),
       ...this.#global,
     ];
-    // A delete applies to the data of earlier commits. A position delete also applies to that of its own commit.
+    // A delete applies to the data of earlier commits. A position delete also applies to that of
+    // its own commit.
     const applies = ({
       sequence_number: sequence,
       data_file: { content },
@@ -68,7 +74,10 @@ export class DeleteIndex {
     return candidates.filter(applies).map(({ data_file: file }) => file);
   }
 
-  /** Returns the deleted positions of a data file, run-length encoded. `deletes` is what `deletesOf` gave for it. */
+  /**
+   * Returns the deleted positions of a data file, run-length encoded. `deletes` is what `deletesOf`
+   * gave for it.
+   */
   async readPositions(deletes: readonly ContentFile[], dataFile: string): Promise<string> {
     let all = '';
     for (const file of deletes) {
@@ -125,8 +134,9 @@ export class DeleteIndex {
 }
 
 /**
- * Collects the deleted positions of one data file. The specification requires ascending order, so they can be encoded
- * as they arrive. Any that are out of order are set aside, and merged in at the end.
+ * Collects the deleted positions of one data file. The specification requires ascending order, so
+ * they can be encoded as they arrive. Any that are out of order are set aside, and merged in at the
+ * end.
  */
 class PositionSet {
   readonly #ascending = new DeletedRowsEncoder();
@@ -145,8 +155,8 @@ class PositionSet {
 }
 
 /**
- * Returns the path of the only data file to which a delete file applies, if the manifest shows that there is just one:
- * it names the file, or gives equal bounds for the column `file_path`.
+ * Returns the path of the only data file to which a delete file applies, if the manifest shows that
+ * there is just one: it names the file, or gives equal bounds for the column `file_path`.
  */
 function onlyDataFileOf(file: ContentFile): string | undefined {
   if (file.content !== CONTENT.positionDeletes) return undefined;

@@ -1,14 +1,15 @@
 // Finds a metadata file which shows that an Iceberg table's directory has another owner (ADR 93).
 //
-// A file with another UUID is another table's: a renamed table stays where it is, and many catalogs put a new table with
-// the old name there too. But a table that is registered anew keeps its UUID. Say our catalog entry is at the file C:
+// A file with another UUID is another table's: a renamed table stays where it is, and many catalogs
+// put a new table with the old name there too. But a table that is registered anew keeps its UUID.
+// Say our catalog entry is at the file C:
 //
 //   A - B - C - D      D is newer, so another entry has gone on from C.
 //    \   \
 //     X   E - F        F follows E, so another entry has committed E.
 //
-// X may be another entry's only commit, or a commit that lost the race against B. A writer that loses deletes its
-// manifest list, so X counts only if that list exists.
+// X may be another entry's only commit, or a commit that lost the race against B. A writer that
+// loses deletes its manifest list, so X counts only if that list exists.
 import { posix } from 'node:path';
 import { listIcebergMetadata, resolveUrl, type ReadableFiles } from '../metadata/files.ts';
 import { readMetadata, type Metadata } from './metadata.ts';
@@ -20,7 +21,10 @@ interface Ancestry {
   readonly sinceMs: number;
 }
 
-/** Lists the metadata files of a table that is set to keep them in another directory than `metadata`. */
+/**
+ * Lists the metadata files of a table that is set to keep them in another directory than
+ * `metadata`.
+ */
 export async function listRelocatedMetadata(
   files: ReadableFiles,
   { properties, location }: Metadata,
@@ -30,7 +34,10 @@ export async function listRelocatedMetadata(
   return await listIcebergMetadata(files, resolveUrl(directory, resolveUrl(location)));
 }
 
-/** Returns one of the `candidates` that is another owner's or is unreadable, or null if there is none. */
+/**
+ * Returns one of the `candidates` that is another owner's or is unreadable, or null if there is
+ * none.
+ */
 export async function findForeign(
   files: ReadableFiles,
   own: Metadata,
@@ -46,7 +53,10 @@ export async function findForeign(
   return null;
 }
 
-/** Follows the metadata log back. Each log is limited, so the search continues in the oldest file that it names. */
+/**
+ * Follows the metadata log back. Each log is limited, so the search continues in the oldest file
+ * that it names.
+ */
 async function traceAncestry(
   files: ReadableFiles,
   own: Metadata,
@@ -76,7 +86,10 @@ function isNewer(other: Metadata, own: Metadata): boolean {
   );
 }
 
-/** Returns true if `other`, which is no known ancestor, may have been committed through another catalog entry. */
+/**
+ * Returns true if `other`, which is no known ancestor, may have been committed through another
+ * catalog entry.
+ */
 async function hasDiverged(
   files: ReadableFiles,
   other: Metadata,

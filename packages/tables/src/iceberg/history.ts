@@ -54,8 +54,8 @@ export class IcebergHistory implements TableHistory {
     let { manifests: before } = await this.#reader.readManifests(first);
     for (const snapshot of lineage.slice(0, lineage.indexOf(first)).reverse()) {
       const { manifests: after } = await this.#reader.readManifests(snapshot);
-      // The operation `replace` is a compaction, and is skipped. A compacted file may mix rows from before `since` with
-      // later ones, so we read the files that the appends originally added.
+      // The operation `replace` is a compaction, and is skipped. A compacted file may mix rows from
+      // before `since` with later ones, so we read the files that the appends originally added.
       if (snapshot.summary.get('operation') !== 'replace') {
         const added = entriesOnlyIn(after, before);
         const addsDeletes = added.some(({ listed }) => listed.content !== CONTENT.data);
@@ -87,8 +87,9 @@ export class IcebergHistory implements TableHistory {
   }
 
   /**
-   * Returns true if a snapshot between two neighbors in the snapshot log may have expired. Say 1, 2 and 3 were current
-   * in turn, a tag keeps 1, and 2 expires. Some catalogs then leave 1 and 3 in the log, as if 1 had been current until
+   * Returns true if a snapshot between two neighbors in the snapshot log may have expired. Say 1, 2
+   * and 3 were current in turn, a tag keeps 1, and 2 expires. Some catalogs then leave 1 and 3 in
+   * the log, as if 1 had been current until
    * 3. The gap in the sequence numbers reveals the missing snapshot.
    */
   #hasExpiredBetween(earlier: Snapshot, later: Snapshot): boolean {
@@ -120,8 +121,8 @@ export class IcebergHistory implements TableHistory {
     for (const [at, { 'snapshot-id': id, 'timestamp-ms': time }] of log.entries()) {
       const snapshot = this.#snapshots.get(id);
       if (snapshot === undefined) continue;
-      // A repeated id is a restore. The log may have lost the first entry of a restored snapshot, so that snapshot's
-      // last entry counts as a restore even if it is the only one.
+      // A repeated id is a restore. The log may have lost the first entry of a restored snapshot,
+      // so that snapshot's last entry counts as a restore even if it is the only one.
       const isRestore =
         ids.indexOf(id) < at || (wasRestored(this.#metadata, id) && ids.lastIndexOf(id) === at);
       const description = isRestore
@@ -144,8 +145,8 @@ export class IcebergHistory implements TableHistory {
 }
 
 /**
- * Returns `manifests`, reduced to the entries of files that `others` do not list. Comparing the manifests' locations
- * would not be enough, since a commit may move a file to another manifest.
+ * Returns `manifests`, reduced to the entries of files that `others` do not list. Comparing the
+ * manifests' locations would not be enough, since a commit may move a file to another manifest.
  */
 function entriesOnlyIn(manifests: readonly Manifest[], others: readonly Manifest[]): Manifest[] {
   const paths = new Set(
@@ -167,8 +168,9 @@ function manifestsOnlyIn(manifests: readonly Manifest[], others: readonly Manife
 }
 
 /**
- * Describes a commit from its snapshot's summary. Writers omit a count that is 0. But if `total-records` is absent too,
- * we assume that the writer records no counts, and an absent count is unknown.
+ * Describes a commit from its snapshot's summary. Writers omit a count that is 0. But if
+ * `total-records` is absent too, we assume that the writer records no counts, and an absent count
+ * is unknown.
  */
 function describeCommit({ summary }: Snapshot): Description {
   const countOf = (key: string): number | null => {

@@ -1,6 +1,7 @@
-// Encodes the manifests and the manifest list of a new Iceberg snapshot, in format version 2. Both are Avro files. A
-// manifest lists data files with their partitions and statistics, and the manifest list names a snapshot's manifests.
-// The numbers in the schemas below are the field ids under "Manifests" and "Manifest Lists" in the specification.
+// Encodes the manifests and the manifest list of a new Iceberg snapshot, in format version 2. Both
+// are Avro files. A manifest lists data files with their partitions and statistics, and the
+// manifest list names a snapshot's manifests. The numbers in the schemas below are the field ids
+// under "Manifests" and "Manifest Lists" in the specification.
 import { assert } from '@lisping/core';
 import { stringifyExactJson } from '../metadata/json.ts';
 import type { NewFile } from '../lake-table.ts';
@@ -50,7 +51,10 @@ function list(elementId: number, items: AvroType): AvroType {
   return { type: 'array', items, 'element-id': elementId };
 }
 
-/** The Avro type of a statistic: a map from a column's id to a value. The value's own field id is `keyId + 1`. */
+/**
+ * The Avro type of a statistic: a map from a column's id to a value. The value's own field id is
+ * `keyId + 1`.
+ */
 function byFieldId(keyId: number, type: AvroType): AvroType {
   const fields = [required(keyId, 'key', 'int'), required(keyId + 1, 'value', type)];
   return { type: 'array', logicalType: 'map', items: record(`k${keyId}_v${keyId + 1}`, fields) };
@@ -146,7 +150,8 @@ export function encodeManifest(
   { specId, levels, entries }: NewManifest,
   metadata: Metadata,
 ): Buffer {
-  // A partition field whose name is invalid in Avro gets another. That is safe, since readers find fields by id.
+  // A partition field whose name is invalid in Avro gets another. That is safe, since readers find
+  // fields by id.
   const names = levels.map(({ name, id }) => (/^[a-z_]\w*$/i.test(name) ? name : `_${id}`));
   const fields = levels.map((level, at) => {
     const { avro, logical } = typeOf(level);
@@ -175,7 +180,9 @@ export function encodeManifest(
   return encodeAvroFile(entryType(fields), header, records);
 }
 
-/** Returns the record of the manifest list for a new manifest, which has `length` bytes at `url`. */
+/**
+ * Returns the record of the manifest list for a new manifest, which has `length` bytes at `url`.
+ */
 export function listManifest(
   { specId, levels, entries }: NewManifest,
   { url, length }: { readonly url: string; readonly length: number },
@@ -222,7 +229,8 @@ export function encodeManifestList(
     'snapshot-id': String(snapshot.id),
     'sequence-number': String(snapshot.sequenceNumber),
   };
-  // A record copied from an older writer's list may have `added_data_files_count` for `added_files_count`, and so on.
+  // A record copied from an older writer's list may have `added_data_files_count` for
+  // `added_files_count`, and so on.
   const records = manifests.map((listed) => ({
     ...Object.fromEntries(
       STATUSES.map((status) => [`${status}_files_count`, listed[`${status}_data_files_count`]]),
@@ -238,7 +246,9 @@ function typeOf(level: Level): StoredType {
   return type;
 }
 
-/** Returns the range of one level's values in a manifest, by which other readers skip the manifest. */
+/**
+ * Returns the range of one level's values in a manifest, by which other readers skip the manifest.
+ */
 function summarize({ avro }: StoredType, values: readonly StoredValue[]): object {
   const compare = (a: NonNullable<StoredValue>, b: NonNullable<StoredValue>): number =>
     avro === 'string'

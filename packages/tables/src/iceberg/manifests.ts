@@ -1,4 +1,5 @@
-// Reads the manifests of an Iceberg snapshot: Avro files that list its data files and its delete files.
+// Reads the manifests of an Iceberg snapshot: Avro files that list its data files and its delete
+// files.
 import { avro } from '@lisping/formats';
 import { requestAll } from '@lisping/io';
 import * as v from 'valibot';
@@ -13,7 +14,10 @@ export const STATUS = { existing: 0, added: 1, deleted: 2 } as const;
 
 type Optional<T> = T | null | undefined;
 
-/** A record of a manifest list, which describes one manifest. Other members are kept, to be copied to the next list. */
+/**
+ * A record of a manifest list, which describes one manifest. Other members are kept, to be copied
+ * to the next list.
+ */
 export interface ListedManifest {
   readonly [member: string]: unknown;
   readonly manifest_path: string;
@@ -24,7 +28,10 @@ export interface ListedManifest {
   readonly added_snapshot_id?: Optional<bigint>;
 }
 
-/** A data file or a delete file. It also has the statistics, which are validated only when they are used. */
+/**
+ * A data file or a delete file. It also has the statistics, which are validated only when they are
+ * used.
+ */
 export interface ContentFile {
   readonly [member: string]: unknown;
   readonly content: number;
@@ -41,10 +48,16 @@ export interface ContentFile {
   readonly content_size_in_bytes?: Optional<number>;
 }
 
-/** A file of a snapshot. Where the stored entry omits a number, the entry may inherit that of its manifest. */
+/**
+ * A file of a snapshot. Where the stored entry omits a number, the entry may inherit that of its
+ * manifest.
+ */
 export interface ManifestEntry {
   readonly snapshot_id: bigint | null;
-  /** The position of the file's content in the order of commits. A delete never applies to a greater number. */
+  /**
+   * The position of the file's content in the order of commits. A delete never applies to a greater
+   * number.
+   */
   readonly sequence_number: bigint;
   readonly file_sequence_number: bigint | null;
   readonly data_file: ContentFile;
@@ -57,7 +70,10 @@ export interface Manifest {
   readonly entries: readonly ManifestEntry[];
 }
 
-/** Validates a `ListedManifest`. The defaults are for format version 1, which has no sequence numbers or deletes. */
+/**
+ * Validates a `ListedManifest`. The defaults are for format version 1, which has no sequence
+ * numbers or deletes.
+ */
 const Listed: Schema<ListedManifest> = v.looseObject({
   manifest_path: v.string(),
   partition_spec_id: Count,
@@ -88,7 +104,10 @@ const Entry = v.object({
   }),
 });
 
-/** Reads and caches manifests. A manifest never changes, and consecutive snapshots share most of theirs. */
+/**
+ * Reads and caches manifests. A manifest never changes, and consecutive snapshots share most of
+ * theirs.
+ */
 export class ManifestReader {
   readonly #files: ReadableFiles;
   readonly #known = new Map<string, Manifest>();
@@ -105,8 +124,8 @@ export class ManifestReader {
       const listed = validate(Listed, record, list);
       const location = locate(listed.manifest_path);
       const known = this.#known.get(location);
-      // A cached manifest counts against the memory limit too. A list may name one manifest many times, and each time
-      // adds all its entries to the table.
+      // A cached manifest counts against the memory limit too. A list may name one manifest many
+      // times, and each time adds all its entries to the table.
       if (known !== undefined) budget.charge(known.entries, location);
       const manifest = known ?? {
         location,
@@ -138,7 +157,9 @@ export class ManifestReader {
   }
 }
 
-/** Returns a column's value in one of a file's statistics, which are lists of field ids and values. */
+/**
+ * Returns a column's value in one of a file's statistics, which are lists of field ids and values.
+ */
 export function statisticOf(statistic: unknown, id: number | undefined): unknown {
   if (!Array.isArray(statistic)) return undefined;
   const pairs: readonly Partial<Record<string, unknown> | null>[] = statistic;

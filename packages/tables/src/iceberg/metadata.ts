@@ -1,4 +1,5 @@
-// The metadata file of an Iceberg table, in the format versions 1 to 3 of https://iceberg.apache.org/spec.
+// The metadata file of an Iceberg table, in the format versions 1 to 3 of
+// https://iceberg.apache.org/spec.
 import { gunzipSync } from 'node:zlib';
 import { errorCode, errorMessage } from '@lisping/core';
 import * as v from 'valibot';
@@ -33,14 +34,20 @@ export interface Metadata {
   readonly properties: ReadonlyMap<string, string>;
   readonly currentSnapshotId: bigint | null;
   readonly snapshots: readonly Snapshot[];
-  /** Says when each snapshot became current, from the oldest. A snapshot that was restored occurs again. */
+  /**
+   * Says when each snapshot became current, from the oldest. A snapshot that was restored occurs
+   * again.
+   */
   readonly snapshotLog: readonly {
     readonly 'snapshot-id': bigint;
     readonly 'timestamp-ms': number;
   }[];
   /** When the metadata was written, in milliseconds since 1970. */
   readonly lastUpdatedMs: number;
-  /** The metadata files that came before this one, from the oldest. Writers list the last 100 by default. */
+  /**
+   * The metadata files that came before this one, from the oldest. Writers list the last 100 by
+   * default.
+   */
   readonly metadataLog: readonly {
     readonly 'metadata-file': string;
     readonly 'timestamp-ms': number;
@@ -49,7 +56,9 @@ export interface Metadata {
   readonly refs: ReadonlyMap<string, SnapshotRef>;
 }
 
-/** One field of a partition spec: a transform, such as `identity` or `month`, of a source column. */
+/**
+ * One field of a partition spec: a transform, such as `identity` or `month`, of a source column.
+ */
 export interface SpecField {
   readonly name: string;
   readonly transform: string;
@@ -65,12 +74,17 @@ export interface Snapshot {
   readonly 'sequence-number': bigint;
   readonly 'timestamp-ms': number;
   readonly summary: ReadonlyMap<string, unknown>;
-  /** The URL of the file that lists the snapshot's manifests. Only the earliest writers have omitted it. */
+  /**
+   * The URL of the file that lists the snapshot's manifests. Only the earliest writers have omitted
+   * it.
+   */
   readonly 'manifest-list'?: string | null | undefined;
   readonly 'schema-id'?: number | null | undefined;
 }
 
-/** A branch or a tag: a name for a snapshot, with optional settings for how long snapshots are kept. */
+/**
+ * A branch or a tag: a name for a snapshot, with optional settings for how long snapshots are kept.
+ */
 interface SnapshotRef {
   readonly 'snapshot-id': bigint;
   readonly type: 'branch' | 'tag';
@@ -149,7 +163,10 @@ const MetadataJson = v.object({
   ),
 });
 
-/** Reads a metadata file, which may be compressed. @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_INPUT_MISSING`. */
+/**
+ * Reads a metadata file, which may be compressed. @throws `LISPING_E_TABLE_FORMAT` or
+ * `LISPING_E_INPUT_MISSING`.
+ */
 export async function readMetadata(
   files: Omit<ReadableFiles, 'list'>,
   location: string,
@@ -164,7 +181,10 @@ export async function readMetadata(
   return parseMetadata(parseJsonAs(v.unknown(), bytes.toString(), location), location);
 }
 
-/** Validates the result of `parseExactJson`. Format version 1 may have only one schema and one partition spec. */
+/**
+ * Validates the result of `parseExactJson`. Format version 1 may have only one schema and one
+ * partition spec.
+ */
 export function parseMetadata(value: unknown, source: string): Metadata {
   const { 'format-version': formatVersion, 'encryption-keys': keys } = validate(
     Header,
@@ -215,7 +235,10 @@ export function specOf({ specs, source }: Metadata, id: number): readonly SpecFi
   return spec;
 }
 
-/** Returns a snapshot and its ancestors, from the newest. The list ends before the first ancestor that has expired. */
+/**
+ * Returns a snapshot and its ancestors, from the newest. The list ends before the first ancestor
+ * that has expired.
+ */
 export function lineageOf({ snapshots }: Metadata, id: bigint | null): Snapshot[] {
   const unvisited = new Map<unknown, Snapshot>(
     snapshots.map((each) => [each['snapshot-id'], each]),

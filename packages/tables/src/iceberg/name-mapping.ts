@@ -1,5 +1,6 @@
-// Reads and extends the name mapping of an Iceberg table. The mapping finds the columns in files without field ids, such
-// as those of `add_files`. With the entry `{ "field-id": 2, "names": ["note"] }`, their column `note` is field 2.
+// Reads and extends the name mapping of an Iceberg table. The mapping finds the columns in files
+// without field ids, such as those of `add_files`. With the entry
+// `{ "field-id": 2, "names": ["note"] }`, their column `note` is field 2.
 import { LispingError, type TableColumn } from '@lisping/core';
 import * as v from 'valibot';
 import { Count, parseJsonAs, type Schema } from '../metadata/json.ts';
@@ -38,10 +39,11 @@ export function parseNameMapping(json: string, file: string): StoredNames {
 }
 
 /**
- * Returns the mapping with entries for the new fields of `columns`, at any depth: those with an id above `lastOldId`.
+ * Returns the mapping with entries for the new fields of `columns`, at any depth: those with an id
+ * above `lastOldId`.
  *
- * @throws `LISPING_E_TABLE_MISMATCH` if the mapping has a new field's name for a renamed or dropped one, whose values in
- * old files would then appear in the new field.
+ * @throws `LISPING_E_TABLE_MISMATCH` if the mapping has a new field's name for a renamed or dropped
+ * one, whose values in old files would then appear in the new field.
  */
 export function extendNameMapping(
   json: string,

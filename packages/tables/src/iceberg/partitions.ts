@@ -1,6 +1,6 @@
-// Converts the partition values of an Iceberg table between the Avro of its manifests and the text that Lisping uses.
-// For example, a table partitioned by `month(at)` stores March 2026 as 674, the months since 1970. Its text is
-// `2026-03`.
+// Converts the partition values of an Iceberg table between the Avro of its manifests and the text
+// that Lisping uses. For example, a table partitioned by `month(at)` stores March 2026 as 674, the
+// months since 1970. Its text is `2026-03`.
 import { assert, isDate, type PartitionTransform, type TableColumn } from '@lisping/core';
 import {
   byTypeName,
@@ -18,7 +18,10 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const EPOCH_YEAR = 1970;
 
-/** Converts between the start of a period and its ordinal, which Iceberg stores: the number of periods since 1970. */
+/**
+ * Converts between the start of a period and its ordinal, which Iceberg stores: the number of
+ * periods since 1970.
+ */
 const PERIODS: Readonly<
   Record<Period, { start(ordinal: number): number; ordinal(start: Date): number }>
 > = {
@@ -80,7 +83,10 @@ export function partitionText({ transform, column }: Level, value: unknown): str
   return text ?? plainText(value);
 }
 
-/** Returns the canonical text of a value, or undefined if Lisping lacks its type or the value does not fit the type. */
+/**
+ * Returns the canonical text of a value, or undefined if Lisping lacks its type or the value does
+ * not fit the type.
+ */
 function typedText(type: string, stored: unknown): string | undefined {
   const scalar = parseScalar(type, '')?.type;
   if (scalar === undefined) return undefined;
@@ -89,7 +95,10 @@ function typedText(type: string, stored: unknown): string | undefined {
   return value === undefined ? undefined : scalar.toText(value, '');
 }
 
-/** Returns some text for any other value, such as a bucket's number. It only has to tell partitions apart. */
+/**
+ * Returns some text for any other value, such as a bucket's number. It only has to tell partitions
+ * apart.
+ */
 function plainText(value: unknown): string {
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64');
   return isDate(value) ? value.toISOString() : String(value);
@@ -123,7 +132,10 @@ export interface StoredType {
 }
 
 const TIME = { logicalType: 'timestamp-micros' };
-/** How a manifest stores a value of each type. Null if Lisping cannot write a partition of that type. */
+/**
+ * How a manifest stores a value of each type. Null if Lisping cannot write a partition of that
+ * type.
+ */
 export const STORED_TYPES: ReadonlyMap<string, StoredType> = byTypeName<LakeScalarName, StoredType>(
   {
     boolean: { avro: 'boolean' },
@@ -140,9 +152,9 @@ export const STORED_TYPES: ReadonlyMap<string, StoredType> = byTypeName<LakeScal
 );
 
 /**
- * Returns the type in which a manifest stores a level's values, or undefined if Lisping cannot write that type. Lisping
- * never computes `bucket` or `truncate` for a new file, but it copies such values when it rewrites a manifest of an
- * earlier partition spec.
+ * Returns the type in which a manifest stores a level's values, or undefined if Lisping cannot
+ * write that type. Lisping never computes `bucket` or `truncate` for a new file, but it copies such
+ * values when it rewrites a manifest of an earlier partition spec.
  */
 export function storedTypeOf({ transform, column }: Level): StoredType | undefined {
   if (transform === 'day') return STORED_TYPES.get('day');

@@ -8,8 +8,9 @@ import type { Metadata } from './metadata.ts';
 import { findSnapshot } from './table.ts';
 
 /**
- * The prefix of the table property `lisping.restored.ID`, which tells the history that this snapshot was restored.
- * Other commits are described in their snapshot's summary, but a restore creates no snapshot.
+ * The prefix of the table property `lisping.restored.ID`, which tells the history that this
+ * snapshot was restored. Other commits are described in their snapshot's summary, but a restore
+ * creates no snapshot.
  */
 const RESTORED = 'lisping.restored.';
 

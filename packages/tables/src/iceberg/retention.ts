@@ -1,8 +1,9 @@
 // Expires the old snapshots of an Iceberg table, so that a vacuum can delete their files.
 //
-// Say the retention is 7 days, and the snapshots A, B and C are 30, 20 and 2 days old. C is current, and B was current
-// until two days ago, so only A expires. That keeps more than "Snapshot Retention Policy" in the specification, which
-// goes by a snapshot's own age. Lisping also keeps every tag and branch, however old.
+// Say the retention is 7 days, and the snapshots A, B and C are 30, 20 and 2 days old. C is
+// current, and B was current until two days ago, so only A expires. That keeps more than "Snapshot
+// Retention Policy" in the specification, which goes by a snapshot's own age. Lisping also keeps
+// every tag and branch, however old.
 import { LispingError } from '@lisping/core';
 import type { CatalogTable } from '../catalog/catalog.ts';
 import { corruptError, unsupportedError } from '../errors.ts';
@@ -54,7 +55,8 @@ export function icebergRetention(
         async commit() {
           if (expired.length === 0) return needed;
           if (!(await removeSnapshots(catalog, metadata, expired))) return null;
-          // The catalog may have kept one of the snapshots, or have a new one that uses their files.
+          // The catalog may have kept one of the snapshots, or have a new one that uses their
+          // files.
           const after = await reload();
           if (after === null || after.metadata.uuid !== metadata.uuid) return null;
           return await locationsOf(after, after.metadata.snapshots);
@@ -85,7 +87,10 @@ function integerProperty({ source, properties }: Metadata, name: string): number
   throw corruptError(source, `its property ${name} is "${text}", and not an integer`);
 }
 
-/** Returns the reason to keep each retained snapshot, by its id. Of several reasons, the last one is given. */
+/**
+ * Returns the reason to keep each retained snapshot, by its id. Of several reasons, the last one is
+ * given.
+ */
 function findRetained(metadata: Metadata, cutoff: number, now: number): Map<unknown, string> {
   const { refs, currentSnapshotId } = metadata;
   const reasons = new Map<unknown, string>();
@@ -110,8 +115,9 @@ function findRetained(metadata: Metadata, cutoff: number, now: number): Map<unkn
 }
 
 /**
- * Returns the ids of the snapshots that were created or current since the cutoff. A snapshot was current until its child
- * was created, or until the next entry of the snapshot log, so the predecessor of a recent snapshot counts too.
+ * Returns the ids of the snapshots that were created or current since the cutoff. A snapshot was
+ * current until its child was created, or until the next entry of the snapshot log, so the
+ * predecessor of a recent snapshot counts too.
  */
 function findRecent(
   { snapshots, snapshotLog, currentSnapshotId }: Metadata,
@@ -127,7 +133,10 @@ function findRecent(
   ]);
 }
 
-/** Returns the locations of all files of some snapshots. They share most manifests, so each is visited once. */
+/**
+ * Returns the locations of all files of some snapshots. They share most manifests, so each is
+ * visited once.
+ */
 async function locationsOf(
   reader: SnapshotReader,
   snapshots: readonly Snapshot[],
@@ -143,8 +152,8 @@ async function locationsOf(
 }
 
 /**
- * Asks the catalog to remove the expired snapshots. Returns false, and removes none, if the table has changed
- * meanwhile: a branch or a tag that has moved may now need one of them.
+ * Asks the catalog to remove the expired snapshots. Returns false, and removes none, if the table
+ * has changed meanwhile: a branch or a tag that has moved may now need one of them.
  */
 function removeSnapshots(
   catalog: CatalogTable,

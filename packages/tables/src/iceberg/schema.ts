@@ -61,7 +61,8 @@ const Type: Schema<IcebergType> = v.lazy((input) =>
 const Struct = v.object({
   type: v.literal('struct'),
   fields: v.array(
-    // A new schema must repeat the members that Lisping does not use, such as a field's documentation.
+    // A new schema must repeat the members that Lisping does not use, such as a field's
+    // documentation.
     v.looseObject({
       id: Count,
       name: v.string(),
@@ -136,8 +137,9 @@ function scalarTypeOf(name: string): string {
 }
 
 /**
- * Returns the text of a field's default for the files that were written before the field existed. The default of a
- * nested column becomes JSON, which Lisping cannot read as a value, so a program that needs it fails.
+ * Returns the text of a field's default for the files that were written before the field existed.
+ * The default of a nested column becomes JSON, which Lisping cannot read as a value, so a program
+ * that needs it fails.
  */
 function initialValueOf({
   type,
@@ -150,18 +152,27 @@ function initialValueOf({
   return isBinary ? Buffer.from(value, 'hex').toString('base64') : value;
 }
 
-/** Converts `HH:MM:SS.ffffff` to the microseconds since midnight, which is how Lisping reads Iceberg's type `time`. */
+/**
+ * Converts `HH:MM:SS.ffffff` to the microseconds since midnight, which is how Lisping reads
+ * Iceberg's type `time`.
+ */
 function microsecondsOfDay(time: string): string {
   const seconds = time.split(':').reduce((sum, part) => sum * 60 + Number(part), 0);
   return String(Math.round(seconds * 1e6));
 }
 
-/** Returns the schema of a new table. The top-level columns get the ids from 1 on, but a catalog may assign others. */
+/**
+ * Returns the schema of a new table. The top-level columns get the ids from 1 on, but a catalog may
+ * assign others.
+ */
 export function newSchema(columns: readonly TableColumn[]): IcebergSchema {
   return { type: 'struct', 'schema-id': 0, fields: new SchemaBuilder(0).extendFields([], columns) };
 }
 
-/** Creates fields. Each gets an id that no field has had, since old files may hold a dropped column under its id. */
+/**
+ * Creates fields. Each gets an id that no field has had, since old files may hold a dropped column
+ * under its id.
+ */
 export class SchemaBuilder {
   /** The greatest id so far. */
   lastId: number;
@@ -170,7 +181,10 @@ export class SchemaBuilder {
     this.lastId = lastId;
   }
 
-  /** Returns the fields of a struct, extended at any depth by the fields of `written` that the struct lacks. */
+  /**
+   * Returns the fields of a struct, extended at any depth by the fields of `written` that the
+   * struct lacks.
+   */
   extendFields(fields: readonly IcebergField[], written: readonly TableColumn[]): IcebergField[] {
     const added = written.filter(({ name }) => fields.every((field) => field.name !== name));
     const firstId = this.lastId + 1;
@@ -189,7 +203,10 @@ export class SchemaBuilder {
     ];
   }
 
-  /** Extends the nested type of the field `name`. `siblings` are the columns that the program writes at its depth. */
+  /**
+   * Extends the nested type of the field `name`. `siblings` are the columns that the program writes
+   * at its depth.
+   */
   #extendType(type: IcebergType, name: string, siblings: readonly TableColumn[]): IcebergType {
     const written = siblings.find((column) => column.name === name)?.children;
     if (typeof type === 'string' || written === undefined) return type;

@@ -43,8 +43,8 @@ export function icebergStore(files: FileSystem, catalog: CatalogTable): TableSto
   };
   return {
     load,
-    // This creates an empty table at once. The protocol can also defer the creation to the first commit, but some
-    // catalogs, such as Amazon S3 Tables, do not support that.
+    // This creates an empty table at once. The protocol can also defer the creation to the first
+    // commit, but some catalogs, such as Amazon S3 Tables, do not support that.
     async create(definition) {
       await catalog.create(creationOf(definition));
       const table = await load();
@@ -60,7 +60,10 @@ export function icebergStore(files: FileSystem, catalog: CatalogTable): TableSto
   };
 }
 
-/** Returns the metadata with a new current schema that has all fields of `written`, or null if it needs none. */
+/**
+ * Returns the metadata with a new current schema that has all fields of `written`, or null if it
+ * needs none.
+ */
 function extendSchema(metadata: Metadata, written: readonly TableColumn[]): Metadata | null {
   const { source, schemas, currentSchemaId, lastColumnId } = metadata;
   if (lastColumnId === undefined) throw corruptError(source, 'it has no last-column-id');

@@ -32,8 +32,8 @@ interface IcebergFile extends DataFile {
 
 interface ReadOptions {
   /**
-   * The directory in which the table was found. The metadata of a copied table still has the absolute paths of the
-   * original, so those are redirected to this directory.
+   * The directory in which the table was found. The metadata of a copied table still has the
+   * absolute paths of the original, so those are redirected to this directory.
    */
   readonly root?: string | undefined;
   readonly manifestReader?: ManifestReader;
@@ -46,9 +46,9 @@ interface SnapshotManifests {
 }
 
 /**
- * Reads the snapshots in one state of a table's metadata. A `version` is the id of a snapshot, or the name of a tag or
- * a branch, and by default the current snapshot. The methods throw `LISPING_E_INPUT_MISSING` or
- * `LISPING_E_TABLE_FORMAT`.
+ * Reads the snapshots in one state of a table's metadata. A `version` is the id of a snapshot, or
+ * the name of a tag or a branch, and by default the current snapshot. The methods throw
+ * `LISPING_E_INPUT_MISSING` or `LISPING_E_TABLE_FORMAT`.
  */
 export class SnapshotReader {
   readonly metadata: Metadata;
@@ -122,7 +122,10 @@ export class SnapshotReader {
   }
 }
 
-/** Returns a function that gives the location of a URL in the metadata of a table that was found at `root`. */
+/**
+ * Returns a function that gives the location of a URL in the metadata of a table that was found at
+ * `root`.
+ */
 function createLocator(tableUrl: string, root: string): (url: string) => string {
   // `file:///t`, `file:/t` and `/t` are one place, and so are `./t` and `t`.
   const plain = (url: string): string => url.replace(/^file:(\/\/(?=\/))?|^\.\//, '');
@@ -133,7 +136,10 @@ function createLocator(tableUrl: string, root: string): (url: string) => string 
       : resolveUrl(url, root);
 }
 
-/** Finds a snapshot by its id, tag or branch, by default the current one. Returns null if there is no current one. */
+/**
+ * Finds a snapshot by its id, tag or branch, by default the current one. Returns null if there is
+ * no current one.
+ */
 export function findSnapshot(metadata: Metadata, version: string | undefined): Snapshot | null {
   const id =
     version === undefined
@@ -224,8 +230,8 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
     hasEmptyPartitionValue: values.includes(''),
     rangesOf: (columns) => rangesOf(file, columns),
     async countRows() {
-      // Deletes that Lisping cannot read, such as equality deletes, only make the count unknown. A commit counts the
-      // rows of the files that it removes, and must not fail for that.
+      // Deletes that Lisping cannot read, such as equality deletes, only make the count unknown. A
+      // commit counts the rows of the files that it removes, and must not fail for that.
       const deleted = await deletes.readPositions(applying, url).catch(() => null);
       return deleted === null ? null : file.record_count - countDeletedRows(deleted);
     },
@@ -236,8 +242,8 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
 function rangesOf(file: ContentFile, columns: readonly TableColumn[]): Map<string, ColumnRange> {
   const ranges = new Map<string, ColumnRange>();
   for (const { id, name, type, storedNames } of columns) {
-    // A column that the table's name mapping omits may be read as null, whatever the file holds. Its bounds would then
-    // not describe the values that the program sees.
+    // A column that the table's name mapping omits may be read as null, whatever the file holds.
+    // Its bounds would then not describe the values that the program sees.
     if (!hasRanges(type) || storedNames?.length === 0) continue;
     const min = boundText(type, statisticOf(file['lower_bounds'], id));
     const max = boundText(type, statisticOf(file['upper_bounds'], id));
@@ -248,8 +254,8 @@ function rangesOf(file: ContentFile, columns: readonly TableColumn[]): Map<strin
 }
 
 /**
- * Decodes a column's minimum or maximum, a little-endian integer. Its length decides how, since the column may have had
- * a narrower type when the file was written.
+ * Decodes a column's minimum or maximum, a little-endian integer. Its length decides how, since the
+ * column may have had a narrower type when the file was written.
  */
 function boundText(type: string, bound: unknown): string | undefined {
   if (!(bound instanceof Uint8Array)) return undefined;

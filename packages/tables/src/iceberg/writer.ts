@@ -1,9 +1,9 @@
-// Commits to an Iceberg table of format version 2. A snapshot has a manifest list, which names manifests, which list
-// data files. None of these files ever changes, so a commit writes new ones.
+// Commits to an Iceberg table of format version 2. A snapshot has a manifest list, which names
+// manifests, which list data files. None of these files ever changes, so a commit writes new ones.
 //
-// Say the manifest M1 lists the files A and B, M2 lists C, and a run replaces B by D. The writer stores a manifest for
-// D, a copy of M1 that marks B as deleted, and a list of these two and M2. It then asks the catalog to make that
-// snapshot current, provided that the table has not changed.
+// Say the manifest M1 lists the files A and B, M2 lists C, and a run replaces B by D. The writer
+// stores a manifest for D, a copy of M1 that marks B as deleted, and a list of these two and M2. It
+// then asks the catalog to make that snapshot current, provided that the table has not changed.
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { TableColumn } from '@lisping/core';
 import { contentOf, requestAll, type FileSystem } from '@lisping/io';
@@ -72,9 +72,9 @@ export class IcebergWriter implements TableWriter {
     this.partitions = this.#levelsOf(metadata.defaultSpecId).map((level) =>
       this.#toPartitionField(level),
     );
-    // Removing a file rewrites its manifest, with the partition values of all files in it. A manifest may have an
-    // earlier partition spec, so check that Lisping can encode the values of every spec in use. Rows move
-    // only within the current spec.
+    // Removing a file rewrites its manifest, with the partition values of all files in it. A
+    // manifest may have an earlier partition spec, so check that Lisping can encode the values of
+    // every spec in use. Rows move only within the current spec.
     const rewritten =
       effect === 'remove'
         ? manifests.filter(
@@ -142,7 +142,10 @@ export class IcebergWriter implements TableWriter {
     return { send: () => this.#send(request, snapshot.id, written) };
   }
 
-  /** Sends the commit. If another has come first, deletes the `written` manifests and their list, and returns null. */
+  /**
+   * Sends the commit. If another has come first, deletes the `written` manifests and their list,
+   * and returns null.
+   */
   async #send(
     request: CommitRequest,
     snapshotId: bigint,
@@ -170,8 +173,8 @@ export class IcebergWriter implements TableWriter {
   }
 
   /**
-   * Returns a copy of a manifest that marks the `removed` files as deleted. Each file keeps its statistics, and its
-   * sequence number, which decides the delete files that apply to it.
+   * Returns a copy of a manifest that marks the `removed` files as deleted. Each file keeps its
+   * statistics, and its sequence number, which decides the delete files that apply to it.
    */
   #without(
     { location, listed, entries }: Manifest,
@@ -217,8 +220,8 @@ export class IcebergWriter implements TableWriter {
     const requirements = requireUnchanged(this.#committed);
     const updates: object[] = [];
     if (currentSchemaId !== this.#committed.currentSchemaId) {
-      // The commit adds columns, whose field ids are already written into the new data files. So it must fail if
-      // another writer has assigned those ids meanwhile.
+      // The commit adds columns, whose field ids are already written into the new data files. So it
+      // must fail if another writer has assigned those ids meanwhile.
       requirements.push({
         type: 'assert-last-assigned-field-id',
         'last-assigned-field-id': this.#committed.lastColumnId,
@@ -258,8 +261,9 @@ export class IcebergWriter implements TableWriter {
 }
 
 /**
- * Drops the names that come from the table's name mapping, which is only for files without field ids. New files have
- * ids, so a concurrent change to the mapping must not count as a change to their schema.
+ * Drops the names that come from the table's name mapping, which is only for files without field
+ * ids. New files have ids, so a concurrent change to the mapping must not count as a change to
+ * their schema.
  */
 function withoutStoredNames({ storedNames: _, children, ...column }: TableColumn): TableColumn {
   return { ...column, ...(children && { children: children.map(withoutStoredNames) }) };
@@ -272,7 +276,8 @@ function describeLevel({ transform, column }: Level): string {
 }
 
 /**
- * Returns the summary of a snapshot. Spark plans joins by its totals, and PyIceberg derives the next ones from them.
+ * Returns the summary of a snapshot. Spark plans joins by its totals, and PyIceberg derives the
+ * next ones from them.
  */
 function summarize(
   manifests: readonly Manifest[],

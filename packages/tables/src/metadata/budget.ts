@@ -1,5 +1,6 @@
-// Limits the memory for the metadata of a table. Metadata is compressed, and can name one file many times, so a few
-// kilobytes can inflate to gigabytes. The limits are shares of the heap, so a user with a huge table can raise them.
+// Limits the memory for the metadata of a table. Metadata is compressed, and can name one file many
+// times, so a few kilobytes can inflate to gigabytes. The limits are shares of the heap, so a user
+// with a huge table can raise them.
 import { constants } from 'node:buffer';
 import { getHeapStatistics } from 'node:v8';
 import { formatCount, LispingError } from '@lisping/core';
@@ -16,7 +17,10 @@ export const JSON_BYTES_MAX: number = Math.min(
   constants.MAX_STRING_LENGTH,
 );
 
-/** Adds up the memory for the values decoded from a set of files, such as a snapshot's manifests, up to a limit. */
+/**
+ * Adds up the memory for the values decoded from a set of files, such as a snapshot's manifests, up
+ * to a limit.
+ */
 export class MetadataBudget {
   readonly #bytesMax: number;
   #bytes = 0;
@@ -25,7 +29,9 @@ export class MetadataBudget {
     this.#bytesMax = bytesMax;
   }
 
-  /** Counts a value that was decoded from `file`. @throws `LISPING_E_TABLE_FORMAT` above the limit. */
+  /**
+   * Counts a value that was decoded from `file`. @throws `LISPING_E_TABLE_FORMAT` above the limit.
+   */
   charge(value: unknown, file: string): void {
     this.#bytes += estimateBytes(value);
     if (this.#bytes > this.#bytesMax) throw tooLargeError(file, this.#bytesMax);

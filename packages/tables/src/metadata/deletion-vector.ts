@@ -1,9 +1,10 @@
-// Decodes a deletion vector: the positions of the deleted rows in one data file. Delta Lake and Iceberg 3 both store it
-// as a magic number and a 64-bit Roaring bitmap, in the portable format of RoaringBitmap/RoaringFormatSpec.
+// Decodes a deletion vector: the positions of the deleted rows in one data file. Delta Lake and
+// Iceberg 3 both store it as a magic number and a 64-bit Roaring bitmap, in the portable format of
+// RoaringBitmap/RoaringFormatSpec.
 //
-// The high 32 bits of a position select a bitmap, the next 16 a container in it, and the container stores the low 16.
-// So position 70,000 is the value 4,464 in container 1 of bitmap 0. A container is a sorted array, a bitset, or a list
-// of runs of consecutive values.
+// The high 32 bits of a position select a bitmap, the next 16 a container in it, and the container
+// stores the low 16. So position 70,000 is the value 4,464 in container 1 of bitmap 0. A container
+// is a sorted array, a bitset, or a list of runs of consecutive values.
 import { crc32 } from 'node:zlib';
 import { errorMessage } from '@lisping/core';
 import { Cursor, DeletedRowsEncoder } from '@lisping/formats/tables';
@@ -20,10 +21,16 @@ const ARRAY_POSITIONS_MAX = 4096;
 /** A bitmap with runs lists the offsets of its containers only if it has this many. */
 const OFFSETS_CONTAINERS_MIN = 4;
 
-/** The bytes that a vector in a file has besides its own: its length before it, and its checksum after it. */
+/**
+ * The bytes that a vector in a file has besides its own: its length before it, and its checksum
+ * after it.
+ */
 export const FRAME_BYTES = 8;
 
-/** Returns the vector within its frame. @throws `LISPING_E_TABLE_FORMAT` if the length or the checksum is wrong. */
+/**
+ * Returns the vector within its frame. @throws `LISPING_E_TABLE_FORMAT` if the length or the
+ * checksum is wrong.
+ */
 export function unframe(framed: Buffer, file: string): Buffer {
   const vector = framed.subarray(4, -4);
   const isIntact =
@@ -37,7 +44,8 @@ export function unframe(framed: Buffer, file: string): Buffer {
 /**
  * Returns the positions in a vector, in the run-length encoding of `DeletedRowsEncoder`.
  *
- * @throws `LISPING_E_TABLE_FORMAT` if the vector is malformed, or does not have exactly `count` positions.
+ * @throws `LISPING_E_TABLE_FORMAT` if the vector is malformed, or does not have exactly `count`
+ * positions.
  */
 export function decodeDeletionVector(vector: Buffer, count: number, file: string): string {
   try {

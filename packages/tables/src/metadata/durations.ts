@@ -26,7 +26,10 @@ export function formatDuration(ms: number): string {
   return unit === undefined ? `${Math.ceil(ms / 1000)}s` : `${ms / unit.ms}${unit.symbol}`;
 }
 
-/** Parses an interval of Spark SQL, such as `interval 1 week 2 days`. Returns undefined if it is invalid. */
+/**
+ * Parses an interval of Spark SQL, such as `interval 1 week 2 days`. Returns undefined if it is
+ * invalid.
+ */
 export function parseInterval(text: string): number | undefined {
   const terms = text
     .trim()

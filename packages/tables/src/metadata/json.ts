@@ -1,5 +1,5 @@
-// JSON with integers of 64 bits, such as snapshot ids, which `JSON.parse` would round. Everything that a table stores
-// is untrusted, and passes a schema before it is used.
+// JSON with integers of 64 bits, such as snapshot ids, which `JSON.parse` would round. Everything
+// that a table stores is untrusted, and passes a schema before it is used.
 import { errorMessage, JSON_STRING_OR_NUMBER, replaceJsonTokens, shorten } from '@lisping/core';
 import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
@@ -27,8 +27,8 @@ export const Count: Schema<number> = v.pipe(
 export const Time: Schema<number> = v.pipe(Count, v.maxValue(8.64e15));
 
 /**
- * A JSON object, or a map of Parquet, which is a list of pairs. Unlike `v.record`, it keeps a key such as
- * "constructor".
+ * A JSON object, or a map of Parquet, which is a list of pairs. Unlike `v.record`, it keeps a key
+ * such as "constructor".
  */
 export function mapOf<T>(value: Schema<T>): Schema<ReadonlyMap<string, T>> {
   return v.pipe(

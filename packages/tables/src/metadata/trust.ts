@@ -1,14 +1,15 @@
-// Decides what may be done with a path that comes from a table's metadata, and not from the user. Any writer of the
-// table or its catalog can choose such a path, but Lisping follows it with the user's permissions. For example, a log that
-// lists `../private/a.parquet` must not make a compaction copy that file into the shared table. SECURITY.md states the
-// rules:
+// Decides what may be done with a path that comes from a table's metadata, and not from the user.
+// Any writer of the table or its catalog can choose such a path, but Lisping follows it with the
+// user's permissions. For example, a log that lists `../private/a.parquet` must not make a
+// compaction copy that file into the shared table. SECURITY.md states the rules:
 //
-// - A catalog may place a table on this machine only if the catalog is there too (`createLocationCheck`). A table
-//   elsewhere may list no local file (`resolveUrl` in files.ts).
-// - A run may read any file that the table lists, but warns of one outside the table's directory (`warnOfOutsideFiles`).
+// - A catalog may place a table on this machine only if the catalog is there too
+//   (`createLocationCheck`). A table elsewhere may list no local file (`resolveUrl` in files.ts).
+// - A run may read any file that the table lists, but warns of one outside the table's directory
+//   (`warnOfOutsideFiles`).
 // - A compaction copies, and a vacuum deletes, only files in that directory (`createPlaceFinder`).
-// - A vacuum deletes a file that no version lists only if the user has named the directory, or Lisping has created it
-//   (`ownsDirectory`).
+// - A vacuum deletes a file that no version lists only if the user has named the directory, or
+//   Lisping has created it (`ownsDirectory`).
 import { compareStrings, createWarning, LispingError, plural, type Warning } from '@lisping/core';
 import {
   contains,
@@ -30,12 +31,16 @@ export interface ClientSettings {
   readonly nameNode?: string | undefined;
 }
 
-/** Takes a table's name, and a location that its catalog gives for it. @throws `LISPING_E_TABLE_FORMAT` */
+/**
+ * Takes a table's name, and a location that its catalog gives for it. @throws
+ * `LISPING_E_TABLE_FORMAT`
+ */
 export type LocationCheck = (name: string, url: string) => void;
 
 /**
- * Returns a check that refuses a local location, unless all `servers` of the catalog are on this machine and no cluster
- * is set up. With a cluster, a catalog at a loopback address may be a tunnel, or serve all users of a shared host.
+ * Returns a check that refuses a local location, unless all `servers` of the catalog are on this
+ * machine and no cluster is set up. With a cluster, a catalog at a loopback address may be a
+ * tunnel, or serve all users of a shared host.
  */
 export function createLocationCheck(
   servers: readonly URL[],
@@ -61,8 +66,8 @@ export function createLocationCheck(
 export type Place = 'inside' | 'outside the table' | 'behind a link';
 
 /**
- * Returns a function that finds the place of a file. In HDFS only the paths are compared, and not the hosts, since one
- * cluster can have many names.
+ * Returns a function that finds the place of a file. In HDFS only the paths are compared, and not
+ * the hosts, since one cluster can have many names.
  */
 export function createPlaceFinder(root: string): (location: string) => Place {
   const resolver = new LocationResolver();
@@ -78,7 +83,10 @@ export function createPlaceFinder(root: string): (location: string) => Place {
   };
 }
 
-/** Returns a test for the files whose rows a compaction may copy. The same path on another host may be another cluster's. */
+/**
+ * Returns a test for the files whose rows a compaction may copy. The same path on another host may
+ * be another cluster's.
+ */
 export function createCopyTest(root: string): (location: string) => boolean {
   const findPlace = createPlaceFinder(root);
   const [origin] = splitOrigin(root);
@@ -86,14 +94,17 @@ export function createCopyTest(root: string): (location: string) => boolean {
 }
 
 /**
- * Returns true if every data file in a table's directory is the table's own. The user names the directory of a Delta Lake
- * table. The catalog names that of an Iceberg table, which may thus have files of others, such as those yet to be imported.
+ * Returns true if every data file in a table's directory is the table's own. The user names the
+ * directory of a Delta Lake table. The catalog names that of an Iceberg table, which may thus have
+ * files of others, such as those yet to be imported.
  */
 export function ownsDirectory({ kind }: Pick<LakeTable, 'kind'>): boolean {
   return kind === 'Delta Lake';
 }
 
-/** Returns one warning if any location lies outside `root`, as in a shallow clone, or behind a link. */
+/**
+ * Returns one warning if any location lies outside `root`, as in a shallow clone, or behind a link.
+ */
 export function warnOfOutsideFiles(root: string, locations: readonly string[]): Warning[] {
   const findPlace = createPlaceFinder(root);
   const outside = new Set(locations.filter((location) => findPlace(location) !== 'inside'));

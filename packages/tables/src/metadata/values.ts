@@ -1,4 +1,5 @@
-// The text of the values that a table's metadata holds: those of partitions, and the bounds of columns.
+// The text of the values that a table's metadata holds: those of partitions, and the bounds of
+// columns.
 import {
   byTypeName,
   dayAt,
@@ -8,8 +9,9 @@ import {
 } from '@lisping/formats/tables';
 
 /**
- * What the minimum and maximum of a column count, for the types whose bounds all writers get right. Null if Lisping does
- * not use the type's bounds: writers truncate strings, for example, and a float may be NaN.
+ * What the minimum and maximum of a column count, for the types whose bounds all writers get right.
+ * Null if Lisping does not use the type's bounds: writers truncate strings, for example, and a
+ * float may be NaN.
  */
 const RANGE_UNITS = byTypeName<LakeScalarName, 'integer' | 'day' | 'microsecond'>({
   int32: 'integer',
@@ -39,8 +41,8 @@ export function isTime(type: string): boolean {
 
 /**
  * Returns the one text that Lisping writes for a value, such as `2026-03-02T08:30:00.000000Z` for
- * `2026-03-02 08:30:00`. Returns undefined if the text is no value of the type. The text of a type that schemas lack
- * stays as it is.
+ * `2026-03-02 08:30:00`. Returns undefined if the text is no value of the type. The text of a type
+ * that schemas lack stays as it is.
  */
 export function canonicalText(type: string, text: string): string | undefined {
   const scalar = parseScalar(type, '')?.type;
@@ -50,7 +52,8 @@ export function canonicalText(type: string, text: string): string | undefined {
 }
 
 /**
- * Returns the text of an integer, or of a number of days or microseconds since 1970. Undefined if it is out of range.
+ * Returns the text of an integer, or of a number of days or microseconds since 1970. Undefined if
+ * it is out of range.
  */
 export function integerText(type: string, value: bigint): string | undefined {
   if (RANGE_UNITS.get(type) === 'day') return dayAt(Number(value));

@@ -1,4 +1,5 @@
-// Checks, before the first task, that a program reads a table with the right format and with columns that it has.
+// Checks, before the first task, that a program reads a table with the right format and with
+// columns that it has.
 import {
   LispingError,
   shellQuote,
@@ -32,7 +33,10 @@ export function assertReadsTable(
     });
 }
 
-/** Returns what the table has, or lacks, in place of each declared column or field that does not match. */
+/**
+ * Returns what the table has, or lacks, in place of each declared column or field that does not
+ * match.
+ */
 function compareFields(
   declared: readonly TableColumn[],
   stored: readonly TableColumn[],
@@ -46,7 +50,10 @@ function compareFields(
   });
 }
 
-/** Compares only the nesting. A scalar may be read as any type that holds its values, which the tasks check. */
+/**
+ * Compares only the nesting. A scalar may be read as any type that holds its values, which the
+ * tasks check.
+ */
 function compareTypes(declared: TableColumn, stored: TableColumn, path: string): string[] {
   const { children: declaredParts = [] } = declared;
   const { children: storedParts = [] } = stored;

@@ -20,7 +20,10 @@ export interface InputTable {
   preview(count: number): Promise<TablePreview>;
 }
 
-/** Gives the selected files. Each call lists the directories of a Hive table again, since a commit may change them. */
+/**
+ * Gives the selected files. Each call lists the directories of a Hive table again, since a commit
+ * may change them.
+ */
 export type ListFiles = (finder: InputFinder) => Promise<TableFiles>;
 
 /** @throws The errors of `openTable`, `lookUpTable` and the metastore. */

@@ -14,18 +14,18 @@ import type { LakeTable, TableHistory } from '../lake-table.ts';
 export interface TableSource {
   readonly table: LakeTable;
   /**
-   * False if the input names a version, as in `sales@3`. A run that writes such rows back to the table may mean to undo
-   * later commits, so those commits do not count as conflicts.
+   * False if the input names a version, as in `sales@3`. A run that writes such rows back to the
+   * table may mean to undo later commits, so those commits do not count as conflicts.
    */
   readonly isCurrent: boolean;
 }
 
 /**
- * Opens `TABLE`, `TABLE@A`, `TABLE@A..B` or `TABLE@A..`, where A and B are versions or times. A range has only the rows
- * that were appended after A, up to B or the current version.
+ * Opens `TABLE`, `TABLE@A`, `TABLE@A..B` or `TABLE@A..`, where A and B are versions or times. A
+ * range has only the rows that were appended after A, up to B or the current version.
  *
- * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_NOT_APPENDED`, `LISPING_E_TABLE_FORMAT`, or `LISPING_E_CONFIG` for a
- * catalog.
+ * @throws `LISPING_E_INPUT_MISSING`, `LISPING_E_NOT_APPENDED`, `LISPING_E_TABLE_FORMAT`, or
+ * `LISPING_E_CONFIG` for a catalog.
  */
 export async function openTable(files: ReadableFiles, location: TableLocation): Promise<LakeTable> {
   const history = await openHistory(files, location);
@@ -39,9 +39,13 @@ export async function openTable(files: ReadableFiles, location: TableLocation): 
   );
 }
 
-/** Resolves the text after `@`. A time gives the version that was current then. Other text is returned unchanged. */
+/**
+ * Resolves the text after `@`. A time gives the version that was current then. Other text is
+ * returned unchanged.
+ */
 export async function resolveVersion(history: TableHistory, text: string): Promise<string> {
-  // Only text with a time of day counts as a time, since a date such as 2026-03-01 may be the name of a tag.
+  // Only text with a time of day counts as a time, since a date such as 2026-03-01 may be the name
+  // of a tag.
   const time = text.includes(':') ? parseTime(text) : undefined;
   if (time === undefined) return text;
   if (!time.hasZone) {
@@ -56,7 +60,10 @@ export async function resolveVersion(history: TableHistory, text: string): Promi
   throw missingVersionError(history.name, `at ${text}`, choices);
 }
 
-/** Opens the history of a Delta Lake directory, of an Iceberg metadata file, or of a table in a catalog. */
+/**
+ * Opens the history of a Delta Lake directory, of an Iceberg metadata file, or of a table in a
+ * catalog.
+ */
 export async function openHistory(
   files: ReadableFiles,
   { kind, location }: TableLocation,
@@ -76,8 +83,8 @@ export async function openHistory(
       hint: 'Check the namespace and the name, and that LISPING_CATALOG and LISPING_CATALOG_WAREHOUSE select the right catalog.',
     });
   }
-  // `files` presents a table in a catalog as a file with its metadata, and each `status` is a request to the catalog.
-  // Reusing the status from above saves a second request.
+  // `files` presents a table in a catalog as a file with its metadata, and each `status` is a
+  // request to the catalog. Reusing the status from above saves a second request.
   const metadata = await readMetadata(
     { status: async () => status, read: (file, range) => files.read(file, range) },
     location,

@@ -22,14 +22,18 @@ export interface TablePreview extends Preview {
   readonly warnings: readonly Warning[];
 }
 
-/** Returns the table's schema and up to `count` rows. The schema comes from the metadata, so an empty table has one. */
+/**
+ * Returns the table's schema and up to `count` rows. The schema comes from the metadata, so an
+ * empty table has one.
+ */
 export async function previewTable(
   files: ReadableFiles,
   table: LakeTable,
   count: number,
 ): Promise<Preview> {
   const found = await firstRows(files, table, declareReadable(table), count);
-  // Suggest `int`, a JavaScript number, for a 64-bit column, unless one of its known values needs a `bigint`.
+  // Suggest `int`, a JavaScript number, for a 64-bit column, unless one of its known values needs a
+  // `bigint`.
   const safe = safeIntegerColumns(table, found);
   const schema = schemaOf(
     table.columns.map((column) =>
@@ -54,7 +58,10 @@ export async function previewTable(
 
 export type Row = Preview['rows'][number];
 
-/** Returns the schema of all columns that Lisping can read. @throws `LISPING_E_TABLE_FORMAT` if there are none. */
+/**
+ * Returns the schema of all columns that Lisping can read. @throws `LISPING_E_TABLE_FORMAT` if
+ * there are none.
+ */
 export function declareReadable({ columns, root }: Table): Schema {
   const schema = schemaOf(columns);
   if (Object.keys(schema).length > 0) return schema;
@@ -80,7 +87,10 @@ export function readFirstRows(
   );
 }
 
-/** Returns the schema that a program would declare for these columns, without those whose type Lisping lacks. */
+/**
+ * Returns the schema that a program would declare for these columns, without those whose type
+ * Lisping lacks.
+ */
 function schemaOf(columns: readonly TableColumn[]): Schema {
   return Object.fromEntries(
     columns.flatMap((column) => {
@@ -108,7 +118,10 @@ async function firstRows(
   return rows;
 }
 
-/** Returns the columns of 64 bits whose values in `rows` and in the table's metadata are all safe integers. */
+/**
+ * Returns the columns of 64 bits whose values in `rows` and in the table's metadata are all safe
+ * integers.
+ */
 function safeIntegerColumns({ columns, files }: LakeTable, rows: readonly Row[]): Set<TableColumn> {
   const safe = new Set(
     columns.filter(
@@ -128,8 +141,9 @@ function safeIntegerColumns({ columns, files }: LakeTable, rows: readonly Row[])
 }
 
 /**
- * Changes `bigint` to `int` inside a list, a map or a struct, wherever the column's `values` have only safe integers. The
- * ranges of a table's files cover only top-level columns, so they cannot help here.
+ * Changes `bigint` to `int` inside a list, a map or a struct, wherever the column's `values` have
+ * only safe integers. The ranges of a table's files cover only top-level columns, so they cannot
+ * help here.
  */
 function narrowChildren(column: TableColumn, values: readonly unknown[]): TableColumn {
   const children = column.children?.map((child, position) => {
@@ -140,7 +154,10 @@ function narrowChildren(column: TableColumn, values: readonly unknown[]): TableC
   return { ...column, children };
 }
 
-/** Returns the values of `child` within one value of `parent`. A map is an array of `[key, value]` pairs. */
+/**
+ * Returns the values of `child` within one value of `parent`. A map is an array of `[key, value]`
+ * pairs.
+ */
 function childValues(
   parent: TableColumn,
   child: TableColumn,

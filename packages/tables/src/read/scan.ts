@@ -1,8 +1,8 @@
-// Turns a lake table into the list of Parquet files that a run reads. Each file carries the table's columns, its
-// partition values and its deleted rows, so a task never reads the table's metadata.
+// Turns a lake table into the list of Parquet files that a run reads. Each file carries the table's
+// columns, its partition values and its deleted rows, so a task never reads the table's metadata.
 //
-// Files that cannot pass the program's filters are left out. For example, a filter on `id > 100` skips a file whose
-// statistics give a maximum `id` of 80.
+// Files that cannot pass the program's filters are left out. For example, a filter on `id > 100`
+// skips a file whose statistics give a maximum `id` of 80.
 import { compareStrings, type InputDirectory, type TableFile } from '@lisping/core';
 import { requestAll, type FileRef } from '@lisping/io';
 import { MetadataBudget } from '../metadata/budget.ts';
@@ -11,8 +11,8 @@ import type { DataFile, LakeTable } from '../lake-table.ts';
 import { describePartition, rootPathOf, type FileFilter } from '../table.ts';
 
 /**
- * Returns the files of a table that the filter does not reject, sorted by location. Their order in a log changes with
- * each checkpoint, and must not decide a run's output.
+ * Returns the files of a table that the filter does not reject, sorted by location. Their order in
+ * a log changes with each checkpoint, and must not decide a run's output.
  *
  * @throws `LISPING_E_INPUT_MISSING` if such a file is missing, or `LISPING_E_TABLE_FORMAT`.
  */
@@ -27,8 +27,8 @@ export async function scanTable(
 }
 
 /**
- * Returns true if a table has partitions, and the filter rejects each of them. The range of a column counts only if
- * partitions derive from it, as Iceberg's `day(at)` does from `at`.
+ * Returns true if a table has partitions, and the filter rejects each of them. The range of a
+ * column counts only if partitions derive from it, as Iceberg's `day(at)` does from `at`.
  */
 export async function rejectsAllPartitions(table: LakeTable, filter: FileFilter): Promise<boolean> {
   const sources = new Set(table.files.flatMap(({ partitionColumns }) => partitionColumns));
@@ -40,7 +40,10 @@ export async function rejectsAllPartitions(table: LakeTable, filter: FileFilter)
   return remaining.length === 0;
 }
 
-/** Returns a function that describes a file of a table to a task. All its calls share one limit for deleted rows. */
+/**
+ * Returns a function that describes a file of a table to a task. All its calls share one limit for
+ * deleted rows.
+ */
 export function createFileScanner(
   files: ReadableFiles,
   table: LakeTable,
@@ -61,8 +64,8 @@ export function createFileScanner(
 }
 
 /**
- * Returns the files that may have rows which pass the filter. It tests each partition once, by its values, and then
- * each remaining file by the ranges of its columns.
+ * Returns the files that may have rows which pass the filter. It tests each partition once, by its
+ * values, and then each remaining file by the ranges of its columns.
  */
 async function selectFiles(table: LakeTable, filter: FileFilter): Promise<DataFile[]> {
   const describe = ({ constants }: DataFile): InputDirectory => describePartition(table, constants);

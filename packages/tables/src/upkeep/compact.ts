@@ -1,5 +1,6 @@
-// Merges the small files of a lake table (ADR 105). This file plans a compaction and its commit. The caller copies the
-// rows, with an ordinary run of `read(format).write(format)` in which each task reads one group of small files.
+// Merges the small files of a lake table (ADR 105). This file plans a compaction and its commit.
+// The caller copies the rows, with an ordinary run of `read(format).write(format)` in which each
+// task reads one group of small files.
 import { randomUUID } from 'node:crypto';
 import { LispingError, type TableColumn, type TableTarget, type Warning } from '@lisping/core';
 import type { Schema } from '@lisping/formats';
@@ -19,7 +20,10 @@ const TARGET_BYTES_DEFAULT = 128 * 1024 * 1024;
 
 /** What a compaction merges. */
 export interface CompactRules {
-  /** How many bytes of small files are merged into one. A file below half of this is small. [default: 128 MiB] */
+  /**
+   * How many bytes of small files are merged into one. A file below half of this is small.
+   * [default: 128 MiB]
+   */
   readonly targetBytes?: number | undefined;
   /** Lists the files to merge, and changes nothing. */
   readonly dryRun?: boolean | undefined;
@@ -34,8 +38,8 @@ export interface CompactResult {
   /** The number of partitions that have these files. A table without partitions counts as one. */
   readonly partitions: number;
   /**
-   * The number of small files that were left, because they lie outside the table's directory or behind a link, or have an
-   * earlier partitioning or an empty partition value.
+   * The number of small files that were left, because they lie outside the table's directory or
+   * behind a link, or have an earlier partitioning or an empty partition value.
    */
   readonly skippedFiles: number;
   /** If nothing was committed, it has the current version, and all its counts are 0. */
@@ -63,7 +67,8 @@ interface CompactOptions extends CompactRules, Pick<CommitOptions, 'signal' | 'b
 /**
  * Merges the small files of a table.
  *
- * @throws `LISPING_E_TABLE_FORMAT` if Lisping cannot read or write all of the table, or the errors of `copyRows`.
+ * @throws `LISPING_E_TABLE_FORMAT` if Lisping cannot read or write all of the table, or the errors
+ * of `copyRows`.
  */
 export async function compact(kept: KeptTable, options: CompactOptions): Promise<CompactResult> {
   const table = await loadCurrent(kept);
@@ -104,8 +109,8 @@ async function mergeSmallFiles(
   const merged = { ...planned, commit, warnings };
   if (groups.length === partitions.length) return merged;
 
-  // A partition has got several files. They may be small again, for example if most of the old bytes were footers or
-  // deleted rows. Merging those now leaves nothing for a second call.
+  // A partition has got several files. They may be small again, for example if most of the old
+  // bytes were footers or deleted rows. Merging those now leaves nothing for a second call.
   const current = await loadCurrent(kept);
   const written = current.files.filter(({ location }) => location.startsWith(`${directory}/`));
   const again = await mergeSmallFiles(kept, current, written, options);
@@ -154,7 +159,10 @@ async function planCompaction(
   };
 }
 
-/** Checks every column and nested field, since the new files would lose the values of one that they lack. */
+/**
+ * Checks every column and nested field, since the new files would lose the values of one that they
+ * lack.
+ */
 function assertAllWritable(table: string, columns: readonly TableColumn[], prefix: string): void {
   for (const column of columns) {
     const path = prefix + column.name;

@@ -1,10 +1,11 @@
-// Decides which files a vacuum may delete, before anything is changed (ADR 93). An "expired" file is one that only
-// expired versions list, and an "orphan" one that no version lists. A sign of another owner holds the vacuum back:
+// Decides which files a vacuum may delete, before anything is changed (ADR 93). An "expired" file
+// is one that only expired versions list, and an "orphan" one that no version lists. A sign of
+// another owner holds the vacuum back:
 //
-// - A directory that was converted in place has the metadata of two tables. A file that has expired in one may be
-//   current in the other, so nothing is deleted.
-// - The log of a copied table may name the original's files by absolute paths. The copied files then look like orphans,
-//   so no orphan is deleted while a needed file lies outside.
+// - A directory that was converted in place has the metadata of two tables. A file that has expired
+//   in one may be current in the other, so nothing is deleted.
+// - The log of a copied table may name the original's files by absolute paths. The copied files
+//   then look like orphans, so no orphan is deleted while a needed file lies outside.
 import { compareStrings, LispingError } from '@lisping/core';
 import {
   contains,
@@ -17,7 +18,10 @@ import type { Expiry, LakeTable, WritableTable } from '../lake-table.ts';
 import { createPlaceFinder } from '../metadata/trust.ts';
 import type { StoredFile, TableListing } from './listing.ts';
 
-/** A file that only expired versions need, but that a vacuum has not deleted. Its rows are still in storage. */
+/**
+ * A file that only expired versions need, but that a vacuum has not deleted. Its rows are still in
+ * storage.
+ */
 export interface LeftFile {
   readonly location: string;
   readonly reason:
@@ -28,11 +32,20 @@ export interface LeftFile {
 export interface VacuumLeftovers {
   /** The expired files that were not deleted, sorted by location. */
   readonly leftFiles: readonly LeftFile[];
-  /** The number of data files that no version lists, but that were kept, since a running load may have written them. */
+  /**
+   * The number of data files that no version lists, but that were kept, since a running load may
+   * have written them.
+   */
   readonly youngOrphans: number;
-  /** The location of another table's metadata, or of newer metadata of this one. If present, nothing was changed. */
+  /**
+   * The location of another table's metadata, or of newer metadata of this one. If present, nothing
+   * was changed.
+   */
   readonly otherTable?: string;
-  /** A file of a retained version outside the table's directory. If present, all files that no version lists were kept. */
+  /**
+   * A file of a retained version outside the table's directory. If present, all files that no
+   * version lists were kept.
+   */
   readonly outsideFile?: string;
 }
 
@@ -85,7 +98,9 @@ export async function planDeletion(files: FileSystem, findings: Findings): Promi
   return { deletable: [...expired, ...oldOrphans], leftovers: { leftFiles, youngOrphans } };
 }
 
-/** Returns the location of metadata in the table's directory that may be another owner's, or null. */
+/**
+ * Returns the location of metadata in the table's directory that may be another owner's, or null.
+ */
 async function findOtherTable({ listing, current }: Findings): Promise<string | null> {
   const other = listing.metadata.find(({ format }) => format !== current.kind);
   if (other !== undefined) return other.location;
@@ -109,7 +124,9 @@ function findUnreached({ listing, current: { root }, expiry }: Findings): LeftFi
   return sortByLocation(unreached);
 }
 
-/** Drops the files that are known to be gone. A file on a server that we cannot ask may still exist. */
+/**
+ * Drops the files that are known to be gone. A file on a server that we cannot ask may still exist.
+ */
 async function keepExisting(
   files: FileSystem,
   candidates: readonly LeftFile[],
@@ -121,8 +138,9 @@ async function keepExisting(
 }
 
 /**
- * Checks that every file exists that was current during the listing. If one is missing, the table may have been moved,
- * or its metadata may spell the path otherwise than the file system does. The vacuum would take the file for unneeded.
+ * Checks that every file exists that was current during the listing. If one is missing, the table
+ * may have been moved, or its metadata may spell the path otherwise than the file system does. The
+ * vacuum would take the file for unneeded.
  */
 async function assertAllFound(
   files: FileSystem,

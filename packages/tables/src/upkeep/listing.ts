@@ -1,5 +1,6 @@
-// Lists the files in a lake table's directory, from which a vacuum chooses those to delete. It skips symbolic links,
-// nested tables and Delta Lake's log. An "orphan" is a data file that no version lists, such as one of a failed run.
+// Lists the files in a lake table's directory, from which a vacuum chooses those to delete. It
+// skips symbolic links, nested tables and Delta Lake's log. An "orphan" is a data file that no
+// version lists, such as one of a failed run.
 import { posix } from 'node:path';
 import {
   isSymbolicLink,
@@ -25,7 +26,9 @@ const MARKERS = [
   { format: 'Spark stream', path: '_spark_metadata' },
 ] as const;
 
-/** The names that Iceberg's writers give to metadata files. A table may keep those in any directory. */
+/**
+ * The names that Iceberg's writers give to metadata files. A table may keep those in any directory.
+ */
 const ICEBERG_METADATA = /^(v\d+|\d+-[\da-f-]{36})(\.gz)?\.metadata\.json(\.gz)?$/;
 
 /** A file or a directory with the metadata of a table. */
@@ -36,21 +39,31 @@ interface FoundMetadata {
 
 interface StoredEntry {
   readonly location: string;
-  /** In milliseconds since 1970. An entry of unknown age has Infinity, and so never counts as old. */
+  /**
+   * In milliseconds since 1970. An entry of unknown age has Infinity, and so never counts as old.
+   */
   readonly modifiedMs: number;
 }
 
 export interface StoredFile extends StoredEntry {
   readonly size: number;
-  /** True if the file is named and placed like data or a deletion vector. No other file is ever taken for an orphan. */
+  /**
+   * True if the file is named and placed like data or a deletion vector. No other file is ever
+   * taken for an orphan.
+   */
   readonly mayBeOrphan: boolean;
 }
 
 export interface TableListing {
   readonly files: StoredFile[];
-  /** The directories of single runs. No other writer uses them, so they can be deleted once they are empty. */
+  /**
+   * The directories of single runs. No other writer uses them, so they can be deleted once they are
+   * empty.
+   */
   readonly runDirectories: StoredEntry[];
-  /** The metadata of all tables that have this directory as their root, including the table's own. */
+  /**
+   * The metadata of all tables that have this directory as their root, including the table's own.
+   */
   readonly metadata: FoundMetadata[];
   /** The subdirectories that were skipped because they are tables. */
   readonly nestedTables: string[];
@@ -111,8 +124,8 @@ export async function listTable(
 }
 
 /**
- * Returns true if a subdirectory may hold the table's data files. Most hidden directories do not: they belong to other
- * tools, and hold such things as the state of a stream.
+ * Returns true if a subdirectory may hold the table's data files. Most hidden directories do not:
+ * they belong to other tools, and hold such things as the state of a stream.
  */
 function mayHoldData(name: string): boolean {
   if (name === '_change_data' || isWorkspace(name)) return true;
@@ -142,7 +155,8 @@ async function findMetadata(
 }
 
 /**
- * Deletes a directory if it holds no file, and otherwise its subdirectories that hold none. Returns true if it is gone.
+ * Deletes a directory if it holds no file, and otherwise its subdirectories that hold none. Returns
+ * true if it is gone.
  */
 export async function pruneDirectory(files: FileSystem, directory: string): Promise<boolean> {
   const entries = await files.list(directory);

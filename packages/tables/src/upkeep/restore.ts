@@ -1,4 +1,5 @@
-// Makes an old version of a table current again. It copies no rows, so the version's files must still exist.
+// Makes an old version of a table current again. It copies no rows, so the version's files must
+// still exist.
 import { assert, errorMessage, LispingError, type TableColumn, type Warning } from '@lisping/core';
 import { requestAll, type TableCommit } from '@lisping/io';
 import { countChangesBetween } from '../changes.ts';
@@ -15,8 +16,8 @@ const DECIMAL = /^decimal\((\d+),(\d+)\)$/;
 /** What a restore may do. */
 export interface RestoreRules {
   /**
-   * Allows a version that was neither created nor current within the table's retention. A vacuum that runs at the same
-   * time may delete its files. [default: false]
+   * Allows a version that was neither created nor current within the table's retention. A vacuum
+   * that runs at the same time may delete its files. [default: false]
    */
   readonly force?: boolean | undefined;
 }
@@ -30,7 +31,10 @@ export interface RestoreResult {
   readonly warnings: readonly Warning[];
 }
 
-/** Makes `wanted`, a version or a time, current again, after checking that its files exist and fit the schema. */
+/**
+ * Makes `wanted`, a version or a time, current again, after checking that its files exist and fit
+ * the schema.
+ */
 export async function restore(
   table: KeptTable,
   wanted: string,
@@ -42,7 +46,8 @@ export async function restore(
   const target = await current.history.open(named);
   assert(target.version !== null, 'a named version has a commit');
   if (target.files.length > 0) {
-    // A branch of Iceberg shows the current columns. Its snapshot has those with which the files were written.
+    // A branch of Iceberg shows the current columns. Its snapshot has those with which the files
+    // were written.
     const { columns } =
       named === target.version ? target : await current.history.open(target.version);
     const misfit = describeLost(columns, current.columns) ?? findMisfit(columns, current.columns);
@@ -77,7 +82,10 @@ async function assertFilesExist(
   await requestAll(locations, (location) => findFile(files, location, createError));
 }
 
-/** Throws if the version is so old that a running vacuum may already have decided to delete its files. */
+/**
+ * Throws if the version is so old that a running vacuum may already have decided to delete its
+ * files.
+ */
 async function assertRecent(name: string, retention: Retention, version: string): Promise<void> {
   if (await retention.isRecent(version, Date.now() - retention.defaultMs)) return;
   const message = `Version ${version} of ${name} was neither created nor current within the retention of ${formatDuration(retention.defaultMs)}`;
@@ -87,8 +95,8 @@ async function assertRecent(name: string, retention: Retention, version: string)
 }
 
 /**
- * Sends the commit once. A run that writes rows retries if another writer commits first. A restore fails instead, since
- * a retry would undo a commit that the user has not seen.
+ * Sends the commit once. A run that writes rows retries if another writer commits first. A restore
+ * fails instead, since a retry would undo a commit that the user has not seen.
  */
 async function send(prepared: PreparedCommit, name: string): Promise<string> {
   const hint =
@@ -106,7 +114,10 @@ async function send(prepared: PreparedCommit, name: string): Promise<string> {
   );
 }
 
-/** Names the `old` columns and fields whose values the `current` columns would hide, if there are any. */
+/**
+ * Names the `old` columns and fields whose values the `current` columns would hide, if there are
+ * any.
+ */
 function describeLost(
   old: readonly TableColumn[],
   current: readonly TableColumn[],
@@ -127,7 +138,10 @@ function findLost(old: readonly TableColumn[], current: readonly TableColumn[]):
   });
 }
 
-/** Finds a column in another version. An id survives a rename, and a column that is added again gets a new one. */
+/**
+ * Finds a column in another version. An id survives a rename, and a column that is added again gets
+ * a new one.
+ */
 function findCounterpart(
   { id, name }: TableColumn,
   others: readonly TableColumn[],
@@ -136,7 +150,8 @@ function findCounterpart(
 }
 
 /**
- * Says why files with the `old` columns do not fit the `current` ones, if they do not. `prefix` is their parent's path.
+ * Says why files with the `old` columns do not fit the `current` ones, if they do not. `prefix` is
+ * their parent's path.
  */
 function findMisfit(
   old: readonly TableColumn[],
@@ -159,8 +174,8 @@ function findMisfit(
 }
 
 /**
- * Returns true if Iceberg allows a column to change from the type `stored` to `type` without rewriting its files. Every
- * Iceberg reader converts such values, so the old files still fit.
+ * Returns true if Iceberg allows a column to change from the type `stored` to `type` without
+ * rewriting its files. Every Iceberg reader converts such values, so the old files still fit.
  */
 function isWidening(stored: string, type: string): boolean {
   if (stored === 'int32') return type === 'bigint';

@@ -1,11 +1,14 @@
-// Vacuums a lake table: deletes the files that no retained version needs (ADR 93). With a retention of 7 days, a file
-// that a commit replaced 10 days ago is deleted, and one that was replaced yesterday stays.
+// Vacuums a lake table: deletes the files that no retained version needs (ADR 93). With a retention
+// of 7 days, a file that a commit replaced 10 days ago is deleted, and one that was replaced
+// yesterday stays.
 //
-// A load (a run that writes to the table) may be in progress, and a deletion cannot be undone, so the order matters:
+// A load (a run that writes to the table) may be in progress, and a deletion cannot be undone, so
+// the order matters:
 //
 // 1. List the files. Only those can be deleted, so a load that publishes its files later is safe.
 // 2. Read the table's metadata. A load that has committed before then has its files in a version.
-// 3. Keep an "orphan", a file that no version lists, for at least a week. Its load may have yet to commit.
+// 3. Keep an "orphan", a file that no version lists, for at least a week. Its load may have yet to
+//    commit.
 // 4. Decide what to delete, and hold back at any sign of another owner (`deletion-plan.ts`).
 // 5. Expire the old versions in the metadata, and only then delete their files.
 import { posix } from 'node:path';
@@ -17,18 +20,24 @@ import { planDeletion, type VacuumLeftovers } from './deletion-plan.ts';
 import { listTable, pruneDirectory, type TableListing } from './listing.ts';
 import { loadCurrent, type KeptTable } from './open.ts';
 
-/** The minimum age of an orphan to delete. No load should take this long between writing a file and committing it. */
+/**
+ * The minimum age of an orphan to delete. No load should take this long between writing a file and
+ * committing it.
+ */
 const ORPHAN_AGE_MIN_MS = RETENTION_DEFAULT_MS;
 const ATTEMPTS_MAX = 5;
 
 /** What a vacuum may delete. */
 export interface VacuumRules {
   /**
-   * Keeps the versions that were created or current within this time: an integer with the unit `s`, `m`, `h` or `d`.
-   * [default: the table's own setting, or else `'7d'`]
+   * Keeps the versions that were created or current within this time: an integer with the unit `s`,
+   * `m`, `h` or `d`. [default: the table's own setting, or else `'7d'`]
    */
   readonly retain?: string | undefined;
-  /** Allows a `retain` below its default. A reader that is still using an older version then fails. [default: false] */
+  /**
+   * Allows a `retain` below its default. A reader that is still using an older version then fails.
+   * [default: false]
+   */
   readonly force?: boolean | undefined;
   /** Changes nothing, and returns what would be deleted. [default: false] */
   readonly dryRun?: boolean | undefined;
@@ -56,11 +65,14 @@ export async function vacuum(table: KeptTable, rules: VacuumRules): Promise<Vacu
   );
 }
 
-/** Makes one attempt at a vacuum. Returns null, and has deleted nothing, if another commit interferes. */
+/**
+ * Makes one attempt at a vacuum. Returns null, and has deleted nothing, if another commit
+ * interferes.
+ */
 async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumResult | null> {
   const now = Date.now();
-  // The metadata is read twice. This first read finds the root, and rejects an invalid retention before the listing,
-  // which may take long. The second decides what is deleted.
+  // The metadata is read twice. This first read finds the root, and rejects an invalid retention
+  // before the listing, which may take long. The second decides what is deleted.
   const before = await loadCurrent(table);
   chooseRetention(table.name, before.retention(), rules);
   const listing = await listTable(table.files, before);
@@ -101,7 +113,8 @@ async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumRe
 /**
  * Returns the retention in milliseconds.
  *
- * @throws `LISPING_E_USAGE` if it is invalid or too short, or `LISPING_E_TABLE_FORMAT` if the table allows no vacuum.
+ * @throws `LISPING_E_USAGE` if it is invalid or too short, or `LISPING_E_TABLE_FORMAT` if the table
+ * allows no vacuum.
  */
 function chooseRetention(
   name: string,
@@ -123,7 +136,10 @@ function chooseRetention(
   });
 }
 
-/** Deletes the empty directories of runs that have ended: those with an `expired` file, and those that are old. */
+/**
+ * Deletes the empty directories of runs that have ended: those with an `expired` file, and those
+ * that are old.
+ */
 async function pruneRunDirectories(
   files: FileSystem,
   { runDirectories }: TableListing,

@@ -1,10 +1,13 @@
-// Finds in a lake table what an earlier run has committed, for a command that is repeated after its client has died.
+// Finds in a lake table what an earlier run has committed, for a command that is repeated after its
+// client has died.
 import { createMatcher, type FileSystem, type TableCommit } from '@lisping/io';
 import type { WritableTable } from '../lake-table.ts';
 import type { ClientSettings } from '../metadata/trust.ts';
 import { storeAt } from '../store.ts';
 
-/** Returns the commit that one of these runs has made to a table, or null if its history has none. */
+/**
+ * Returns the commit that one of these runs has made to a table, or null if its history has none.
+ */
 export async function findLakeCommit(
   files: FileSystem,
   location: string,
@@ -26,7 +29,10 @@ export async function findLakeCommit(
   };
 }
 
-/** Returns whether a commit of these runs has since been undone: by a restore, or by emptying or replacing the table. */
+/**
+ * Returns whether a commit of these runs has since been undone: by a restore, or by emptying or
+ * replacing the table.
+ */
 export async function isLakeCommitUndone(
   files: FileSystem,
   location: string,
@@ -53,7 +59,10 @@ export async function hasCommitOfRuns(
   return version !== null && (await table.history.isUndone(version)) !== true;
 }
 
-/** Returns the version that one of these runs has committed, or null. Without runs, it reads nothing. */
+/**
+ * Returns the version that one of these runs has committed, or null. Without runs, it reads
+ * nothing.
+ */
 async function findVersionOfRuns(
   table: WritableTable,
   runIds: readonly string[],

@@ -1,5 +1,5 @@
-// Checks that the output of a program fits a table. A run adds columns only with `--add-columns`, since a typo would
-// otherwise become a column.
+// Checks that the output of a program fits a table. A run adds columns only with `--add-columns`,
+// since a typo would otherwise become a column.
 import { LispingError, shellQuote, type TableColumn } from '@lisping/core';
 import { parseScalar, toTableColumn } from '@lisping/formats/tables';
 import { existsError, type OutputLayout } from '@lisping/io';
@@ -16,7 +16,8 @@ const PRECISION_MAX = 38;
 /**
  * Returns the columns and the partitions that a program writes. Its partition columns come last.
  *
- * @throws `LISPING_E_USAGE` unless the program has one Parquet output, whose schema has its partition columns.
+ * @throws `LISPING_E_USAGE` unless the program has one Parquet output, whose schema has its
+ * partition columns.
  */
 export function definitionOf(layouts: readonly OutputLayout[], name: string): TableDefinition {
   const [layout, other] = layouts;
@@ -68,7 +69,10 @@ interface Misfit {
   readonly hint?: string;
 }
 
-/** Finds a column that other tools would reject: a name that differs from another only in case, or too many digits. */
+/**
+ * Finds a column that other tools would reject: a name that differs from another only in case, or
+ * too many digits.
+ */
 function findUnreadable(columns: readonly TableColumn[]): Required<Misfit> | undefined {
   const seen = new Set<string>();
   for (const { name, type, children = [] } of columns) {
@@ -92,7 +96,10 @@ function findUnreadable(columns: readonly TableColumn[]): Required<Misfit> | und
 interface FitOptions {
   /** The output as the user has named it. */
   readonly name: string;
-  /** True if the run reads the table and replaces rows of it. A column that it leaves out would lose its values. */
+  /**
+   * True if the run reads the table and replaces rows of it. A column that it leaves out would lose
+   * its values.
+   */
   readonly isRewrite: boolean;
   /** True if the run replaces each partition that gets rows. */
   readonly replacesWritten: boolean;
@@ -101,8 +108,8 @@ interface FitOptions {
 }
 
 /**
- * @throws `LISPING_E_OUTPUT_EXISTS` if the program has other partitions, or `LISPING_E_TABLE_MISMATCH` for other
- * columns.
+ * @throws `LISPING_E_OUTPUT_EXISTS` if the program has other partitions, or
+ * `LISPING_E_TABLE_MISMATCH` for other columns.
  */
 export function assertFits(
   written: TableDefinition,
@@ -113,8 +120,9 @@ export function assertFits(
   const { name, replacesWritten } = options;
   const subject = `The ${table.kind} table ${name}`;
   const sources = writer.partitions.map(({ column }) => column);
-  // A program with `partitionBy` expects to replace only the values that it writes. If it partitions by `day`, and the
-  // table by `month(day)`, then writing one day would delete the rest of that month.
+  // A program with `partitionBy` expects to replace only the values that it writes. If it
+  // partitions by `day`, and the table by `month(day)`, then writing one day would delete the rest
+  // of that month.
   const mayDiffer = replacesWritten && writer.partitions.some(isCoarse);
   if (
     written.partitionBy.length > 0 &&
@@ -158,7 +166,9 @@ export function assertFits(
   });
 }
 
-/** Returns true if one partition holds several values of its column, as with the month of a date. */
+/**
+ * Returns true if one partition holds several values of its column, as with the month of a date.
+ */
 function isCoarse({ transform, type }: TypedPartitionField): boolean {
   return transform !== 'identity' && !(transform === 'day' && type === 'day');
 }
@@ -168,15 +178,16 @@ function describeLevel({ transform, column }: TypedPartitionField): string {
 }
 
 /**
- * Returns false for a type that Lisping can read but not write, such as `short` or `uuid`. A nested column always
- * passes, since the program may leave out its fields of such types.
+ * Returns false for a type that Lisping can read but not write, such as `short` or `uuid`. A nested
+ * column always passes, since the program may leave out its fields of such types.
  */
 export function isWritable({ type, children }: TableColumn): boolean {
   return children !== undefined || parseScalar(type, '') !== undefined;
 }
 
 /**
- * Says why the `existing` columns cannot hold the `written` ones, if they cannot. `prefix` is the path of their parent.
+ * Says why the `existing` columns cannot hold the `written` ones, if they cannot. `prefix` is the
+ * path of their parent.
  */
 function findMisfit(
   written: readonly TableColumn[],
@@ -206,7 +217,9 @@ function findMisfit(
   return undefined;
 }
 
-/** Says why the table's column `old` cannot hold the written column of the same name, if it cannot. */
+/**
+ * Says why the table's column `old` cannot hold the written column of the same name, if it cannot.
+ */
 function findMisfitOfOld(
   { type, isNullable, children = [] }: TableColumn,
   old: TableColumn,

@@ -1,5 +1,6 @@
-// Checks that a run still has the files that it has written. No version lists them before the commit, so a vacuum deletes
-// them once they are a week old (ADR 93). A commit would then lack their rows, or leave the table unreadable.
+// Checks that a run still has the files that it has written. No version lists them before the
+// commit, so a vacuum deletes them once they are a week old (ADR 93). A commit would then lack
+// their rows, or leave the table unreadable.
 import { LispingError } from '@lisping/core';
 import { requestAll, type FileSystem } from '@lisping/io';
 import type { NewFile } from '../lake-table.ts';

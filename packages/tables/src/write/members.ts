@@ -1,8 +1,10 @@
-// Writes each "member" of `outputs()`, a named output of the program, to a lake table of its own. With `--output lake`,
-// the members of `outputs({ raw, rejected })` become the tables `lake/raw` and `lake/rejected`.
+// Writes each "member" of `outputs()`, a named output of the program, to a lake table of its own.
+// With `--output lake`, the members of `outputs({ raw, rejected })` become the tables `lake/raw`
+// and `lake/rejected`.
 //
-// No commit spans several tables. So all checks come first, and then each table commits, in the order of the names. If
-// the run dies in between, repeating it completes the work: `--append NAME` skips each table that has recorded NAME.
+// No commit spans several tables. So all checks come first, and then each table commits, in the
+// order of the names. If the run dies in between, repeating it completes the work: `--append NAME`
+// skips each table that has recorded NAME.
 import { randomUUID } from 'node:crypto';
 import {
   assert,
@@ -72,7 +74,8 @@ export class MemberTables {
       const own = isTableName(location)
         ? `${location}.${name.replaceAll('/', '.')}`
         : childOf(location, name);
-      // A committed member is checked like an append, which its new rows do not forbid. Its commit is then skipped.
+      // A committed member is checked like an append, which its new rows do not forbid. Its commit
+      // is then skipped.
       const isCommitted = options.committedMembers?.includes(name) === true;
       const output = await TableOutput.open(files, own, {
         ...options,
@@ -95,8 +98,9 @@ export class MemberTables {
   }
 
   /**
-   * The result of the run if every table has already received its `--append NAME`, and one of them got rows. Else null.
-   * A member that got none may still get some, so the run may then be skipped only if its input is gone.
+   * The result of the run if every table has already received its `--append NAME`, and one of them
+   * got rows. Else null. A member that got none may still get some, so the run may then be skipped
+   * only if its input is gone.
    */
   get duplicates(): {
     readonly commits: Record<string, TableCommit>;
@@ -133,8 +137,8 @@ export class MemberTables {
         },
       );
     }
-    // Planning a new Iceberg table creates it in the catalog. A refused run should leave no empty table behind, so the
-    // new tables are checked first, and planned last.
+    // Planning a new Iceberg table creates it in the catalog. A refused run should leave no empty
+    // table behind, so the new tables are checked first, and planned last.
     for (const { output, layouts } of this.#members) output.assertCreatable(layouts);
     const existingFirst = this.#members.toSorted(
       (a, b) => Number(a.output.isNew) - Number(b.output.isNew),
@@ -189,7 +193,9 @@ class MembersCommitter implements Committer {
     return [...this.members.values()].flatMap(({ warnings }) => warnings);
   }
 
-  /** Each table gets a staging area. The first one's workspace holds the temporary files of the run. */
+  /**
+   * Each table gets a staging area. The first one's workspace holds the temporary files of the run.
+   */
   async setupJob(): Promise<StagingArea> {
     const areas: StagingArea[] = [];
     try {
@@ -238,7 +244,10 @@ class MembersCommitter implements Committer {
     return { kind: 'lake tables', tables: Object.fromEntries(tables) };
   }
 
-  /** Aborts the members in reverse, since the first one's staging area may have created the parent of the others. */
+  /**
+   * Aborts the members in reverse, since the first one's staging area may have created the parent
+   * of the others.
+   */
   async abortJob(): Promise<void> {
     for (const member of [...this.members.values()].reverse()) await member.abortJob();
   }

@@ -1,5 +1,5 @@
-// Serves `MemoryCatalog` by Iceberg's REST protocol, so that a test can run programs on `table://NAMESPACE.NAME`.
-// Every namespace exists.
+// Serves `MemoryCatalog` by Iceberg's REST protocol, so that a test can run programs on
+// `table://NAMESPACE.NAME`. Every namespace exists.
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -16,7 +16,9 @@ export interface ServedCatalog {
   readonly tables: Map<string, MemoryCatalog>;
 }
 
-/** Serves a catalog during the tests of the current file or suite, and points LISPING_CATALOG at it. */
+/**
+ * Serves a catalog during the tests of the current file or suite, and points LISPING_CATALOG at it.
+ */
 export function serveCatalog(warehouse: string): ServedCatalog {
   const catalog: ServedCatalog = { warehouse, tables: new Map() };
   const server = createServer((request, response) => {

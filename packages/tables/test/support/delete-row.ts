@@ -1,5 +1,5 @@
-// Deletes a row without rewriting its file, as Spark does and Lisping cannot: with a deletion vector in Delta Lake, and
-// with a position delete in Iceberg.
+// Deletes a row without rewriting its file, as Spark does and Lisping cannot: with a deletion
+// vector in Delta Lake, and with a position delete in Iceberg.
 import { randomUUID } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { contentOf, type FileSystem } from '@lisping/io';
@@ -28,7 +28,9 @@ interface Storage {
   readonly catalog: CatalogTable;
 }
 
-/** Commits on top of `table`. Does nothing if it lacks the row, or if another commit comes first. */
+/**
+ * Commits on top of `table`. Does nothing if it lacks the row, or if another commit comes first.
+ */
 export async function deleteRow(storage: Storage, table: LakeTable, id: number): Promise<void> {
   const readIds = async (file: DataFile): Promise<number[]> =>
     (await readRows(storage.files, { ...table, files: [file] })).map((row) => row.id);

@@ -1,4 +1,5 @@
-// One table of an Iceberg catalog, in memory. It applies the updates that Lisping sends, if their requirements hold.
+// One table of an Iceberg catalog, in memory. It applies the updates that Lisping sends, if their
+// requirements hold.
 import type { CatalogTable, CommitRequest } from '../../src/catalog/catalog.ts';
 import { parseExactJson, stringifyExactJson } from '../../src/metadata/json.ts';
 
@@ -7,7 +8,10 @@ interface Snapshot {
   readonly 'sequence-number': number;
 }
 
-/** The members of a table's metadata that a commit checks or changes, as `parseExactJson` gives them. */
+/**
+ * The members of a table's metadata that a commit checks or changes, as `parseExactJson` gives
+ * them.
+ */
 export interface TableMetadata {
   [member: string]: unknown;
   'current-snapshot-id': string | null;

@@ -1,4 +1,5 @@
-// Gives tests the tables that Spark wrote. `testdata/write.py` describes each. A name is such as `delta/vectors`.
+// Gives tests the tables that Spark wrote. `testdata/write.py` describes each. A name is such as
+// `delta/vectors`.
 import { randomUUID } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -31,8 +32,9 @@ export function readSparkRows(name: string): { id: number; [column: string]: unk
 /**
  * Copies a table into the catalog's warehouse, and returns the input or output that names the copy.
  *
- * An Iceberg table is registered in the catalog, and its absolute paths are rewritten. Only Lisping can read that copy,
- * since the recorded sizes of the rewritten files are stale, and its position deletes have no field ids.
+ * An Iceberg table is registered in the catalog, and its absolute paths are rewritten. Only Lisping
+ * can read that copy, since the recorded sizes of the rewritten files are stale, and its position
+ * deletes have no field ids.
  */
 export async function copySparkTable(name: string, catalog: ServedCatalog): Promise<string> {
   const copy = `spark.${randomUUID()}`;
@@ -69,7 +71,9 @@ async function rewriteAvro(file: string, change: <T>(value: T) => T): Promise<vo
   writeFileSync(file, encodeAvroFile(meta['avro.schema'], {}, change(records) as object[]));
 }
 
-/** Replaces a text in all strings of a value, and in its bytes, which may be the bounds of a string. */
+/**
+ * Replaces a text in all strings of a value, and in its bytes, which may be the bounds of a string.
+ */
 function replaceWithin(value: unknown, from: string, to: string): unknown {
   if (typeof value === 'string') return value.replace(from, () => to);
   if (typeof value !== 'object' || value === null) return value;

@@ -83,7 +83,10 @@ export async function killNodeManager(cluster: HadoopCluster, index: number): Pr
   await killAll(processesWorkingIn([join(stateDirectory(cluster.options.secure), 'data', name)]));
 }
 
-/** Takes a host of a cluster with `separateHosts` off the network and kills all its processes, like a power failure. */
+/**
+ * Takes a host of a cluster with `separateHosts` off the network and kills all its processes, like
+ * a power failure.
+ */
 export async function killWorker(cluster: HadoopCluster, host: string): Promise<void> {
   disconnectWorker(host);
   await killDaemon(cluster, host);

@@ -1,5 +1,5 @@
-// Counts YARN applications for the budget in test-run.ts. The source is the ResourceManager's log, which can be
-// read even if the cluster has stopped.
+// Counts YARN applications for the budget in test-run.ts. The source is the ResourceManager's log,
+// which can be read even if the cluster has stopped.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { logOf } from './cluster.ts';

@@ -139,8 +139,8 @@ export async function installSoftware(
   const missing = missingPrerequisite(options);
   if (java === null || missing !== null) throw new Error(`Cannot start Hadoop: ${missing}`);
   const library = await hadoopLibrary(options.version);
-  // A secure cluster replaces one of Hadoop's classes, so the archived jars cannot come first on its class path.
-  // Other versions may need Java 8, which cannot archive them.
+  // A secure cluster replaces one of Hadoop's classes, so the archived jars cannot come first on
+  // its class path. Other versions may need Java 8, which cannot archive them.
   const sharesClasses = !options.secure && options.version === DEFAULT_OPTIONS.version;
   return {
     library,

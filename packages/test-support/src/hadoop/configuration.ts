@@ -1,5 +1,6 @@
-// Writes a test cluster's configuration: one machine, and small memory limits. It is as strict as a user's cluster may be: YARN
-// enforces both limits on memory, and the JVMs of tasks encode text as ASCII. Each setting that relaxes a default says why.
+// Writes a test cluster's configuration: one machine, and small memory limits. It is as strict as a
+// user's cluster may be: YARN enforces both limits on memory, and the JVMs of tasks encode text as
+// ASCII. Each setting that relaxes a default says why.
 import { randomBytes } from 'node:crypto';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
@@ -65,13 +66,16 @@ export function javaFlags(realm?: Realm): string[] {
     ),
     '-XX:+IgnoreUnrecognizedVMOptions', // Java 8 has no --add-opens
     '-XX:+UseSerialGC',
-    '-XX:TieredStopAtLevel=1', // the JVMs are too short-lived for the optimizing compiler to pay off
+    // The JVMs are too short-lived for the optimizing compiler to pay off.
+    '-XX:TieredStopAtLevel=1',
     '-Djava.net.preferIPv4Stack=true',
     ...(realm === undefined ? [] : [`-Djava.security.krb5.conf=${realm.config}`]),
   ];
 }
 
-/** Returns the flags that give a daemon or the `hadoop` command its classes and its configuration. */
+/**
+ * Returns the flags that give a daemon or the `hadoop` command its classes and its configuration.
+ */
 export function classFlags({ conf, library, classArchive }: Installation): string[] {
   if (classArchive === null) return ['-cp', `${conf}:${library}/*`];
   // A JVM uses an archive only if its class path starts with the archived jars.
@@ -204,7 +208,8 @@ function core(installation: Installation): Properties {
   return {
     'fs.defaultFS': fileSystemOf(installation),
     'hadoop.tmp.dir': installation.data,
-    'hadoop.http.filter.initializers': 'org.apache.hadoop.security.AuthenticationFilterInitializer', // enables ?user.name=
+    // Enables ?user.name=.
+    'hadoop.http.filter.initializers': 'org.apache.hadoop.security.AuthenticationFilterInitializer',
     'hadoop.http.authentication.type': 'simple',
     'hadoop.http.authentication.simple.anonymous.allowed': true,
     [`hadoop.proxyuser.${username}.hosts`]: '*', // HttpFS and the metastore act for their callers
@@ -241,7 +246,8 @@ function hdfs(installation: Installation): Properties {
     }),
     'dfs.namenode.safemode.extension': 0, // saves 30 s at the start
     'dfs.namenode.fs-limits.min-block-size': 512, // gives a small file several blocks
-    'dfs.namenode.datanode.registration.ip-hostname-check': false, // a test machine may have no reverse DNS
+    // A test machine may have no reverse DNS.
+    'dfs.namenode.datanode.registration.ip-hostname-check': false,
     'dfs.datanode.hostname': host,
     'dfs.datanode.address': `${host}:0`,
     'dfs.datanode.ipc.address': `${host}:0`,
@@ -261,19 +267,25 @@ function yarn(installation: Installation): Properties {
       'yarn.resourcemanager.webapp.address': 'resourceManagerHttp',
     }),
     'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': 100, // starts containers sooner
-    'yarn.scheduler.minimum-allocation-mb': 128, // rounds a request up by less, which leaves less room to spare
+    // Rounds a request up by less, which leaves less room to spare.
+    'yarn.scheduler.minimum-allocation-mb': 128,
     'yarn.nodemanager.hostname': host,
     'yarn.nodemanager.address': `${host}:0`,
     'yarn.nodemanager.localizer.address': `${host}:0`,
     'yarn.nodemanager.log-dirs': join(logs, 'containers'),
     'yarn.nodemanager.resource.memory-mb': 4096,
-    'yarn.nodemanager.resource.memory.enforced': false, // selects polling, which kills containers over their limit
-    'yarn.nodemanager.vmem-pmem-ratio': 8, // keeps the containers small, so that several tests run at once
-    'yarn.nodemanager.container-monitor.interval-ms': 1000, // a test's task ends within the default of 3 s
-    'yarn.nodemanager.disk-health-checker.max-disk-utilization-per-disk-percentage': 99.5, // a laptop's disk may be over 90% full
+    // Selects polling, which kills containers over their limit.
+    'yarn.nodemanager.resource.memory.enforced': false,
+    // Keeps the containers small, so that several tests run at once.
+    'yarn.nodemanager.vmem-pmem-ratio': 8,
+    // A test's task ends within the default of 3 s.
+    'yarn.nodemanager.container-monitor.interval-ms': 1000,
+    // A laptop's disk may be over 90% full.
+    'yarn.nodemanager.disk-health-checker.max-disk-utilization-per-disk-percentage': 99.5,
     'yarn.nodemanager.aux-services': 'mapreduce_shuffle',
     'yarn.nodemanager.delete.debug-delay-sec': 0,
-    // LD_PRELOAD keeps containers on the loopback interface, and JAVA_TOOL_OPTIONS records their classes.
+    // LD_PRELOAD keeps containers on the loopback interface, and JAVA_TOOL_OPTIONS records their
+    // classes.
     'yarn.nodemanager.env-whitelist':
       'JAVA_HOME,HADOOP_HOME,HADOOP_COMMON_HOME,HADOOP_HDFS_HOME,HADOOP_CONF_DIR,HADOOP_YARN_HOME,PATH,LANG,TZ,LD_PRELOAD,JAVA_TOOL_OPTIONS',
     'yarn.application.classpath': `${conf},${library}/*`,
@@ -281,8 +293,8 @@ function yarn(installation: Installation): Properties {
 }
 
 /**
- * The PATH of tasks, which starts with the Node that starts the cluster. A container otherwise gets the shell's default
- * PATH, which lacks a Node that was installed without root, as by nvm.
+ * The PATH of tasks, which starts with the Node that starts the cluster. A container otherwise gets
+ * the shell's default PATH, which lacks a Node that was installed without root, as by nvm.
  */
 const TASK_PATH = `${dirname(process.execPath)}:/usr/local/bin:/usr/bin:/bin`;
 
@@ -354,8 +366,8 @@ function security({ keytab, directory }: Realm): Overlay {
 }
 
 /**
- * Lets a job name the only NameNode by a nameservice, without the cost of a second one. These properties belong in
- * yarn-site.xml, which the daemons of HDFS do not read.
+ * Lets a job name the only NameNode by a nameservice, without the cost of a second one. These
+ * properties belong in yarn-site.xml, which the daemons of HDFS do not read.
  */
 function singleNameservice({ host, ports: { masters } }: Installation): Properties {
   const member = `${NAMESERVICE}.${haId(0)}`;
@@ -399,7 +411,10 @@ function highAvailability({ data, host, ports }: Installation): Overlay {
   };
 }
 
-/** Hadoop's own sizes, ratio and JVM options, with only the flags that Java 17 needs on the loopback interface. */
+/**
+ * Hadoop's own sizes, ratio and JVM options, with only the flags that Java 17 needs on the loopback
+ * interface.
+ */
 const NEEDED_FLAGS = '--add-opens=java.base/java.lang=ALL-UNNAMED -Djava.net.preferIPv4Stack=true';
 const DEFAULT_MEMORY: Overlay = {
   'yarn-site.xml': {
@@ -430,8 +445,9 @@ const SEVERAL_NODES: Overlay = {
 };
 
 /**
- * Each block survives the loss of one host. A dead host does not refuse connections, so Hadoop's clients get
- * short timeouts. The NameNode keeps its default, and so sends clients to a dead DataNode for ten minutes.
+ * Each block survives the loss of one host. A dead host does not refuse connections, so Hadoop's
+ * clients get short timeouts. The NameNode keeps its default, and so sends clients to a dead
+ * DataNode for ten minutes.
  */
 const SEPARATE_HOSTS: Overlay = {
   'core-site.xml': {
@@ -449,7 +465,8 @@ const SEPARATE_HOSTS: Overlay = {
 
 /** The queue `stopped` exists so that tests can submit to a stopped queue. */
 const QUEUES: Properties = {
-  'yarn.scheduler.capacity.maximum-am-resource-percent': 0.5, // lets one small node run several applications
+  // Lets one small node run several applications.
+  'yarn.scheduler.capacity.maximum-am-resource-percent': 0.5,
   'yarn.scheduler.capacity.root.queues': 'default,stopped',
   'yarn.scheduler.capacity.root.default.capacity': 100,
   'yarn.scheduler.capacity.root.stopped.capacity': 0,

@@ -16,8 +16,8 @@ const CLASSES = {
 type Kind = keyof typeof CLASSES;
 
 /**
- * The command line of each Hadoop daemon, by name. They run in the foreground. With `separateHosts`,
- * one command runs both daemons of a worker, and has the worker's host name.
+ * The command line of each Hadoop daemon, by name. They run in the foreground. With
+ * `separateHosts`, one command runs both daemons of a worker, and has the worker's host name.
  */
 export function daemonCommands(installation: Installation): Map<string, string[]> {
   const { data, host, ports, options } = installation;
@@ -67,7 +67,10 @@ function workerCommand(installation: Installation, host: string, webPort: number
   ]);
 }
 
-/** Daemons of one kind share the configuration files, so `settings` has the properties in which they differ. */
+/**
+ * Daemons of one kind share the configuration files, so `settings` has the properties in which they
+ * differ.
+ */
 function javaCommand(
   installation: Installation,
   kind: Kind,

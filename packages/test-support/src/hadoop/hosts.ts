@@ -1,11 +1,13 @@
-// Makes several hosts on one machine, out of Linux namespaces. It needs root, util-linux and iproute2.
+// Makes several hosts on one machine, out of Linux namespaces. It needs root, util-linux and
+// iproute2.
 //
 //   master  10.94.0.1   the test itself, the NameNode, the ResourceManager and the history server
 //   worker1 10.94.0.11  a DataNode and a NodeManager
 //   worker2 10.94.0.12  and so on
 //
-// The master has namespaces too, so the machine's own network and /etc/hosts do not change, and nothing
-// outside can reach the cluster. When a host's first process ends, the kernel kills its other processes.
+// The master has namespaces too, so the machine's own network and /etc/hosts do not change, and
+// nothing outside can reach the cluster. When a host's first process ends, the kernel kills its
+// other processes.
 import { execFileSync } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -17,12 +19,18 @@ const MASTER_ADDRESS = '10.94.0.1';
 /** Runs a command with its own host name, mounts and processes. */
 const UNSHARE = ['unshare', '--uts', '--mount', '--pid', '--mount-proc', '--kill-child'];
 
-/** The host name of a worker. It also names the worker's network namespace, and its link to the master. */
+/**
+ * The host name of a worker. It also names the worker's network namespace, and its link to the
+ * master.
+ */
 export function workerName(index: number): string {
   return `worker${index + 1}`;
 }
 
-/** Returns a command line that creates the master and a network for `workers` hosts, and runs `command` on the master. */
+/**
+ * Returns a command line that creates the master and a network for `workers` hosts, and runs
+ * `command` on the master.
+ */
 export function onMaster(command: readonly string[], workers: number): string[] {
   const script = [
     `hostname ${MASTER}`,
@@ -55,8 +63,9 @@ function connectWorker(index: number): string[] {
 }
 
 /**
- * Returns a command line with which the master boots a worker that runs `daemons`. The worker sees a directory
- * of its own at `data`. It sees neither this checkout nor a Node on the PATH, so a task has only what was shipped.
+ * Returns a command line with which the master boots a worker that runs `daemons`. The worker sees
+ * a directory of its own at `data`. It sees neither this checkout nor a Node on the PATH, so a task
+ * has only what was shipped.
  */
 export function onWorker(
   name: string,

@@ -62,8 +62,9 @@ export async function hadoopCluster({ secure = false } = {}): Promise<
 }
 
 /**
- * Returns the shared metastore of a shared cluster, starting both if necessary. The cluster's configuration does not
- * name it, so other tests are not affected. Give each test file a database of its own.
+ * Returns the shared metastore of a shared cluster, starting both if necessary. The cluster's
+ * configuration does not name it, so other tests are not affected. Give each test file a database
+ * of its own.
  */
 export async function hiveMetastore(options: MetastoreOptions = {}): Promise<HiveMetastore> {
   const { secure = false } = options;
@@ -81,7 +82,10 @@ function assertAvailable(needs: { readonly secure: boolean; readonly metastore?:
   if (missing !== null) throw new Error(`Cannot start Hadoop for this test: ${missing}`);
 }
 
-/** Starts a shared cluster, and leaves a note for the teardown in test-run.ts, which runs in another process. */
+/**
+ * Starts a shared cluster, and leaves a note for the teardown in test-run.ts, which runs in another
+ * process.
+ */
 async function startShared(secure: boolean): Promise<HadoopCluster> {
   const { cluster, started } = await startCluster({ secure });
   if (started) {

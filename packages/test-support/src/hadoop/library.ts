@@ -1,4 +1,5 @@
-// Downloads the jars of Hadoop and of Hive's metastore with Maven, once, into a cache outside the checkout.
+// Downloads the jars of Hadoop and of Hive's metastore with Maven, once, into a cache outside the
+// checkout.
 import { execFile } from 'node:child_process';
 import {
   accessSync,
@@ -41,7 +42,10 @@ export function streamingJar(library: string): string {
   return join(library, 'tools/lib/hadoop-streaming.jar');
 }
 
-/** Returns the directory with the jars that Hive's metastore needs beside Hadoop's. They have about 29 MB. */
+/**
+ * Returns the directory with the jars that Hive's metastore needs beside Hadoop's. They have about
+ * 29 MB.
+ */
 export function metastoreLibrary(): Promise<string> {
   return fillOnce(metastoreCacheDirectory(), (directory) =>
     copyDependencies(metastorePomFile, directory).catch((error: MavenError) => {

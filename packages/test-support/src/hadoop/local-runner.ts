@@ -1,7 +1,9 @@
-// A `hadoop` command that runs a job on Hadoop's LocalJobRunner, where the cluster's own would submit it to YARN.
+// A `hadoop` command that runs a job on Hadoop's LocalJobRunner, where the cluster's own would
+// submit it to YARN.
 //
-// The job still reads and writes the cluster's HDFS, and goes through Streaming, Hadoop's sort and its committer. But
-// it needs one JVM, where YARN starts one for the application master and one for each task. It gets no second attempt.
+// The job still reads and writes the cluster's HDFS, and goes through Streaming, Hadoop's sort and
+// its committer. But it needs one JVM, where YARN starts one for the application master and one for
+// each task. It gets no second attempt.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +12,10 @@ import { javaHome } from './library.ts';
 import { inputFormatSource } from './paths.ts';
 import type { HadoopCluster } from './state.ts';
 
-/** Writes `bin/hadoop` in the directory `home`. With that as HADOOP_HOME, `lisping submit --via cli` uses it. */
+/**
+ * Writes `bin/hadoop` in the directory `home`. With that as HADOOP_HOME, `lisping submit --via cli`
+ * uses it.
+ */
 export function installLocalRunner({ command, library }: HadoopCluster, home: string): void {
   if (existsSync(join(home, 'bin/hadoop'))) return;
   const jar = buildInputFormat(library, home);

@@ -1,5 +1,5 @@
-// Adds Hive's standalone metastore to a running test cluster. It keeps its tables' definitions in an embedded Derby
-// database, requires Kerberos if the cluster does, and stops with the cluster.
+// Adds Hive's standalone metastore to a running test cluster. It keeps its tables' definitions in
+// an embedded Derby database, requires Kerberos if the cluster does, and stops with the cluster.
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
@@ -18,13 +18,17 @@ export interface MetastoreOptions {
   /** Selects the cluster with Kerberos. */
   readonly secure?: boolean;
   /**
-   * With `secure`, selects a second metastore, which has `hadoop.rpc.protection=privacy` and so encrypts every call.
-   * The NameNode does not offer that protection, so the tables of this metastore must be local.
+   * With `secure`, selects a second metastore, which has `hadoop.rpc.protection=privacy` and so
+   * encrypts every call. The NameNode does not offer that protection, so the tables of this
+   * metastore must be local.
    */
   readonly privacy?: boolean;
 }
 
-/** Starts the metastore unless it is already running. The cluster's configuration does not name it yet. */
+/**
+ * Starts the metastore unless it is already running. The cluster's configuration does not name it
+ * yet.
+ */
 export function startMetastore({
   secure = false,
   privacy = false,
@@ -37,7 +41,10 @@ export function startMetastore({
   });
 }
 
-/** Names the metastore in the cluster's configuration, so that clients find it with HADOOP_CONF_DIR alone. */
+/**
+ * Names the metastore in the cluster's configuration, so that clients find it with HADOOP_CONF_DIR
+ * alone.
+ */
 export function publishMetastore(metastore: HiveMetastore, cluster: HadoopCluster): void {
   copyFileSync(join(metastore.conf, 'hive-site.xml'), join(cluster.conf, 'hive-site.xml'));
 }
@@ -116,7 +123,10 @@ function serverProperties({ kerberos }: HadoopCluster): Properties {
   };
 }
 
-/** The process works below the cluster's data directory, so `down` finds it even before the state file has it. */
+/**
+ * The process works below the cluster's data directory, so `down` finds it even before the state
+ * file has it.
+ */
 async function launch(
   cluster: HadoopCluster,
   name: string,

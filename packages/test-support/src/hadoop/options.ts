@@ -7,7 +7,10 @@ export interface ClusterOptions {
   readonly ha: boolean;
   /** The number of NodeManagers. Without `separateHosts`, there is one DataNode. */
   readonly nodes: number;
-  /** Each node is a host with its own DataNode. The caller must run under `onMaster`, without `secure` or `ha`. */
+  /**
+   * Each node is a host with its own DataNode. The caller must run under `onMaster`, without
+   * `secure` or `ha`.
+   */
   readonly separateHosts: boolean;
   /** Containers have Hadoop's default sizes, JVM options and ratio of virtual memory. */
   readonly defaultMemory: boolean;

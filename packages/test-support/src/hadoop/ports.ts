@@ -6,14 +6,22 @@ import { createServer } from 'node:net';
 const FIRST = 11_000; // above 10080, which fetch blocks
 const BEYOND = 30_000;
 
-/** Each worker of vitest takes every 16th port, since it cannot see which ones another has chosen. */
+/**
+ * Each worker of vitest takes every 16th port, since it cannot see which ones another has chosen.
+ */
 const STRIDE = 16;
 const OFFSET = Number(process.env['VITEST_POOL_ID'] ?? 0) % STRIDE;
 
-/** A returned port looks free until its daemon listens, and during a restart, so no port is tried twice. */
+/**
+ * A returned port looks free until its daemon listens, and during a restart, so no port is tried
+ * twice.
+ */
 const tried = new Set<number>();
 
-/** Returns `count` ports that are currently free on 127.0.0.1, and that no earlier call has returned. */
+/**
+ * Returns `count` ports that are currently free on 127.0.0.1, and that no earlier call has
+ * returned.
+ */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {

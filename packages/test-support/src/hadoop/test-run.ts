@@ -1,5 +1,5 @@
-// Vitest's global setup. It starts nothing, so tests that need no cluster do not wait for one. Its teardown enforces the
-// budget of YARN applications, and stops the clusters that the tests started.
+// Vitest's global setup. It starts nothing, so tests that need no cluster do not wait for one. Its
+// teardown enforces the budget of YARN applications, and stops the clusters that the tests started.
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { SELECTED_TIERS } from '../tiers.ts';
@@ -7,7 +7,10 @@ import { submittedApplications } from './applications.ts';
 import { runningCluster, stopCluster } from './cluster.ts';
 import { markTestRun, testRunDirectory } from './paths.ts';
 
-/** The most YARN applications that the tier `hadoop` may start. Each takes about half a minute of CPU time. */
+/**
+ * The most YARN applications that the tier `hadoop` may start. Each takes about half a minute of
+ * CPU time.
+ */
 const APPLICATIONS_MAX = 10;
 
 export function setup(): () => Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * Mutants that leak nondeterminism into the simulator: a clock, a random number, the host machine or
- * state left by an earlier run. They violate no invariant, so no checker detects them. The
+ * Mutants that leak nondeterminism into the simulator: a clock, a random number, the host machine
+ * or state left by an earlier run. They violate no invariant, so no checker detects them. The
  * determinism check must, by running the same schedule twice.
  */
 import type { Edit } from './engine/mutant.ts';

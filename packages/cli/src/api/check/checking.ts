@@ -92,7 +92,10 @@ async function typesOf(
   );
 }
 
-/** Returns the result for a job file with a type error. Such a job is not run, so nothing else is reported. */
+/**
+ * Returns the result for a job file with a type error. Such a job is not run, so nothing else is
+ * reported.
+ */
 function typesFailure(job: string, seed: string, types: PropertyResult): CheckResult {
   return {
     job: basename(job),

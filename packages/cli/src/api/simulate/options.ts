@@ -28,9 +28,14 @@ export interface SimulateOptions extends SettingOptions, TestOptions<SimulatePro
   readonly knobs?: Knobs | undefined;
   /** The number of schedules. Each runs the whole program with different faults. [default: 1] */
   readonly schedules?: number | undefined;
-  /** Runs only the job with this index in a pipeline, with `input` as its input, and tests no properties. [default: all] */
+  /**
+   * Runs only the job with this index in a pipeline, with `input` as its input, and tests no
+   * properties. [default: all]
+   */
   readonly pass?: number | undefined;
-  /** The maximum number of threads for a job file. [default: the available cores, if memory allows] */
+  /**
+   * The maximum number of threads for a job file. [default: the available cores, if memory allows]
+   */
   readonly workers?: number | undefined;
   /** Continues after a schedule fails. [default: false] */
   readonly keepGoing?: boolean | undefined;
@@ -51,7 +56,9 @@ export interface SimulateOptions extends SettingOptions, TestOptions<SimulatePro
 export interface SimulateProgress {
   /** `shrinking` follows a failure. */
   readonly phase: 'schedules' | 'shrinking';
-  /** From 0 to 1. It starts at 0 for each pass, since all schedules run one pass before the next. */
+  /**
+   * From 0 to 1. It starts at 0 for each pass, since all schedules run one pass before the next.
+   */
   readonly fraction: number;
 }
 
@@ -91,7 +98,9 @@ export interface SimulateResult extends Pick<
   readonly replicas: number;
   /** The real time that the simulation took. */
   readonly wallMilliseconds: number;
-  /** The id for `lisping replay ID PROGRAM`. For a job object, pass the job's file and `--anyway`. */
+  /**
+   * The id for `lisping replay ID PROGRAM`. For a job object, pass the job's file and `--anyway`.
+   */
   readonly replay: string;
   /** The first schedule that failed. */
   readonly failing?: FailingSchedule | undefined;

@@ -29,7 +29,8 @@ export function simError(reply: SimReply): ErrorReport | null {
 }
 
 /**
- * Returns true for a disk or network error. Its exit code 4 is meant for real hardware, so a simulation exits with 1.
+ * Returns true for a disk or network error. Its exit code 4 is meant for real hardware, so a
+ * simulation exits with 1.
  */
 function isSimulatedIoError({ code }: ErrorReport): boolean {
   return ERRORS[code].exit === 4;
@@ -91,8 +92,8 @@ export function simResult(
 }
 
 /**
- * Describes the first schedule (simulated run) that failed, with the same field names as the minimized one in `shrunk`.
- * Schedules are numbered from 1, as in the printed summary.
+ * Describes the first schedule (simulated run) that failed, with the same field names as the
+ * minimized one in `shrunk`. Schedules are numbered from 1, as in the printed summary.
  */
 function failingJson({ failing, replay }: SimReply): SimulateResult['failing'] {
   if (failing === undefined) return undefined;

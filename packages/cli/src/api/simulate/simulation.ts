@@ -29,7 +29,10 @@ import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 import { simError, simResult } from './result.ts';
 
-/** The allowance for a thread of the simulator, which keeps the data of its simulated cluster in memory. */
+/**
+ * The allowance for a thread of the simulator, which keeps the data of its simulated cluster in
+ * memory.
+ */
 const THREAD_BYTES = 512 * 2 ** 20;
 
 /** The options of `simulate()`, and those that only the commands have. */
@@ -39,7 +42,10 @@ export interface SubjectOptions
     Partial<Pick<SimRequest, 'trace' | 'withRecording' | 'caller'>> {
   /** The directory to write the output to. */
   readonly output?: string | undefined;
-  /** `none` if the caller uses neither the output's hash nor the job's time, each of which may cost one more schedule. [default: `summary`] */
+  /**
+   * `none` if the caller uses neither the output's hash nor the job's time, each of which may cost
+   * one more schedule. [default: `summary`]
+   */
   readonly reportedOutput?: 'none' | 'summary' | undefined;
   readonly compress?: 'gzip' | undefined;
   /** A JSON file with a list of faults, instead of `faults`. */
@@ -85,8 +91,8 @@ function isBuiltIn(job: unknown): job is BuiltInJob {
 }
 
 /**
- * Simulates a job file, the built-in job, a replay or job objects, and writes any output. The options must be valid. If
- * it rejects, its threads have stopped and no partial file remains.
+ * Simulates a job file, the built-in job, a replay or job objects, and writes any output. The
+ * options must be valid. If it rejects, its threads have stopped and no partial file remains.
  */
 export async function simulateSubject(
   subject: SimSubject | JobObjects,

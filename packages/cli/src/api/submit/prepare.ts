@@ -71,8 +71,8 @@ export async function prepareJob(
 }
 
 /**
- * Warns if this process's time zone differs from that of the tasks. The commands set their own time zone, but
- * `submit()` must not change that of its caller.
+ * Warns if this process's time zone differs from that of the tasks. The commands set their own time
+ * zone, but `submit()` must not change that of its caller.
  */
 function timeZoneWarnings({ env }: RunSettings): Warning[] {
   const { TZ } = jobEnvironment(env, {}).passed;

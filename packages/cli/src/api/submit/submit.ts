@@ -8,13 +8,14 @@ import type { SubmitOptions } from './options.ts';
  * `--json` reports: the parts, counters, warnings and YARN applications. Like the command, it takes
  * the cluster's configuration and the credentials from the environment.
  *
- * The job keeps running if the process exits, but nothing is committed. The same call then continues the run, or reports
- * its success if it had already committed. To stop the job, abort `signal` and wait for the promise, which
- * rejects once the application is killed and its files are removed. An exception in a callback
- * stops the job in the same way, and becomes the reason of the rejection.
+ * The job keeps running if the process exits, but nothing is committed. The same call then
+ * continues the run, or reports its success if it had already committed. To stop the job, abort
+ * `signal` and wait for the promise, which rejects once the application is killed and its files are
+ * removed. An exception in a callback stops the job in the same way, and becomes the reason of the
+ * rejection.
  *
- * @param job - The path or URL of a job file, or of a directory with a `job.ts`. A job object cannot
- * be sent to a cluster.
+ * @param job - The path or URL of a job file, or of a directory with a `job.ts`. A job object
+ * cannot be sent to a cluster.
  * @throws A `LispingError` for invalid options, a problem with HDFS or YARN, a failed job, or an
  * aborted `signal` (`LISPING_E_INTERRUPTED`, whose message says what became of the application).
  * @example

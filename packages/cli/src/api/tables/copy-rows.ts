@@ -1,4 +1,5 @@
-// Copies the rows of a compaction, with a run of a generated job file. A job object would run on only one thread.
+// Copies the rows of a compaction, with a run of a generated job file. A job object would run on
+// only one thread.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withJobDirectory } from '@lisping/bundle/evaluate';
@@ -9,7 +10,10 @@ import type { Compaction } from '@lisping/tables';
 import { runResolved } from '../run.ts';
 import type { CompactOptions } from './options.ts';
 
-/** Invalid UTF-8 would be copied as U+FFFD, so its warning must fail the run. The others advise a program's author. */
+/**
+ * Invalid UTF-8 would be copied as U+FFFD, so its warning must fail the run. The others advise a
+ * program's author.
+ */
 const ALLOWED_WARNINGS = (Object.keys(WARNINGS) as WarningCode[]).filter(
   (code) => code !== 'LISPING_W_ENCODING',
 );
@@ -54,7 +58,10 @@ export default read('table', format).write(format);
 `;
 }
 
-/** The usual hint for a value that cannot be copied is to change the program, which the user has not written. */
+/**
+ * The usual hint for a value that cannot be copied is to change the program, which the user has not
+ * written.
+ */
 function restateValueError(table: string, error: unknown): unknown {
   if (!isLispingError(error) || !VALUE_ERRORS.includes(error.code)) return error;
   return new LispingError(

@@ -4,7 +4,10 @@ import type { CompactRules, RestoreRules, VacuumRules } from '@lisping/tables';
 
 /** The options of `tableHistory()`. */
 export interface TableOptions {
-  /** The NameNode's web address, for a table in HDFS. [default: from the environment, as for `run()`] */
+  /**
+   * The NameNode's web address, for a table in HDFS.
+   * [default: from the environment, as for `run()`]
+   */
   readonly nameNode?: string | undefined;
   /** Receives a message for the user, such as the reason for a retry. */
   readonly onNotice?: ((message: string) => void) | undefined;

@@ -1,5 +1,5 @@
-// The public functions that maintain a Delta Lake or Iceberg table. They import their implementation on demand, because
-// every job file that imports `lisping` also imports this module.
+// The public functions that maintain a Delta Lake or Iceberg table. They import their
+// implementation on demand, because every job file that imports `lisping` also imports this module.
 import type { CompactResult, RestoreResult, TableVersion, VacuumResult } from '@lisping/tables';
 import type { CompactOptions, RestoreOptions, TableOptions, VacuumOptions } from './options.ts';
 
@@ -20,12 +20,14 @@ export async function tableHistory(
 }
 
 /**
- * Gives a table the rows and the append names of another version, or of a time such as `2026-03-01T12:00:00Z`. The schema
- * stays. No file is copied or deleted, so a second restore can undo the first.
+ * Gives a table the rows and the append names of another version, or of a time such as
+ * `2026-03-01T12:00:00Z`. The schema stays. No file is copied or deleted, so a second restore can
+ * undo the first.
  *
- * @throws `LISPING_E_INPUT_MISSING` if the version or one of its files is gone, `LISPING_E_TABLE_MISMATCH` if its files no
- * longer fit the schema or have a column that it lacks, `LISPING_E_USAGE` for a version from before the retention without
- * `force`, or `LISPING_E_OUTPUT_TAKEN` if another commit comes first.
+ * @throws `LISPING_E_INPUT_MISSING` if the version or one of its files is gone,
+ * `LISPING_E_TABLE_MISMATCH` if its files no longer fit the schema or have a column that it lacks,
+ * `LISPING_E_USAGE` for a version from before the retention without `force`, or
+ * `LISPING_E_OUTPUT_TAKEN` if another commit comes first.
  * @example
  * await restoreTable('lake/sales', '6');
  */
@@ -39,12 +41,13 @@ export async function restoreTable(
 }
 
 /**
- * Deletes the files that only old versions of a table need, for good. A data file that no version lists is deleted only
- * when it is also 7 days old, so loads may run at the same time. Nothing is deleted if the directory also has another
- * table's metadata. `leftFiles` lists the expired files that remain.
+ * Deletes the files that only old versions of a table need, for good. A data file that no version
+ * lists is deleted only when it is also 7 days old, so loads may run at the same time. Nothing is
+ * deleted if the directory also has another table's metadata. `leftFiles` lists the expired files
+ * that remain.
  *
- * @throws `LISPING_E_USAGE` for a short `retain` without `force`, `LISPING_E_INPUT_MISSING` if a current file is missing,
- * or `LISPING_E_TABLE_FORMAT`. Nothing has been deleted then.
+ * @throws `LISPING_E_USAGE` for a short `retain` without `force`, `LISPING_E_INPUT_MISSING` if a
+ * current file is missing, or `LISPING_E_TABLE_FORMAT`. Nothing has been deleted then.
  * @example
  * const { files } = await vacuumTable('lake/sales', { retain: '30d', dryRun: true });
  */
@@ -57,12 +60,13 @@ export async function vacuumTable(
 }
 
 /**
- * Merges the small files of a table, in each partition that has several. The rows stay the same, and the commit says so.
- * Appends may therefore run at the same time, and a range such as `sales@3..` skips the commit. If there is nothing to
- * merge, nothing is committed.
+ * Merges the small files of a table, in each partition that has several. The rows stay the same,
+ * and the commit says so. Appends may therefore run at the same time, and a range such as
+ * `sales@3..` skips the commit. If there is nothing to merge, nothing is committed.
  *
- * @throws `LISPING_E_TABLE_FORMAT` for a feature or a type that Lisping cannot write, `LISPING_E_RECORD` for a value that
- * it cannot copy exactly, or `LISPING_E_OUTPUT_TAKEN` if another commit changes the small files or the schema first.
+ * @throws `LISPING_E_TABLE_FORMAT` for a feature or a type that Lisping cannot write,
+ * `LISPING_E_RECORD` for a value that it cannot copy exactly, or `LISPING_E_OUTPUT_TAKEN` if
+ * another commit changes the small files or the schema first.
  * @example
  * const { commit } = await compactTable('lake/sales');
  * console.log(commit); // { version: '8', addedFiles: 1, removedFiles: 240, … }

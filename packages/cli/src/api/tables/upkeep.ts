@@ -1,4 +1,5 @@
-// Implements the functions of `tables.ts`: it checks their arguments, and connects to the table's file system.
+// Implements the functions of `tables.ts`: it checks their arguments, and connects to the table's
+// file system.
 import { usageError } from '@lisping/core';
 import { FileSystems, toLocation, type Location } from '@lisping/io';
 import {

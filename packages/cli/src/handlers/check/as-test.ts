@@ -7,8 +7,8 @@ import { check, type CheckOptions } from '../../api/check/check.ts';
 import { resolveSettings } from '@lisping/driver';
 
 /**
- * Returns a regression test for a check. If the records of the counterexample fail by themselves, the test contains
- * them. Otherwise it reads the same input as the check.
+ * Returns a regression test for a check. If the records of the counterexample fail by themselves,
+ * the test contains them. Otherwise it reads the same input as the check.
  */
 export async function checkTest(
   job: string,
@@ -48,7 +48,8 @@ export async function checkTest(
 }
 
 /**
- * Returns the counterexample's records as lines of files, or null unless a check of those files fails in the same way.
+ * Returns the counterexample's records as lines of files, or null unless a check of those files
+ * fails in the same way.
  */
 async function failingFiles(
   job: string,

@@ -6,7 +6,9 @@ import { hdfsFileSystem, statusOrNull, type Hdfs } from '@lisping/hdfs';
 /** Resolves a path or URI to a client for its cluster and an absolute path. */
 export type Resolve = (pathOrUri: string) => { readonly hdfs: Hdfs; readonly path: string };
 
-/** Replaces each glob by its matches. A glob without matches is kept, and fails later as missing. */
+/**
+ * Replaces each glob by its matches. A glob without matches is kept, and fails later as missing.
+ */
 export async function expandGlobs(
   args: readonly string[],
   resolve: Resolve,

@@ -26,7 +26,9 @@ export function needsDirectory(sources: readonly string[], target: string): bool
   return sources.length > 1 || toLocation(target).endsWith('/');
 }
 
-/** @throws LISPING_E_HDFS_MISSING if `path` does not exist, LISPING_E_HDFS_EXISTS if it is a file. */
+/**
+ * @throws LISPING_E_HDFS_MISSING if `path` does not exist, LISPING_E_HDFS_EXISTS if it is a file.
+ */
 export async function requireHdfsDirectory(hdfs: Hdfs, path: string): Promise<void> {
   const status = await statusOrNull(hdfs, path);
   if (status === null) {

@@ -72,8 +72,9 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
 }
 
 /**
- * Converts the arguments of `lisping replay`. The id supplies the options of the recorded run, but the user must name
- * the job `file`, so that an id from someone else cannot choose the code that runs.
+ * Converts the arguments of `lisping replay`. The id supplies the options of the recorded run, but
+ * the user must name the job `file`, so that an id from someone else cannot choose the code that
+ * runs.
  */
 export function replayCall(
   id: string,
@@ -83,7 +84,8 @@ export function replayCall(
   const record = decodeReplayId(id);
   const recorded = record.job;
   if (file === undefined && recorded !== null) {
-    // The hint asks the user to check the recorded path. One with invisible characters could deceive, so it is omitted.
+    // The hint asks the user to check the recorded path. One with invisible characters could
+    // deceive, so it is omitted.
     const path = /^\P{C}+$/u.test(recorded.path) ? recorded.path : 'PROGRAM';
     let command = replayCommandLine(id, path, flags);
     for (const flag of ['as-test', 'trace', 'report'] as const)
@@ -133,7 +135,10 @@ function programAt(path: string | undefined): SimProgram {
   return { kind: 'job', path };
 }
 
-/** Returns the `lisping replay` command line with these arguments, without the flags that write files. */
+/**
+ * Returns the `lisping replay` command line with these arguments, without the flags that write
+ * files.
+ */
 function replayCommandLine(
   id: string,
   file: string | undefined,
@@ -175,7 +180,10 @@ function checkCommandLine(
   return commandLine('check', job, flags, ['--no-types', ...accepted.flatMap(settingWords)]);
 }
 
-/** Returns a command line with the flags that `sim` and `check` share, and the command's `own` words. */
+/**
+ * Returns a command line with the flags that `sim` and `check` share, and the command's `own`
+ * words.
+ */
 function commandLine(
   command: 'sim' | 'check',
   job: string | undefined,

@@ -26,7 +26,10 @@ export function simOutcome(
   };
 }
 
-/** Shortens the replay id that the summary will print: a long id is written to a file, and replaced by its path. */
+/**
+ * Shortens the replay id that the summary will print: a long id is written to a file, and replaced
+ * by its path.
+ */
 function withPrintableId(reply: SimReply): SimReply {
   const { verdict, shrunk } = reply;
   if (verdict === 'passed' || failedProperty(reply) !== undefined) return reply;

@@ -1,4 +1,5 @@
-// Renders a snapshot of a cluster in Prometheus's text format (https://prometheus.io/docs/instrumenting/exposition_formats/).
+// Renders a snapshot of a cluster in Prometheus's text format
+// (https://prometheus.io/docs/instrumenting/exposition_formats/).
 import { REPLICA_STATES } from '@lisping/protocol';
 import type { ClusterSnapshot, ClusterView, JobView } from '@lisping/report';
 
@@ -7,7 +8,10 @@ type AddGauge = (name: string, help: string, samples: readonly Sample[]) => void
 
 export const METRICS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
-/** Returns the metrics. While the primary is unreachable, they are only `lisping_up 0`, rather than outdated values. */
+/**
+ * Returns the metrics. While the primary is unreachable, they are only `lisping_up 0`, rather than
+ * outdated values.
+ */
 export function formatMetrics({ status, error }: ClusterSnapshot): string {
   const lines: string[] = [];
   const addGauge: AddGauge = (suffix, help, samples) => {

@@ -37,7 +37,8 @@ export function toClusterView(status: ClusterStatus): ClusterView {
 }
 
 /**
- * Removes the messages and record texts from all errors, for dashboard readers, who need not have the cluster's secret.
+ * Removes the messages and record texts from all errors, for dashboard readers, who need not have
+ * the cluster's secret.
  */
 export function withoutUserData(view: ClusterView): ClusterView {
   const redact = ({ code, exhausted, where, record }: ErrorView): ErrorView => ({

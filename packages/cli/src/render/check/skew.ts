@@ -13,8 +13,8 @@ const HOT_KEY_ROWS = 100;
 const HOT_KEY_SHARE = 0.1;
 
 /**
- * Shows how unevenly a pass spreads its data over keys and reduce tasks. `isWhole` is false for a sample. `hasRows` is
- * true for a dataset program, which shuffles rows rather than pairs.
+ * Shows how unevenly a pass spreads its data over keys and reduce tasks. `isWhole` is false for a
+ * sample. `hasRows` is true for a dataset program, which shuffles rows rather than pairs.
  */
 export function skewLines(
   skew: CheckResult['skew'][number],

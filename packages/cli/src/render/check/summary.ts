@@ -137,7 +137,8 @@ function sampleRows(
 
 function describeInput({ bytes, inputBytes, inputs = {} }: CheckResult['sample']): string[] {
   if (bytes >= inputBytes) return [];
-  // With several inputs, give the share of each. A small one that was read whole could hide how little of another was.
+  // With several inputs, give the share of each. A small one that was read whole could hide how
+  // little of another was.
   const ofEach = Object.entries(inputs).map(
     ([name, own]) => `${formatShare(own)} of ${escapeLine(name)}`,
   );
@@ -146,7 +147,9 @@ function describeInput({ bytes, inputBytes, inputs = {} }: CheckResult['sample']
     : [`${formatShare(bytes / inputBytes)} of ${formatBytes(inputBytes)}`];
 }
 
-/** Names the function with the smallest share of its rows, if that is below the share of the input. */
+/**
+ * Names the function with the smallest share of its rows, if that is below the share of the input.
+ */
 function describeLeastCovered(
   { bytes, inputBytes }: CheckResult['sample'],
   functions: CheckResult['functions'],
@@ -186,7 +189,10 @@ function rowCounts(pass: CheckedPass, { style }: Output): string {
 /** The properties to which an error of the job is attributed. */
 const ENDS_CHECK: ReadonlySet<string> = new Set(['runs', 'partition', 'combiner-types']);
 
-/** Returns the warning that has made a check inconclusive, if an error of the job or of the compiler was the cause. */
+/**
+ * Returns the warning that has made a check inconclusive, if an error of the job or of the compiler
+ * was the cause.
+ */
 function stoppedAt({ verdict, properties, error }: CheckResult): PropertyResult | undefined {
   if (verdict !== 'inconclusive') return undefined;
   const ofCompiler = properties.find(
@@ -250,7 +256,8 @@ function formatFinding(property: PropertyResult, result: CheckResult, output: Ou
 }
 
 /**
- * Returns the failures and warnings to show. One bug often causes several with the same fix, so only the first is kept.
+ * Returns the failures and warnings to show. One bug often causes several with the same fix, so
+ * only the first is kept.
  */
 function distinctFindings(result: CheckResult): PropertyResult[] {
   const { properties } = result;

@@ -165,7 +165,9 @@ function alignLines(left: readonly string[], right: readonly string[]): LinePair
   return pairs;
 }
 
-/** Selects the first differences and the lines next to them. Null stands for omitted equal lines. */
+/**
+ * Selects the first differences and the lines next to them. Null stands for omitted equal lines.
+ */
 function selectDifferences(pairs: readonly LinePair[]): {
   readonly shown: readonly (LinePair | null)[];
   readonly hidden: number;

@@ -25,7 +25,10 @@ export interface Failure extends Pick<ErrorReport, 'message'> {
   readonly where?: ErrorReport['where'] | undefined;
   readonly record?: ErrorReport['record'] | undefined;
   readonly input?: FailingInput | undefined;
-  /** One key whose output differs, with its values. It is shown in place of an `input` that has too many records. */
+  /**
+   * One key whose output differs, with its values. It is shown in place of an `input` that has too
+   * many records.
+   */
   readonly group?: Counterexample['group'] | undefined;
   readonly outputs?: Counterexample['outputs'] | undefined;
   /** Further formatted sections, such as a timeline. They precede the fix. */

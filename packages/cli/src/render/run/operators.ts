@@ -19,7 +19,10 @@ export function describeFlow({ kind, rowsIn, rowsOut, failed, countingPass }: Op
   return `${formatCount(rowsIn)} → ${plural(rowsOut, 'row')}`;
 }
 
-/** Returns the flow of an operator, followed by its unmatched rows and the rows that the counts lack. */
+/**
+ * Returns the flow of an operator, followed by its unmatched rows and the rows that the counts
+ * lack.
+ */
 export function describeRows(operator: Operator): string[] {
   const { unmatched = [], droppedEarly } = operator;
   const lost = unmatched.flatMap(({ dataset, rows }) =>
@@ -37,7 +40,9 @@ export function describeRows(operator: Operator): string[] {
   ];
 }
 
-/** Says in which passes a broadcast join has run in place of its own pass, whose index is `planned`. */
+/**
+ * Says in which passes a broadcast join has run in place of its own pass, whose index is `planned`.
+ */
 export function describeMove(planned: number, operators: readonly PassOperator[]): string[] {
   const numbers = operators
     .filter(({ plannedPass }) => plannedPass === planned)
@@ -46,7 +51,10 @@ export function describeMove(planned: number, operators: readonly PassOperator[]
   return [`runs in ${numbers.length === 1 ? 'pass' : 'passes'} ${numbers.join(', ')}`];
 }
 
-/** Adds the number of operators to the duration of a pass, since a pass is named after only one of them. */
+/**
+ * Adds the number of operators to the duration of a pass, since a pass is named after only one of
+ * them.
+ */
 export function describeSharedTime(duration: string, { length }: readonly PassOperator[]): string {
   return length > 1 ? `${duration} for ${length} operators` : duration;
 }

@@ -12,8 +12,9 @@ import type { PassSummary } from '@lisping/driver';
 import { formatDuration } from '../terminal/numbers.ts';
 
 /**
- * Totals all the times that a pass has run. `rounds` and `records` hold at most one phrase each, such as "3 rounds" and
- * "90 → 12 records". `rounds` is empty outside a loop, and `records` is empty if they were not counted.
+ * Totals all the times that a pass has run. `rounds` and `records` hold at most one phrase each,
+ * such as "3 rounds" and "90 → 12 records". `rounds` is empty outside a loop, and `records` is
+ * empty if they were not counted.
  */
 export function passTotals(steps: readonly PassSummary[]): {
   rounds: string[];

@@ -29,8 +29,9 @@ export function phaseLabel({
 }
 
 /**
- * Describes a run whose current phase has lasted `elapsedMs`, as in `Run 85%, Reduce 1/4 tasks, 6s left, 50.0 MiB/s`. The
- * rate of one phase says nothing about the next, so only the last phase has a time left.
+ * Describes a run whose current phase has lasted `elapsedMs`, as in
+ * `Run 85%, Reduce 1/4 tasks, 6s left, 50.0 MiB/s`. The rate of one phase says nothing about the
+ * next, so only the last phase has a time left.
  */
 export function describeRunProgress(progress: RunProgress, elapsedMs: number): ProgressUpdate {
   const { phase, tasks, bytes, fraction, isLastPhase = false } = progress;

@@ -1,5 +1,5 @@
-// Formats the checks in the summary of `lisping sim`. After a success it lists the checks about the job's result, and
-// after a failure it lists any further violations. The rest are only counted.
+// Formats the checks in the summary of `lisping sim`. After a success it lists the checks about the
+// job's result, and after a failure it lists any further violations. The rest are only counted.
 import type { SimReply } from '@lisping/sim-engine';
 import { mark, statusCounts, wrap } from '../terminal/layout.ts';
 import type { Output } from '../terminal/output.ts';
@@ -20,7 +20,8 @@ export function describeCheck({ title, detail }: Pick<Check, 'title' | 'detail'>
 }
 
 /**
- * Returns a line per listed check. `headline` is the failure that the summary shows below, which is not repeated here.
+ * Returns a line per listed check. `headline` is the failure that the summary shows below, which is
+ * not repeated here.
  */
 export function checkLines(
   reply: SimReply,
@@ -28,7 +29,8 @@ export function checkLines(
   headline: string,
   output: Output,
 ): string[] {
-  // True for a violation that the headline covers. If two identical runs have diverged, that explains every violation.
+  // True for a violation that the headline covers. If two identical runs have diverged, that
+  // explains every violation.
   const isHeadline = ({ ok, title }: Check): boolean =>
     !ok &&
     (reply.divergence !== undefined || headline.startsWith(title) || title.endsWith(headline));

@@ -1,8 +1,8 @@
 // Formats a failed simulation: the failure, the faults and events that led to it, and the commands
 // that reproduce it.
 //
-// A schedule is one simulated run with its faults. `reply.failing` is the first that failed, and `reply.shrunk` is the
-// smallest one found that fails in the same way.
+// A schedule is one simulated run with its faults. `reply.failing` is the first that failed, and
+// `reply.shrunk` is the smallest one found that fails in the same way.
 import type { PropertyResult } from '@lisping/check';
 import { plural, type ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
@@ -68,7 +68,8 @@ export function formatSimFailure(
 }
 
 /**
- * Returns the failure and the commands that reproduce it. A long replay id must already be replaced by a file's path.
+ * Returns the failure and the commands that reproduce it. A long replay id must already be replaced
+ * by a file's path.
  */
 export function failureLines(
   reply: SimReply,
@@ -87,8 +88,9 @@ export function failureLines(
 }
 
 /**
- * Returns the labeled commands that reproduce a failure. `replay` repeats the failing schedule. A failed property, such
- * as a dependence on the order of values, needs no schedule, and gets a `lisping check` command instead.
+ * Returns the labeled commands that reproduce a failure. `replay` repeats the failing schedule. A
+ * failed property, such as a dependence on the order of values, needs no schedule, and gets a
+ * `lisping check` command instead.
  */
 export function reproduceCommands(
   reply: SimReply,
@@ -105,7 +107,10 @@ export function reproduceCommands(
   return commands;
 }
 
-/** Returns the message and the key of the minimized failure, if it is on another key or record than the original. */
+/**
+ * Returns the message and the key of the minimized failure, if it is on another key or record than
+ * the original.
+ */
 function minimizedError({ shrunk }: SimReply, error: ErrorReport | null): Partial<Failure> {
   if (shrunk === null || shrunk.input === null || shrunk.error === null) return {};
   const { code, message, record } = shrunk.error;
@@ -153,8 +158,8 @@ function scheduleOf(reply: SimReply, error: ErrorReport | null): FailingSchedule
   const faults = shrunk?.faults ?? failing.faults.length;
   const isClusterFailure =
     reply.verdict === 'no-convergence' || error?.code === 'LISPING_E_INVARIANT';
-  // A knob is a setting of the simulated cluster. One such as a permanent partition can cause retries without any
-  // fault.
+  // A knob is a setting of the simulated cluster. One such as a permanent partition can cause
+  // retries without any fault.
   const needsKnobs = shrunk !== null && describeKnobs(shrunk.knobs).length > 0;
   if (faults === 0 && !needsKnobs && !isClusterFailure) return undefined;
 

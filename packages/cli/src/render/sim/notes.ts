@@ -25,7 +25,8 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
   if (failedJobs > 0) {
     notes.push(`${subject} failed${inSchedules(failedJobs)}, as expected under these faults.`);
   }
-  // A replay only repeats one recorded run, so notes on how thoroughly the job was tested do not apply.
+  // A replay only repeats one recorded run, so notes on how thoroughly the job was tested do not
+  // apply.
   return isReplay ? notes : [...notes, ...propertyNotes(reply), ...weakFaultNotes(reply)];
 }
 

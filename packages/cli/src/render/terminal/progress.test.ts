@@ -76,7 +76,9 @@ test('shows no rate at the very start', () => {
 });
 
 describe('a log', () => {
-  /** Opens a log on a fake clock. Each of `lines` starts with the second in which it was written. */
+  /**
+   * Opens a log on a fake clock. Each of `lines` starts with the second in which it was written.
+   */
   function openLog() {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());

@@ -13,7 +13,10 @@ export interface ProgressUpdate {
   readonly unit?: 'count' | 'percent' | 'none';
   /** Follows the amounts, such as the number of finished tasks. */
   readonly details?: readonly string[];
-  /** Follows the details, such as the throughput. It changes even if no work is done, so it causes no line in a log. */
+  /**
+   * Follows the details, such as the throughput. It changes even if no work is done, so it causes
+   * no line in a log.
+   */
   readonly timing?: readonly string[];
 }
 
@@ -113,8 +116,9 @@ function progressBar({ style, width, write }: Output): Progress {
 }
 
 /**
- * Prints a line when the progress has changed, and otherwise one a minute, even if no updates arrive. A change waits until
- * two seconds have passed since the last line or the start, so a short command prints none.
+ * Prints a line when the progress has changed, and otherwise one a minute, even if no updates
+ * arrive. A change waits until two seconds have passed since the last line or the start, so a short
+ * command prints none.
  */
 function progressLog({ write }: Output): Progress {
   /** Null between two phases. */

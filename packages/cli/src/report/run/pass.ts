@@ -120,7 +120,8 @@ function taskName({ kind, task }: Pick<AttemptStarted['id'], 'kind' | 'task'>): 
 }
 
 /**
- * Returns the label of each node's row in the timeline, in order. An address does not fit, so replicas are numbered.
+ * Returns the label of each node's row in the timeline, in order. An address does not fit, so
+ * replicas are numbered.
  */
 function lanesOf(events: readonly AttemptEvent[], nodeKind: NodeKind): Map<string, string> {
   const nodes = new Set(events.filter(({ kind }) => kind !== 'ended').map(({ node }) => node));
@@ -130,7 +131,10 @@ function lanesOf(events: readonly AttemptEvent[], nodeKind: NodeKind): Map<strin
   );
 }
 
-/** Returns the input of each reduce task: bytes from the committed maps, and records once that reduce has committed. */
+/**
+ * Returns the input of each reduce task: bytes from the committed maps, and records once that
+ * reduce has committed.
+ */
 function partitionsOf(committed: ReadonlyMap<string, AttemptEnded>): RealRun['partitions'] {
   const sizes: number[] = [];
   for (const { output } of committed.values()) {

@@ -25,8 +25,8 @@ export interface FailureCase {
   readonly after?: (fixture: Fixture, running: Running) => Promise<void>;
   readonly expected: Expectation;
   /**
-   * The expected output directory. `uncommitted` is none although the job has succeeded, and `foreign` is one that the
-   * job did not write. Defaults to `none`.
+   * The expected output directory. `uncommitted` is none although the job has succeeded, and
+   * `foreign` is one that the job did not write. Defaults to `none`.
    */
   readonly output?: 'none' | 'uncommitted' | 'complete' | 'foreign';
 }

@@ -9,7 +9,9 @@ import type { HadoopCluster } from '@lisping/test-support/hadoop';
 const DEFAULT_INPUT = 'one\none two\n';
 const POLL_MS = 100;
 
-/** The timeout of a test that runs a job on YARN. The job may first wait for those of other tests. */
+/**
+ * The timeout of a test that runs a job on YARN. The job may first wait for those of other tests.
+ */
 export const JOB_TIMEOUT_MS = 900_000;
 
 export interface Fixture {

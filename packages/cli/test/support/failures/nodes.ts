@@ -62,7 +62,8 @@ export const NODE_FAILURES: readonly FailureCase[] = [
   },
   {
     name: 'the JVM of the task is killed',
-    // YARN does not end a process that has outlived its JVM, so the task blocks only for a limited time.
+    // YARN does not end a process that has outlived its JVM, so the task blocks only for a limited
+    // time.
     body: `map() {\n    process.kill(process.ppid, 'SIGKILL');\n    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000);\n  },`,
     flags: ONE_ATTEMPT,
     expected: {

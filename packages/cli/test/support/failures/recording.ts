@@ -1,5 +1,6 @@
-// Records what YARN and the history server say about a failed application, so that a test can replay it without a
-// cluster. A recording leaves out routine log lines and most stack frames, and has nothing of the recording machine.
+// Records what YARN and the history server say about a failed application, so that a test can
+// replay it without a cluster. A recording leaves out routine log lines and most stack frames, and
+// has nothing of the recording machine.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -7,7 +8,9 @@ import { ROOT } from '@lisping/test-support/cli';
 import type { HadoopCluster } from '@lisping/test-support/hadoop';
 import type { FailureCase } from './failure-case.ts';
 
-/** The bodies of the successful responses, by the path of the request. A log is an array of lines. */
+/**
+ * The bodies of the successful responses, by the path of the request. A log is an array of lines.
+ */
 export type Recording = Readonly<Record<string, object>>;
 
 export const RECORDINGS: string = join(ROOT, 'packages/cli/testdata/yarn-failures');

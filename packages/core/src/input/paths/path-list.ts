@@ -1,6 +1,6 @@
-// Interprets the paths that users type. A comma-separated list is split as Hadoop does: commas inside
-// braces do not split. There is no escape, so `escapeLiteralPaths` first turns an existing name with a
-// comma into a glob: `a{\,}b`.
+// Interprets the paths that users type. A comma-separated list is split as Hadoop does: commas
+// inside braces do not split. There is no escape, so `escapeLiteralPaths` first turns an existing
+// name with a comma into a glob: `a{\,}b`.
 import { LispingError } from '../../errors/lisping-error.ts';
 
 /** Splits `a,{b,c}/d` into `a` and `{b,c}/d`. Throws `LISPING_E_USAGE` for an empty path. */
@@ -28,7 +28,10 @@ export function splitPathList(list: string): string[] {
   });
 }
 
-/** Returns whether `path` starts with a URL scheme, such as `hdfs://`. A single letter is a drive of Windows. */
+/**
+ * Returns whether `path` starts with a URL scheme, such as `hdfs://`. A single letter is a drive of
+ * Windows.
+ */
 export function isUrl(path: string): boolean {
   return /^[a-z][a-z0-9+.-]+:\/\//i.test(path);
 }

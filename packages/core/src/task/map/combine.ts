@@ -29,7 +29,9 @@ export interface CombineConfig {
   readonly decode: Decoder;
 }
 
-/** Combines the pairs of `store`, visited in the sorted `order`, and writes the result to `pairs`. */
+/**
+ * Combines the pairs of `store`, visited in the sorted `order`, and writes the result to `pairs`.
+ */
 export function combineGroups(
   given: CombineConfig,
   store: RecordStore,

@@ -1,8 +1,9 @@
 // Detects an accumulator that shares an object with `map` or with another key. The mistake shows at
 // once, so only a task's first values are checked.
 //
-// For example, `start: () => shared` would give all keys one array to push to. To see such a change, the guard encodes
-// each accumulator when the fold returns it, and compares that encoding at the accumulator's next use.
+// For example, `start: () => shared` would give all keys one array to push to. To see such a
+// change, the guard encodes each accumulator when the fold returns it, and compares that encoding
+// at the accumulator's next use.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { wireOf, writeValue } from '../../codec/wire.ts';

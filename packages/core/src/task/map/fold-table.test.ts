@@ -147,7 +147,8 @@ test('is full sooner if one key has all the values', () => {
   };
   const isEverFull = (keys: number): boolean => {
     const { table } = tableOf(list);
-    // The fold keeps a tenth of each value, so the table measures its accumulators well below the limit.
+    // The fold keeps a tenth of each value, so the table measures its accumulators well below the
+    // limit.
     return Array.from({ length: 1000 }).some((_, at) => {
       table.add(`${at % keys}`, 'x'.repeat(500));
       return table.isFull(1_000_000);

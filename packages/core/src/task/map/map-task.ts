@@ -39,8 +39,8 @@ export interface MapTask {
   /** Calls the job's `mapSetup`. */
   start(): void;
   /**
-   * Sets the file of the records that follow. `base` is the file's metadata from its lake table, or else its input
-   * directory. `start` is the byte offset at which reading begins.
+   * Sets the file of the records that follow. `base` is the file's metadata from its lake table, or
+   * else its input directory. `start` is the byte offset at which reading begins.
    */
   beginFile(path: string, base: FileBase | undefined, start?: number): void;
   /** Maps one record. */

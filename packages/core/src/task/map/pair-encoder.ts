@@ -1,4 +1,5 @@
-// Applies a job's codecs and partitioner to emitted pairs, and reports their errors as task failures.
+// Applies a job's codecs and partitioner to emitted pairs, and reports their errors as task
+// failures.
 import type { ByteWriter } from '../../bytes/byte-writer.ts';
 import type { Encoder } from '../../bytes/utf8-encode.ts';
 import type { Wire } from '../../codec/codec.ts';

@@ -20,7 +20,8 @@ export class PairLineWriter implements EncodedPairs {
   readonly #output: StreamingOutput;
   readonly #headLength: number;
   readonly #tail = new ByteWriter();
-  #tailValue: unknown = NO_VALUE; // the value encoded in `#tail`; never an object, which could mutate
+  // The value encoded in `#tail`; never an object, which could mutate.
+  #tailValue: unknown = NO_VALUE;
 
   constructor(encoder: PairEncoder, output: StreamingOutput) {
     this.#encoder = encoder;

@@ -1,4 +1,5 @@
-// Detects values that `sortValues` has put in the wrong order, because their numbers were sorted as text.
+// Detects values that `sortValues` has put in the wrong order, because their numbers were sorted as
+// text.
 import { codecName } from '../../codec/wire.ts';
 import { shorten } from '../../strings.ts';
 import type { AnyJob } from '../../job/any-job.ts';
@@ -6,7 +7,10 @@ import type { CounterSet } from '../counters.ts';
 
 const NUMBER = /^-?\d[\d.e+-]*/;
 
-/** Returns a function that takes each encoded value of a key, or null if the job needs no such check. */
+/**
+ * Returns a function that takes each encoded value of a key, or null if the job needs no such
+ * check.
+ */
 export function watchNumberOrder(
   job: AnyJob,
   counters: CounterSet,
@@ -27,7 +31,10 @@ export function watchNumberOrder(
   };
 }
 
-/** Whether two JSON texts first differ in a number, which is larger in `left`, as in `[1,10]` and `[1,9]`. */
+/**
+ * Whether two JSON texts first differ in a number, which is larger in `left`, as in `[1,10]` and
+ * `[1,9]`.
+ */
 function isDescending(left: string, right: string): boolean {
   let at = 0;
   let start = 0;

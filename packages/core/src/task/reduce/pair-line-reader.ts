@@ -7,7 +7,8 @@ import { LENGTHS_BYTES_MAX } from '../segment/segment.ts';
 
 const TAB = 0x09;
 const LF = 0x0a;
-const GROWTH_FACTOR = 1.1; // the varints outgrow the TAB and LF only for fields of 128 bytes or more
+// The varints outgrow the TAB and LF only for fields of 128 bytes or more.
+const GROWTH_FACTOR = 1.1;
 
 /** Converts lines to segment pairs. */
 export class PairLineReader {

@@ -110,7 +110,8 @@ test('segments are read lazily, as reduce consumes the values', () => {
     let read = 0;
     for (const _ of values) {
       read++;
-      expect(pulled).toBeLessThanOrEqual(read + 4); // one chunk per pair, plus the reader's lookahead
+      // One chunk per pair, plus the reader's lookahead.
+      expect(pulled).toBeLessThanOrEqual(read + 4);
     }
     expect(read).toBe(1000);
   });

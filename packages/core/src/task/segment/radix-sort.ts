@@ -1,9 +1,10 @@
 // A stable sort of entries of four integers: the three words of a key prefix, and a payload. An MSD
-// radix sort divides large ranges, and one insertion sort over everything then orders the small ones.
+// radix sort divides large ranges, and one insertion sort over everything then orders the small
+// ones.
 //
-// For example, keys that start with `ab`, `aa` and `ac` agree in their first byte. The sort skips the shared bits,
-// takes the next 8 or 16 as a digit, and moves each entry to the bucket of its digit. It repeats that in each large
-// bucket.
+// For example, keys that start with `ab`, `aa` and `ac` agree in their first byte. The sort skips
+// the shared bits, takes the next 8 or 16 as a digit, and moves each entry to the bucket of its
+// digit. It repeats that in each large bucket.
 import { SIGN } from './key-prefix.ts';
 
 /** The number of integers in an entry. Positions and sizes in this file count integers. */

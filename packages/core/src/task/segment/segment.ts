@@ -30,7 +30,9 @@ export function segmentSource(segment: Segment): SegmentSource {
   return { next: () => blocks.pop() ?? null };
 }
 
-/** Divides `order`, which lists the pairs sorted by partition and key, into one list per partition. */
+/**
+ * Divides `order`, which lists the pairs sorted by partition and key, into one list per partition.
+ */
 export function splitByPartition(
   store: RecordStore,
   order: Uint32Array,
@@ -56,8 +58,8 @@ const BATCH = 64;
 const bounds = new Int32Array(3 * BATCH + 1);
 
 /**
- * Appends a batch of pairs from `order[from]` on, but stops once `out` has `bytesMax` bytes. Returns
- * the position of the next pair in `order`.
+ * Appends a batch of pairs from `order[from]` on, but stops once `out` has `bytesMax` bytes.
+ * Returns the position of the next pair in `order`.
  *
  * Sorted order is random access. The first two loops only read, so that the processor waits for
  * many cache misses at once.

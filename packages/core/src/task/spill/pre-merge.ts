@@ -1,9 +1,9 @@
-// Limits the fan-in of a reduce task's merge, by merging its surplus runs on disk first. Only adjacent
-// runs are merged, and ties go to the earlier run, so the order of equal keys does not depend on the
-// memory budget.
+// Limits the fan-in of a reduce task's merge, by merging its surplus runs on disk first. Only
+// adjacent runs are merged, and ties go to the earlier run, so the order of equal keys does not
+// depend on the memory budget.
 //
-// A run is a sorted sequence of pairs, and the fan-in is the number of runs that are read at once. With 130 runs and a
-// fan-in of 128, the first three runs are merged into one.
+// A run is a sorted sequence of pairs, and the fan-in is the number of runs that are read at once.
+// With 130 runs and a fan-in of 128, the first three runs are merged into one.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import { GroupMerge } from '../reduce/merge.ts';

@@ -1,6 +1,6 @@
-// The format of sorted pairs on disk. A map task writes one run per partition each time its buffer is
-// full, and does not merge them, because the reduce task has to merge anyway. A stored segment is
-// therefore a list of runs, and a run is a sequence of blocks:
+// The format of sorted pairs on disk. A map task writes one run per partition each time its buffer
+// is full, and does not merge them, because the reduce task has to merge anyway. A stored segment
+// is therefore a list of runs, and a run is a sequence of blocks:
 //
 //   4 bytes   the length of the body, little-endian
 //   4 bytes   its CRC-32
@@ -20,7 +20,10 @@ type Crc32 = (bytes: Uint8Array, previous?: number) => number;
 
 /** Compresses the blocks of one attempt. Each result is a new array. */
 export interface SpillCodec {
-  /** Returns null if the pairs are better stored as they are. Equal sequences of blocks must give equal results. */
+  /**
+   * Returns null if the pairs are better stored as they are. Equal sequences of blocks must give
+   * equal results.
+   */
   readonly compress: (pairs: Uint8Array) => Uint8Array | null;
   readonly decompress: (stored: Uint8Array) => Uint8Array;
 }
@@ -69,7 +72,9 @@ export function totalLength(runs: readonly { readonly length: number }[]): numbe
   return runs.reduce((sum, { length }) => sum + length, 0);
 }
 
-/** Writes a run, and returns its length. It calls `fill` to append pairs until that appends none. */
+/**
+ * Writes a run, and returns its length. It calls `fill` to append pairs until that appends none.
+ */
 export function writeRun(
   out: ByteWriter,
   { crc32, spillCodec }: BlockHost,

@@ -1,7 +1,7 @@
-// A Bloom filter with one hash function, with which a join drops rows that can have no match (ADR 81). It holds
-// "codes", the 32-bit hashes of keys from `TypedKey.code`. Each code sets one bit. After `add(7)`, `mayContain(7)` is
-// true, and so is the answer for any code that shares its bit. A lookup takes a few nanoseconds, so a file reader can
-// make one for every row.
+// A Bloom filter with one hash function, with which a join drops rows that can have no match
+// (ADR 81). It holds "codes", the 32-bit hashes of keys from `TypedKey.code`. Each code sets one
+// bit. After `add(7)`, `mayContain(7)` is true, and so is the answer for any code that shares its
+// bit. A lookup takes a few nanoseconds, so a file reader can make one for every row.
 import { FIBONACCI } from './typed-key.ts';
 
 /** With this many bits per code, at most about 3% of other codes pass. */
@@ -11,7 +11,9 @@ const INDEX_BITS_MIN = 10;
 const INDEX_BITS_MAX = 27;
 
 export class BloomFilter {
-  /** The bits of the filter. Two filters that were created for the same count have the same layout. */
+  /**
+   * The bits of the filter. Two filters that were created for the same count have the same layout.
+   */
   readonly bytes: Uint8Array;
   readonly #indexBits: number;
 
@@ -42,8 +44,8 @@ export class BloomFilter {
   }
 
   /**
-   * Hashes only the high bits of a code. Consecutive integers thus get consecutive bits, so the filter is an exact
-   * bitmap for a dense range of ids, and a sorted column reads it in order.
+   * Hashes only the high bits of a code. Consecutive integers thus get consecutive bits, so the
+   * filter is an exact bitmap for a dense range of ids, and a sorted column reads it in order.
    */
   #indexOf(code: number): number {
     const bits = this.#indexBits;

@@ -1,22 +1,31 @@
-// A hash table that numbers keys in the order in which they are added: after 'b' and then 'a', `find` gives 1 for 'a'.
-// Callers keep their data, such as the groups of an aggregate, in arrays under those numbers. The table uses open
-// addressing in typed arrays, so the garbage collector has no object per key to trace (ADR 82).
+// A hash table that numbers keys in the order in which they are added: after 'b' and then 'a',
+// `find` gives 1 for 'a'. Callers keep their data, such as the groups of an aggregate, in arrays
+// under those numbers. The table uses open addressing in typed arrays, so the garbage collector has
+// no object per key to trace (ADR 82).
 //
-// A `TypedKey` is a list of 32-bit "words" with a 32-bit "code". An integer from 0 to 2³¹ - 1 is its own code, so the
-// code alone identifies it. Any other key has a negative hash as its code, so its words are stored and compared too.
+// A `TypedKey` is a list of 32-bit "words" with a 32-bit "code". An integer from 0 to 2³¹ - 1 is
+// its own code, so the code alone identifies it. Any other key has a negative hash as its code, so
+// its words are stored and compared too.
 import { IntList } from './int-list.ts';
 import { FIBONACCI, type TypedKey } from './typed-key.ts';
 
 export const ABSENT = -1;
 
-// A slot is two integers. The first is the key's code. The second is 0 if the slot is empty, and otherwise 1 plus a
-// reference: the key's number if the key is its own code, or else the position of its entry in `#entries`.
+// A slot is two integers. The first is the key's code. The second is 0 if the slot is empty, and
+// otherwise 1 plus a reference: the key's number if the key is its own code, or else the position
+// of its entry in `#entries`.
 const SLOT_WIDTH = 2;
 const INDEX_BITS_MIN = 6;
-/** Codes that differ only in these low bits get adjacent slots, so that ascending ids seldom miss the cache. */
+/**
+ * Codes that differ only in these low bits get adjacent slots, so that ascending ids seldom miss
+ * the cache.
+ */
 const RUN_BITS = 3;
 const RUN_MASK = 2 ** RUN_BITS - 1;
-/** The distance between probes. It leaves a run of adjacent slots at once, and is odd, so it reaches every slot. */
+/**
+ * The distance between probes. It leaves a run of adjacent slots at once, and is odd, so it reaches
+ * every slot.
+ */
 const PROBE_STEP = 2 ** RUN_BITS + 1;
 /** The memory for the slots of one key. Between a quarter and a half of the slots are in use. */
 const SLOTS_BYTES_PER_KEY = 4 * SLOT_WIDTH * Int32Array.BYTES_PER_ELEMENT;
@@ -97,8 +106,8 @@ export class KeyIndex {
 
   #grow(): void {
     const old = this.#slots;
-    // The array is already zero, but `fill` makes the first access to each memory page a write, which costs one page
-    // fault. `#insert` would read and then write, which costs two.
+    // The array is already zero, but `fill` makes the first access to each memory page a write,
+    // which costs one page fault. `#insert` would read and then write, which costs two.
     this.#slots = new Int32Array(2 * old.length).fill(0);
     this.#indexBits++;
     for (let slot = 0; slot < old.length; slot += SLOT_WIDTH)

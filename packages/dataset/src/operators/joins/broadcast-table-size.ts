@@ -1,8 +1,9 @@
-// Estimates the memory of a broadcast table: the hash table in which each task holds one side of a join. The table
-// stores rows encoded, but also keeps those decoded that are matched repeatedly, so the estimate is for decoded rows.
+// Estimates the memory of a broadcast table: the hash table in which each task holds one side of a
+// join. The table stores rows encoded, but also keeps those decoded that are matched repeatedly, so
+// the estimate is for decoded rows.
 //
-// The estimate decides whether a side is below a fixed limit for broadcasting. All hosts must decide that alike, so the
-// size is computed from the values, and not measured on the heap.
+// The estimate decides whether a side is below a fixed limit for broadcasting. All hosts must
+// decide that alike, so the size is computed from the values, and not measured on the heap.
 import { estimateBytes } from '@lisping/core';
 import { textOf } from '../encoding.ts';
 import { canonicalScalar, createKeyEncoder } from '../keys.ts';
@@ -17,7 +18,9 @@ export function tableBytesOf(row: unknown, keyBytes: number = estimateBytes(null
   return ENTRY_BYTES + keyBytes + estimateBytes(row);
 }
 
-/** Returns a function that estimates the memory of a key in a table. It throws for an invalid key. */
+/**
+ * Returns a function that estimates the memory of a key in a table. It throws for an invalid key.
+ */
 export function createKeyMeasure(operator: Operator): (key: unknown) => number {
   const encodeKey = createKeyEncoder(operator);
   return (key) => {

@@ -1,20 +1,21 @@
 // The broadcast table: the hash table in which each task holds the small side of a join (ADR 82).
 //
-// Rows stay encoded, in the blocks of bytes in which they were read, so the garbage collector has little to trace. The
-// rows of one key form a linked list, from the last to the first. The first lookup of the key 7 decodes its rows. The
-// second decodes them again and caches them, and later lookups return the cached rows.
+// Rows stay encoded, in the blocks of bytes in which they were read, so the garbage collector has
+// little to trace. The rows of one key form a linked list, from the last to the first. The first
+// lookup of the key 7 decodes its rows. The second decodes them again and caches them, and later
+// lookups return the cached rows.
 import type { Block, RowCodec } from '@lisping/core';
 import { IntList } from '../hashing/int-list.ts';
 import { ABSENT, KeyIndex } from '../hashing/key-index.ts';
 import type { TypedKey } from '../hashing/typed-key.ts';
 
-// A row is three integers: the index of its block, its start in that block, and the previous row of its key or
-// `ABSENT`.
+// A row is three integers: the index of its block, its start in that block, and the previous row of
+// its key or `ABSENT`.
 const BLOCK = 0;
 const START = 1;
 const PREVIOUS = 2;
-// In `#keys`, a key is two integers: its last row, and the index of its cached rows in `#decoded`. Until the rows are
-// cached, the second integer is `UNMATCHED` or `MATCHED_ONCE`.
+// In `#keys`, a key is two integers: its last row, and the index of its cached rows in `#decoded`.
+// Until the rows are cached, the second integer is `UNMATCHED` or `MATCHED_ONCE`.
 const KEY_WIDTH = 2;
 const LAST_ROW = 0;
 const DECODED = 1;
@@ -24,14 +25,20 @@ const MATCHED_ONCE = -1;
 /** The matches of every key in a table that holds no rows. */
 const PRESENT: readonly unknown[] = [null];
 
-/** Holds either keys alone, from `addKey`, or keys with rows, from `addRow`. A caller must not mix the two. */
+/**
+ * Holds either keys alone, from `addKey`, or keys with rows, from `addRow`. A caller must not mix
+ * the two.
+ */
 export class BroadcastTable {
   readonly #reader: ReturnType<RowCodec['createRandomReader']>;
   readonly #index = new KeyIndex();
   readonly #blocks: Block[] = [];
   readonly #rows = new IntList();
   readonly #keys = new IntList();
-  /** The rows of the keys that have been matched twice. Most keys of a large table are matched once at most. */
+  /**
+   * The rows of the keys that have been matched twice. Most keys of a large table are matched once
+   * at most.
+   */
   readonly #decoded: (readonly unknown[])[] = [];
 
   constructor(codec: RowCodec) {
@@ -63,8 +70,8 @@ export class BroadcastTable {
   }
 
   /**
-   * Returns the rows of a key in the order in which they were added, or null if the table does not have the key.
-   * `onFirstMatch` gets their number if they have not been returned before.
+   * Returns the rows of a key in the order in which they were added, or null if the table does not
+   * have the key. `onFirstMatch` gets their number if they have not been returned before.
    */
   matchesOf(key: TypedKey, onFirstMatch: (rows: number) => void): readonly unknown[] | null {
     const number = this.#index.find(key);

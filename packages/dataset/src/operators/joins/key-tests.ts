@@ -1,9 +1,10 @@
-// Turns the keys of one side of a join into tests on single columns, with which the file reader of the opposite side
-// drops rows that can have no match (ADR 81).
+// Turns the keys of one side of a join into tests on single columns, with which the file reader of
+// the opposite side drops rows that can have no match (ADR 81).
 //
-// The tests consult a Bloom filter of "codes", the 32-bit hashes of keys. A reader tests one column at a time, so the
-// compound key `['a', 7]` adds three codes: for the whole key, for 'a' as the first item, and for 7 as the second. A
-// row with 'b' in its first key column can then be dropped by that column alone.
+// The tests consult a Bloom filter of "codes", the 32-bit hashes of keys. A reader tests one column
+// at a time, so the compound key `['a', 7]` adds three codes: for the whole key, for 'a' as the
+// first item, and for 7 as the second. A row with 'b' in its first key column can then be dropped
+// by that column alone.
 import { oppositeOf, type ColumnTest, type ColumnVerdict, type JoinSide } from '@lisping/core';
 import type { Join } from '../../logical/nodes.ts';
 import type { BloomFilter } from '../hashing/bloom-filter.ts';
@@ -20,7 +21,10 @@ function codeOf(value: unknown, item: number | null): number {
   return item === null ? code : (code + Math.imul(item + 1, FIBONACCI)) | 0;
 }
 
-/** Returns a function that appends the codes of a key of `side` to `codes`. The key must be valid and have no null. */
+/**
+ * Returns a function that appends the codes of a key of `side` to `codes`. The key must be valid
+ * and have no null.
+ */
 export function createCodeCollector(
   join: Join,
   side: JoinSide,
@@ -35,7 +39,10 @@ export function createCodeCollector(
   };
 }
 
-/** Returns a test for each key column of `filtered`. `filter` and `types` describe all keys of the opposite side. */
+/**
+ * Returns a test for each key column of `filtered`. `filter` and `types` describe all keys of the
+ * opposite side.
+ */
 export function createKeyTests(
   join: Join,
   filtered: JoinSide,
@@ -44,8 +51,8 @@ export function createKeyTests(
 ): ColumnTest[] {
   const columns = keyColumnsOf(join, filtered) ?? [];
   const hasItems = isList(keyOfSide(join, filtered));
-  // If a key of the opposite side does not have one item per column, the join must warn of the mismatch. It can do so
-  // only if rows of this side reach it, so the reader gets no tests.
+  // If a key of the opposite side does not have one item per column, the join must warn of the
+  // mismatch. It can do so only if rows of this side reach it, so the reader gets no tests.
   if (hasItems && !types.areLists(oppositeOf(filtered), columns.length)) return [];
   return columns.map((column, at) => {
     const item = hasItems ? at : null;

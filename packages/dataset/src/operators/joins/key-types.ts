@@ -1,26 +1,38 @@
-// Detects join keys whose types differ between the two sides. If one side has the id 7 and the other '7', no row
-// matches, so the join should warn. TypeScript cannot see this for a file without a schema.
+// Detects join keys whose types differ between the two sides. If one side has the id 7 and the
+// other '7', no row matches, so the join should warn. TypeScript cannot see this for a file without
+// a schema.
 //
-// Each side records the types that occur at each position in its keys, with one key as an example of each. Only those
-// few examples need to be compared with the other side.
+// Each side records the types that occur at each position in its keys, with one key as an example
+// of each. Only those few examples need to be compared with the other side.
 import { fieldNamesOf, isDecimal, isStruct, type JoinSide } from '@lisping/core';
 
-/** The most sets of field names that a position records. Only structs with computed names have more. */
+/**
+ * The most sets of field names that a position records. Only structs with computed names have more.
+ */
 const SHAPES_MAX = 256;
 
-/** The types that one side has had at one position in its keys. Each map holds the first key seen as an example. */
+/**
+ * The types that one side has had at one position in its keys. Each map holds the first key seen as
+ * an example.
+ */
 class Position {
   readonly types = new Map<ValueType, unknown>();
   /** The lengths of the arrays seen at this position. */
   readonly lengths = new Map<number, unknown>();
   readonly items: Position[] = [];
-  /** The shapes of the structs seen at this position. A shape is the sorted names of the fields, as JSON. */
+  /**
+   * The shapes of the structs seen at this position. A shape is the sorted names of the fields, as
+   * JSON.
+   */
   readonly shapes = new Map<string, unknown>();
   readonly fields = new Map<string, Position>();
   /** The type of the last scalar, which is in `types` already. */
   #lastType: ValueType | undefined;
 
-  /** Records `value`, which is a part of `key`. Returns true if it has a type, a length or a shape not seen before. */
+  /**
+   * Records `value`, which is a part of `key`. Returns true if it has a type, a length or a shape
+   * not seen before.
+   */
   add(value: unknown, key: unknown): boolean {
     if (isStruct(value)) return this.#addStruct(value, key);
     if (!Array.isArray(value)) return this.#addScalar(value, key);
@@ -64,13 +76,18 @@ interface Mismatch {
   readonly consequence: string;
 }
 
-/** A `float` is a number that is not a safe integer. An `integer` is any other number, or a bigint. */
+/**
+ * A `float` is a number that is not a safe integer. An `integer` is any other number, or a bigint.
+ */
 type ValueType =
   'integer' | 'float' | 'Decimal' | 'string' | 'boolean' | 'date' | 'array' | 'struct';
 const NUMERIC: ReadonlySet<ValueType> = new Set(['integer', 'float', 'Decimal']);
 const NEVER_MATCH = 'which never match';
 
-/** Tracks the key types seen on each side of a join. Callers must not add a key that is or contains null. */
+/**
+ * Tracks the key types seen on each side of a join. Callers must not add a key that is or contains
+ * null.
+ */
 export class JoinKeyTypes {
   readonly #sides = { left: new Position(), other: new Position() };
   readonly #hasFixedLength: boolean;
@@ -81,8 +98,8 @@ export class JoinKeyTypes {
   }
 
   /**
-   * Records a key, and returns true if it has a type, length or shape that is new on its side. Only such a key can
-   * reveal a new mismatch, so callers need to compare the sides only then.
+   * Records a key, and returns true if it has a type, length or shape that is new on its side. Only
+   * such a key can reveal a new mismatch, so callers need to compare the sides only then.
    */
   add(side: JoinSide, key: unknown): boolean {
     return this.#sides[side].add(key, key);
@@ -97,9 +114,11 @@ export class JoinKeyTypes {
   }
 
   /**
-   * Returns a function that tells whether the type of a scalar conflicts with a type that one side has had so far.
+   * Returns a function that tells whether the type of a scalar conflicts with a type that one side
+   * has had so far.
    *
-   * @param item - The position of the scalar in a key that is a list, or null if the scalar is the whole key.
+   * @param item - The position of the scalar in a key that is a list, or null if the scalar is the
+   * whole key.
    */
   createConflictTest(side: JoinSide, item: number | null): (value: unknown) => boolean {
     const position = item === null ? this.#sides[side] : this.#sides[side].items[item];
@@ -125,13 +144,17 @@ export class JoinKeyTypes {
   }
 }
 
-/** Compares what the two sides have had at one position in their keys, and at all positions nested in it. */
+/**
+ * Compares what the two sides have had at one position in their keys, and at all positions nested
+ * in it.
+ */
 function findMismatch(
   left: Position,
   other: Position,
   hasFixedLength: boolean,
 ): Mismatch | undefined {
-  // Arrays such as paths vary in length. If the arrays of `other` do, a different length is not a mismatch.
+  // Arrays such as paths vary in length. If the arrays of `other` do, a different length is not a
+  // mismatch.
   const comparesLengths = hasFixedLength || other.lengths.size === 1;
   let found = findConflict(left.types, other.types, conflictOfTypes);
   if (comparesLengths) found ??= findConflict(left.lengths, other.lengths, conflictOfUnequal);
@@ -166,8 +189,8 @@ function findConflict<K>(
 }
 
 /**
- * Describes why keys of two types fail to match, or returns null if the types are compatible. Numeric types compare
- * by exact value, so a float rarely equals the Decimal that prints the same.
+ * Describes why keys of two types fail to match, or returns null if the types are compatible.
+ * Numeric types compare by exact value, so a float rarely equals the Decimal that prints the same.
  */
 function conflictOfTypes(a: ValueType, b: ValueType): string | null {
   if (a === b) return null;

@@ -1,9 +1,10 @@
-// The reduce side of `rows.merge(changes, …)`, which updates, inserts and deletes rows by key. Its map side is that of
-// a full join, so a reducer gets the changes of a key, and then its rows. The user's function `resolve(row, change)`
-// returns the new row, or `DELETE`.
+// The reduce side of `rows.merge(changes, …)`, which updates, inserts and deletes rows by key. Its
+// map side is that of a full join, so a reducer gets the changes of a key, and then its rows. The
+// user's function `resolve(row, change)` returns the new row, or `DELETE`.
 //
-// For example, the change { id: 1, n: 5 } and the rows { id: 1, n: 2 } and { id: 1, n: 3 } make two calls of `resolve`.
-// Without those rows, the change makes one call, with null as the row. A row without a change passes unchanged.
+// For example, the change { id: 1, n: 5 } and the rows { id: 1, n: 2 } and { id: 1, n: 3 } make two
+// calls of `resolve`. Without those rows, the change makes one call, with null as the row. A row
+// without a change passes unchanged.
 import { DELETE, type Selector } from '../../logical/expressions.ts';
 import type { Join } from '../../logical/nodes.ts';
 import { KeyBuffer } from '../encoding.ts';
@@ -12,7 +13,10 @@ import { showRow, type Call, type Operator, type Push } from '../operator.ts';
 import type { Task } from '../task.ts';
 import { isList, keyGetter, keyOfSide } from './matching.ts';
 
-/** Takes the shuffled values of one key after another: `change` and `row` for each value, and then `end`. */
+/**
+ * Takes the shuffled values of one key after another: `change` and `row` for each value, and then
+ * `end`.
+ */
 export interface Merger {
   change(change: unknown, hasNullKey: boolean): void;
   row(row: unknown): void;
@@ -44,7 +48,8 @@ export function mergerOf(operator: Operator, join: Join): (push: Push, task: Tas
       if (row === null || row === DELETE) return;
       const otherKey = findOtherKey(row, change);
       if (otherKey === undefined) return operator.pass(row, push);
-      // In a sample, the change's row may be unread. The function may give a matched row another key.
+      // In a sample, the change's row may be unread. The function may give a matched row another
+      // key.
       if (instructions.lacksRows === true) return;
       const problem = `The function of merge() inserted a row with the key ${showRow(otherKey)} for a change with the key`;
       throw mergeError(problem, change, OTHER_KEY_HINT);
@@ -55,8 +60,9 @@ export function mergerOf(operator: Operator, join: Join): (push: Push, task: Tas
           current = { change, isMatched: false };
           return;
         }
-        // `check` runs on a sample of each input, in which an earlier join may find no match. With all rows, that join
-        // might have dropped this change or given it a key, so it is no error here.
+        // `check` runs on a sample of each input, in which an earlier join may find no match. With
+        // all rows, that join might have dropped this change or given it a key, so it is no error
+        // here.
         if (instructions.lacksRows === true) return;
         throw hasNullKey
           ? mergeError(
@@ -98,7 +104,10 @@ const DUPLICATE_HINT =
 const OTHER_KEY_HINT =
   'The function runs after the keys are matched, so the new key may already have a row. Convert the key in a map() of the changes before merge(), or return null to insert nothing.';
 
-/** Returns a function that gives the key of an inserted row if it differs from the change's key, and otherwise undefined. */
+/**
+ * Returns a function that gives the key of an inserted row if it differs from the change's key, and
+ * otherwise undefined.
+ */
 function createOtherKeyFinder(
   operator: Operator,
   join: Join,
@@ -113,13 +122,17 @@ function createOtherKeyFinder(
       const key = keyOfRow(row);
       return key === expected || keys.identify(key) === keys.identify(expected) ? undefined : key;
     } catch {
-      // `resolve` may return another type than that of the old rows. Such a row has no key to compare.
+      // `resolve` may return another type than that of the old rows. Such a row has no key to
+      // compare.
       return undefined;
     }
   };
 }
 
-/** Returns a getter for the key of the old rows. `lisping check` does not audit its calls, since they may throw. */
+/**
+ * Returns a getter for the key of the old rows. `lisping check` does not audit its calls, since
+ * they may throw.
+ */
 function createInsertedKeyGetter(operator: Operator, join: Join): Getter {
   const createGetter = (selector: Selector): Getter =>
     typeof selector === 'string'
@@ -133,7 +146,10 @@ function createInsertedKeyGetter(operator: Operator, join: Join): Getter {
 
 type RowAndChange = readonly [row: unknown, change: unknown];
 
-/** Wraps `resolve` to take one pair, since errors and `lisping check` show a single value as a function's input. */
+/**
+ * Wraps `resolve` to take one pair, since errors and `lisping check` show a single value as a
+ * function's input.
+ */
 function resolverOf(operator: Operator, { resolve }: Join): (pair: RowAndChange) => unknown {
   if (resolve === undefined) return ([, change]) => change;
   const ofPair = ([row, change]: RowAndChange): unknown => resolve(row, change);

@@ -1,14 +1,15 @@
-// Finds the matches of a `lookup()` with `asOf`: among the rows of one key, those that are valid at a given time.
+// Finds the matches of a `lookup()` with `asOf`: among the rows of one key, those that are valid at
+// a given time.
 //
 //   price  from  until        at 7 → A      at 12 → no match      at 25 → B and C, which the caller reports
 //   A         0     10
 //   B        15   null
 //   C        20     30
 //
-// A key may have many periods, so they are sorted by `from`, and a binary search finds the last one that has begun. An
-// earlier period may still be valid too, as B is at 25. So each period also notes the two best candidates among itself
-// and the earlier ones: those that end last or, without `until`, those with its own `from`. A second match is already an
-// error, so two are enough.
+// A key may have many periods, so they are sorted by `from`, and a binary search finds the last one
+// that has begun. An earlier period may still be valid too, as B is at 25. So each period also
+// notes the two best candidates among itself and the earlier ones: those that end last or, without
+// `until`, those with its own `from`. A second match is already an error, so two are enough.
 import { describeValue, estimateBytes, isDate, isDecimal } from '@lisping/core';
 import { parseTime } from '@lisping/formats';
 import type { AsOf } from '../../logical/expressions.ts';
@@ -16,7 +17,10 @@ import { compareUtf8, textOf } from '../encoding.ts';
 import { createKeyEncoder, getterOf } from '../keys.ts';
 import { showRow, type Operator } from '../operator.ts';
 
-/** Fewer periods than this are sorted anew for each row, and not measured. Remembering millions of small keys costs more. */
+/**
+ * Fewer periods than this are sorted anew for each row, and not measured. Remembering millions of
+ * small keys costs more.
+ */
 const REMEMBERED_PERIODS_MIN = 4;
 /** The estimated memory of a `Period`, apart from its row. */
 const PERIOD_BYTES = 250;
@@ -24,7 +28,10 @@ const MONTH = /^\d{4}-\d\d$/;
 /** Captures the digits of a fraction after the microsecond, without trailing zeros. */
 const FINER_DIGITS = /\.\d{6}(\d*[1-9])/;
 
-/** The value of one of the three columns. Times of the same `type` are ordered by their last three fields, in turn. */
+/**
+ * The value of one of the three columns. Times of the same `type` are ordered by their last three
+ * fields, in turn.
+ */
 interface Time {
   readonly column: string;
   readonly value: unknown;
@@ -55,7 +62,10 @@ export class PeriodFinder {
   readonly #at: TimeOf;
   readonly #from: TimeOf;
   readonly #until: TimeOf | null;
-  /** A join passes the same collection whenever it matches the same key, so the collection identifies the key. */
+  /**
+   * A join passes the same collection whenever it matches the same key, so the collection
+   * identifies the key.
+   */
   readonly #remembered = new WeakMap<Iterable<unknown>, readonly Period[]>();
 
   constructor(operator: Operator, { at, from, until }: AsOf, memoryBytes: number) {
@@ -116,7 +126,10 @@ export class PeriodFinder {
     return periods;
   }
 
-  /** Returns the candidates of a period, given those of the one before it. The one that ends later comes first. */
+  /**
+   * Returns the candidates of a period, given those of the one before it. The one that ends later
+   * comes first.
+   */
   #chooseCandidates(period: Period, [best, second]: readonly Period[]): readonly Period[] {
     if (best === undefined) return [period];
     if (this.#until === null)
@@ -149,7 +162,8 @@ export class PeriodFinder {
 
 function createTimeGetter(operator: Operator, column: string): TimeOf {
   const get = getterOf(operator, column);
-  // An encoded key sorts by its exact value, also among numbers, bigints and Decimals. Encoding rejects NaN.
+  // An encoded key sorts by its exact value, also among numbers, bigints and Decimals. Encoding
+  // rejects NaN.
   const encode = createKeyEncoder(operator);
   return (row) => {
     const value = get(row);
@@ -171,9 +185,11 @@ function createTimeGetter(operator: Operator, column: string): TimeOf {
 }
 
 /**
- * Parses ISO 8601 text. A month or a day stands for its first instant, and a time without a zone is in UTC.
+ * Parses ISO 8601 text. A month or a day stands for its first instant, and a time without a zone is
+ * in UTC.
  *
- * @throws `LISPING_E_KEY` for any other text, whose order need not be that of its time: 12/31/2025 follows 01/01/2026.
+ * @throws `LISPING_E_KEY` for any other text, whose order need not be that of its time: 12/31/2025
+ * follows 01/01/2026.
  */
 function parseInstant(operator: Operator, column: string, value: string): Time {
   const time = parseTime(value) ?? (MONTH.test(value) ? parseTime(`${value}-01`) : undefined);

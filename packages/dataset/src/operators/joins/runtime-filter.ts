@@ -1,9 +1,11 @@
-// The runtime filter of a shuffle join, as in Spark and Impala (ADR 83). Say all orders are joined with the customers
-// of one country, who are too many to broadcast. An extra pass builds a Bloom filter from the keys of those customers.
-// The map tasks of the orders read that filter, and drop most orders of other customers before the shuffle.
+// The runtime filter of a shuffle join, as in Spark and Impala (ADR 83). Say all orders are joined
+// with the customers of one country, who are too many to broadcast. An extra pass builds a Bloom
+// filter from the keys of those customers. The map tasks of the orders read that filter, and drop
+// most orders of other customers before the shuffle.
 //
-// The filter holds "codes", the 32-bit hashes of keys. It is stored as rows: the number of its codes, which decides its
-// size, then its bits in pieces, then an example of each type of key, for the warning about mismatched types.
+// The filter holds "codes", the 32-bit hashes of keys. It is stored as rows: the number of its
+// codes, which decides its size, then its bits in pieces, then an example of each type of key, for
+// the warning about mismatched types.
 import { assert, oppositeOf, type JoinSide, type Span } from '@lisping/core';
 import type { Join, JoinKeysNode, RuntimeFilterNode } from '../../logical/nodes.ts';
 import { BloomFilter } from '../hashing/bloom-filter.ts';
@@ -14,7 +16,10 @@ import { createCodeCollector, createKeyTests } from './key-tests.ts';
 import type { JoinKeyTypes } from './key-types.ts';
 import { createKeyTyper, keyGetter, keyTypesOf } from './matching.ts';
 
-/** The shuffle keys of the pass that builds a filter, in the order in which its reduce task gets them. */
+/**
+ * The shuffle keys of the pass that builds a filter, in the order in which its reduce task gets
+ * them.
+ */
 const COUNTS = '1';
 const CODES = '2';
 const EXAMPLES = '3';
@@ -23,8 +28,9 @@ const PIECE_BYTES = 48 * 1024;
 const CODE_BYTES = Int32Array.BYTES_PER_ELEMENT;
 
 /**
- * Testing rows is wasted work if nearly all pass. So if the filter drops fewer than `DROPPED_ROWS_MIN` of `WINDOW_ROWS`
- * rows, it pauses, and lets the next `PAUSE_ROWS` pass untested.
+ * Testing rows is wasted work if nearly all pass. So if the filter drops fewer than
+ * `DROPPED_ROWS_MIN` of `WINDOW_ROWS` rows, it pauses, and lets the next `PAUSE_ROWS` pass
+ * untested.
  */
 const WINDOW_ROWS = 4096;
 const DROPPED_ROWS_MIN = WINDOW_ROWS / 16;
@@ -56,7 +62,10 @@ export function joinKeys(operator: Operator, join: JoinKeysNode): Shuffle {
   };
 }
 
-/** The map side of `joinKeys`. It emits the codes of a side's keys in batches, with the size of each batch. */
+/**
+ * The map side of `joinKeys`. It emits the codes of a side's keys in batches, with the size of each
+ * batch.
+ */
 function emitCodes(operator: Operator, join: Join, side: JoinSide): MapSide {
   const keyOf = keyGetter(operator, join, side);
   const typeKey = createKeyTyper(operator);
@@ -93,7 +102,10 @@ function addCodes(filter: BloomFilter, { buffer, byteOffset, length }: Uint8Arra
   for (let at = 0; at < length; at += CODE_BYTES) filter.add(view.getInt32(at));
 }
 
-/** Returns the step that drops a row if its key has a null, or is not in the filter, unless it is paused. */
+/**
+ * Returns the step that drops a row if its key has a null, or is not in the filter, unless it is
+ * paused.
+ */
 export function runtimeFilter(operator: Operator, join: RuntimeFilterNode): Step {
   const keyOf = keyGetter(operator, join, join.side);
   const typeKey = createKeyTyper(operator);
@@ -105,7 +117,8 @@ export function runtimeFilter(operator: Operator, join: RuntimeFilterNode): Step
       const key = keyOf(row);
       const typed = typeKey(key);
       if (typed.hasNull) return false;
-      // The first key of each type passes, so that the join can warn if the two sides have different types.
+      // The first key of each type passes, so that the join can warn if the two sides have
+      // different types.
       return types.add(join.side, key) || filter.mayContain(typed.code());
     });
   };
@@ -130,7 +143,10 @@ function buildFilter(side: JoinSide, types: JoinKeyTypes, { readSide }: Task): B
   return filter;
 }
 
-/** Returns a step that pushes the rows that pass a test, and pauses the test while that drops few rows. */
+/**
+ * Returns a step that pushes the rows that pass a test, and pauses the test while that drops few
+ * rows.
+ */
 function whileUseful(push: Push, mayMatch: (row: unknown) => boolean): Push {
   let untested = 0;
   let tested = 0;

@@ -1,19 +1,27 @@
-// Estimates quantiles with DDSketch (Masson, Rim and Lee, 2019), which counts values in buckets of a bounded relative
-// width. For example, all values from 100 to just below 101 share a bucket, and are estimated as 100.5. A quantile is
-// found by adding up the counts in order, until they reach its rank.
+// Estimates quantiles with DDSketch (Masson, Rim and Lee, 2019), which counts values in buckets of
+// a bounded relative width. For example, all values from 100 to just below 101 share a bucket, and
+// are estimated as 100.5. A quantile is found by adding up the counts in order, until they reach
+// its rank.
 //
-// Two things differ from the paper. A bucket's index is the leading bits of a double, and not a logarithm, which could
-// differ between hosts. And buckets are never collapsed, because the result would then depend on the order of rows.
+// Two things differ from the paper. A bucket's index is the leading bits of a double, and not a
+// logarithm, which could differ between hosts. And buckets are never collapsed, because the result
+// would then depend on the order of rows.
 import type { Aggregate } from '../aggregate.ts';
 import type { Getter } from '../keys.ts';
 import { asMeasurement, interpolate } from './exact.ts';
 
-/** The mantissa bits in a bucket's index. With 6, a bucket's midpoint is within 2^-7, or 0.78%, of its values. */
+/**
+ * The mantissa bits in a bucket's index. With 6, a bucket's midpoint is within 2^-7, or 0.78%, of
+ * its values.
+ */
 const FRACTION_BITS = 6;
 /** The bits to drop from the upper word of a double, which has 20 bits of the mantissa. */
 const DROPPED_BITS = 20 - FRACTION_BITS;
 
-/** The counts by bucket, the extreme values, which are null until there is a value, and the number of buckets. */
+/**
+ * The counts by bucket, the extreme values, which are null until there is a value, and the number
+ * of buckets.
+ */
 type Sketch = [
   counts: Record<number, number>,
   min: number | null,
@@ -60,7 +68,10 @@ function including(sketch: Sketch, value: number): Sketch {
   return sketch;
 }
 
-/** Returns the index of a value's bucket. Indexes are ordered like their values, and bucket 0 holds only 0. */
+/**
+ * Returns the index of a value's bucket. Indexes are ordered like their values, and bucket 0 holds
+ * only 0.
+ */
 function bucketOf(value: number): number {
   bits.setFloat64(0, Math.abs(value));
   return Math.sign(value) * ((bits.getUint32(0) >>> DROPPED_BITS) + 1);

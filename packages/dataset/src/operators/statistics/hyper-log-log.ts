@@ -1,10 +1,12 @@
-// Estimates the number of distinct values with HyperLogLog (Flajolet et al., 2007). A value's hash selects one of
-// 16,384 registers. The rest of the hash has a "rank", its leading zeros plus 1, and the register keeps the greatest
-// rank. One hash in 1,024 has the rank 10, so a register with that rank suggests roughly 1,000 distinct values.
+// Estimates the number of distinct values with HyperLogLog (Flajolet et al., 2007). A value's hash
+// selects one of 16,384 registers. The rest of the hash has a "rank", its leading zeros plus 1, and
+// the register keeps the greatest rank. One hash in 1,024 has the rank 10, so a register with that
+// rank suggests roughly 1,000 distinct values.
 //
-// The registers are combined by the estimator of Ertl ("New cardinality estimation algorithms for HyperLogLog
-// sketches", 2017), which needs no table of corrections. A sketch depends only on the set of its values. No library is
-// used, because a sketch crosses the shuffle, and so may hold only values that a row can hold.
+// The registers are combined by the estimator of Ertl ("New cardinality estimation algorithms for
+// HyperLogLog sketches", 2017), which needs no table of corrections. A sketch depends only on the
+// set of its values. No library is used, because a sketch crosses the shuffle, and so may hold only
+// values that a row can hold.
 import { mix32 } from '@lisping/core';
 import type { Aggregate } from '../aggregate.ts';
 import { KeyBuffer, textOf } from '../encoding.ts';
@@ -15,15 +17,15 @@ const INDEX_BITS = 14;
 const REGISTERS = 2 ** INDEX_BITS;
 const RANK_BITS = 32;
 /**
- * The most distinct hashes that a sparse sketch lists. The list is counted exactly, and is smaller than the
- * registers.
+ * The most distinct hashes that a sparse sketch lists. The list is counted exactly, and is smaller
+ * than the registers.
  */
 const HASHES_MAX = 1024;
 const HASH_BYTES = 16;
 
 /**
- * A sparse sketch is a sorted list of hashes, and a dense sketch is the registers. The upper `INDEX_BITS` of a hash
- * select its register, and the lower `RANK_BITS` determine its rank.
+ * A sparse sketch is a sorted list of hashes, and a dense sketch is the registers. The upper
+ * `INDEX_BITS` of a hash select its register, and the lower `RANK_BITS` determine its rank.
  */
 type Sketch = number[] | Uint8Array;
 
@@ -45,7 +47,10 @@ export function approxCountDistinct(select: Getter): Aggregate<Sketch> {
   };
 }
 
-/** Returns a 46-bit hash, from two multiplicative hashes with different constants and MurmurHash3's finalizer. */
+/**
+ * Returns a 46-bit hash, from two multiplicative hashes with different constants and MurmurHash3's
+ * finalizer.
+ */
 function longHashOf(text: string): number {
   let high = 0x811c_9dc5;
   let low = 0x9e37_79b9;
@@ -79,8 +84,8 @@ function withHash(sketch: Sketch, hash: number): Sketch {
 }
 
 /**
- * Estimates the number of distinct values. Ertl's correction for saturated registers is omitted, because saturating
- * them takes about 2^46 values.
+ * Estimates the number of distinct values. Ertl's correction for saturated registers is omitted,
+ * because saturating them takes about 2^46 values.
  */
 function estimate(registers: Uint8Array): number {
   const counts = Array.from({ length: RANK_BITS + 2 }, () => 0);

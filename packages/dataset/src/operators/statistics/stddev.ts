@@ -1,7 +1,9 @@
-// The standard deviation of a sample, from the count, the sum of the values and the sum of their squares.
+// The standard deviation of a sample, from the count, the sum of the values and the sum of their
+// squares.
 //
-// In floating point, that formula is unusable for values such as 1e9, 1e9 + 1 and 1e9 + 2: it subtracts two numbers
-// near 9e18 that differ by 6. Here both sums are exact, so the result is exactly 1, whatever the order of the rows.
+// In floating point, that formula is unusable for values such as 1e9, 1e9 + 1 and 1e9 + 2: it
+// subtracts two numbers near 9e18 that differ by 6. Here both sums are exact, so the result is
+// exactly 1, whatever the order of the rows.
 import {
   describeValue,
   fromDouble,
@@ -16,7 +18,10 @@ import { addToSum, emptySum, exactValueOf, mergeSums, type Sum } from '../sum.ts
 
 type Moments = [count: number, values: Sum, squares: Sum];
 
-/** Between these magnitudes, neither the square of a double nor its rounding error overflows or underflows. */
+/**
+ * Between these magnitudes, neither the square of a double nor its rounding error overflows or
+ * underflows.
+ */
 const MAGNITUDE_MIN = 1e-100;
 const MAGNITUDE_MAX = 1e100;
 /** Splits a double into two halves of 26 bits, whose products are exact. */
@@ -56,7 +61,8 @@ function addSquare(squares: Sum, value: unknown): void {
 }
 
 /**
- * Adds the rounded square and its error (Dekker, "A floating-point technique for extending the available precision").
+ * Adds the rounded square and its error (Dekker, "A floating-point technique for extending the
+ * available precision").
  */
 function addSquareOfNumber(squares: Sum, value: number): void {
   const magnitude = Math.abs(value);

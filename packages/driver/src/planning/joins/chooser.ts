@@ -1,28 +1,36 @@
 // Chooses how to run each join for which the user has set no strategy (ADRs 66 and 83).
 //
-// For example, in `sales.join(shops, ...)` with a large `sales`, the driver first runs an extra pass that stores the
-// rows of `shops` and measures them. There are three outcomes:
-// - Broadcast: `shops` fits in a task's memory. Each map task of `sales` joins its own rows, and nothing is shuffled.
-// - Filter: only a Bloom filter of the keys of `shops` fits. The map tasks of `sales` use it to drop rows that have no
-//   match, and the remaining rows are shuffled.
+// For example, in `sales.join(shops, ...)` with a large `sales`, the driver first runs an extra
+// pass that stores the rows of `shops` and measures them. There are three outcomes:
+// - Broadcast: `shops` fits in a task's memory. Each map task of `sales` joins its own rows, and
+//   nothing is shuffled.
+// - Filter: only a Bloom filter of the keys of `shops` fits. The map tasks of `sales` use it to
+//   drop rows that have no match, and the remaining rows are shuffled.
 // - Shuffle: neither fits, and all rows of both datasets are shuffled.
 //
 // A dataset is broadcast only after it has been measured, so a wrong estimate costs only time.
 //
 // Terms:
-// - Side: one of the two datasets. Above, `sales` is the side `left`, and `shops` is the side `other`.
-// - Broadcast table: the hash table that each map task builds from one side. "Table" has no other meaning here.
-// - Trial: the extra pass that tries to store one side. Each map task stops at a quota. The driver abandons the trial
-//   if the side exceeds the limit, and may then try the opposite side.
-// - Quick trial: a trial whose tasks also stop early, if their first rows predict that the side will exceed the limit.
-//   The side is then "doubtful" if those rows may not be typical, and can still get a full trial.
-// - Host: where the program runs, such as a laptop or Hadoop. Every host must write the same output bytes.
-// - Host limit: a limit on the table's size that is derived from the task memory of this host, so hosts may choose
-//   differently. It applies if a later shuffle keeps the choice from affecting the output.
-// - Fixed limit: a limit on the table's size that is the same on every host. It applies if the joined rows may reach an
-//   output without another shuffle, since the strategy then determines their order and their parts.
-// - Exact trial: the trial of a join with a fixed limit. Its result depends only on the rows and the limit, and not on
-//   the splits or on counters: it writes the whole side if its table fits, and otherwise nothing.
+// - Side: one of the two datasets. Above, `sales` is the side `left`, and `shops` is the side
+//   `other`.
+// - Broadcast table: the hash table that each map task builds from one side. "Table" has no other
+//   meaning here.
+// - Trial: the extra pass that tries to store one side. Each map task stops at a quota. The driver
+//   abandons the trial if the side exceeds the limit, and may then try the opposite side.
+// - Quick trial: a trial whose tasks also stop early, if their first rows predict that the side
+//   will exceed the limit. The side is then "doubtful" if those rows may not be typical, and can
+//   still get a full trial.
+// - Host: where the program runs, such as a laptop or Hadoop. Every host must write the same output
+//   bytes.
+// - Host limit: a limit on the table's size that is derived from the task memory of this host, so
+//   hosts may choose differently. It applies if a later shuffle keeps the choice from affecting the
+//   output.
+// - Fixed limit: a limit on the table's size that is the same on every host. It applies if the
+//   joined rows may reach an output without another shuffle, since the strategy then determines
+//   their order and their parts.
+// - Exact trial: the trial of a join with a fixed limit. Its result depends only on the rows and
+//   the limit, and not on the splits or on counters: it writes the whole side if its table fits,
+//   and otherwise nothing.
 import { type FixedLimit, type InputOutline, type JoinSide, type PassOutline } from '@lisping/core';
 import { TABLE_SHARE } from '../../engine.ts';
 import { inputFilesOf } from '../../inputs/inputs.ts';
@@ -40,30 +48,47 @@ export interface JoinSummary {
   readonly name: string;
   /** The index of the join's pass. */
   readonly pass: number;
-  /** How the join has run. With `filter`, the keys of one dataset have filtered the other before the shuffle. */
+  /**
+   * How the join has run. With `filter`, the keys of one dataset have filtered the other before the
+   * shuffle.
+   */
   readonly strategy: 'broadcast' | 'filter' | 'shuffle';
-  /** The dataset that Lisping has chosen to broadcast or to filter by. `first` is the one whose method was called. */
+  /**
+   * The dataset that Lisping has chosen to broadcast or to filter by. `first` is the one whose
+   * method was called.
+   */
   readonly loaded?: { readonly dataset: 'first' | 'second'; readonly rows: number };
 }
 
-/** The choice for a join, and the `step` of the pass that has stored the chosen side, if there is one. */
+/**
+ * The choice for a join, and the `step` of the pass that has stored the chosen side, if there is
+ * one.
+ */
 export interface Choice {
   readonly summary: JoinSummary;
   readonly storedAt?: number;
 }
 
 const MIB = 1024 * 1024;
-/** The most parts that a broadcast sends to the tasks, each as a side file. A side with more parts is merged first. */
+/**
+ * The most parts that a broadcast sends to the tasks, each as a side file. A side with more parts
+ * is merged first.
+ */
 const SIDE_FILES_MAX = 32;
 /** The fixed limit. The joins of a chain such as `a.join(b).join(c)` share it equally. */
 const FIXED_TABLE_BYTES = 64 * MIB;
-/** A side with more input than this gets no exact trial, since each of its many tasks might collect the whole limit. */
+/**
+ * A side with more input than this gets no exact trial, since each of its many tasks might collect
+ * the whole limit.
+ */
 const EXACT_TRIAL_BYTES_MAX = 512 * MIB;
 
 export interface ChooserOptions {
   /** Without the optimizer, every join is a plain shuffle. */
   readonly isOptimized: boolean;
-  /** True if a pass starts so fast that a quick trial pays, even if a second trial must follow it. */
+  /**
+   * True if a pass starts so fast that a quick trial pays, even if a second trial must follow it.
+   */
   readonly hasCheapPasses: boolean;
   readonly taskMemoryBytes?: number | undefined;
   /** Overrides the fixed limit. */
@@ -71,7 +96,10 @@ export interface ChooserOptions {
   readonly run: RunAuxiliary;
 }
 
-/** Chooses the strategies for the joins of one run. Earlier choices reduce the memory that is left for later ones. */
+/**
+ * Chooses the strategies for the joins of one run. Earlier choices reduce the memory that is left
+ * for later ones.
+ */
 export class JoinChooser {
   readonly #cursor: PassCursor;
   readonly #request: PlanRequest;
@@ -83,8 +111,9 @@ export class JoinChooser {
   /** The joins whose table fits the fixed limit, and is therefore broadcast on every host. */
   readonly #fixedJoins = new Set<number>();
   /**
-   * The input size of each join whose output is stored only if the join is shuffled. `#fixedBytesOf` uses this in place
-   * of the size of that output, which does not exist on every host.
+   * The input size of each join whose output is stored only if the join is shuffled.
+   * `#fixedBytesOf` uses this in place of the size of that output, which does not exist on every
+   * host.
    */
   readonly #unstoredBytes = new Map<number, number>();
 
@@ -97,8 +126,8 @@ export class JoinChooser {
   }
 
   /**
-   * Chooses the strategy for the join of the current pass, stores the side or the Bloom filter that its tasks need, and
-   * records both in the cursor. Returns null if the engine has ended the run.
+   * Chooses the strategy for the join of the current pass, stores the side or the Bloom filter that
+   * its tasks need, and records both in the cursor. Returns null if the engine has ended the run.
    */
   async choose(join: Join): Promise<Choice | null> {
     const { index } = this.#cursor.outline;
@@ -118,7 +147,9 @@ export class JoinChooser {
     }
   }
 
-  /** Returns true if the map tasks of a pass get the same rows, in the same order, on every host. */
+  /**
+   * Returns true if the map tasks of a pass get the same rows, in the same order, on every host.
+   */
   hasFixedOrder({ inputs }: PassOutline): boolean {
     const isFixed = (input: InputOutline): boolean =>
       input.origin?.pass === undefined &&
@@ -131,7 +162,10 @@ export class JoinChooser {
     return this.#bytesBuiltBy(inputs.filter((input) => this.#cursor.isActive(input)));
   }
 
-  /** Records the strategy that follows from `fit`, and runs the passes that merge the side or build its filter. */
+  /**
+   * Records the strategy that follows from `fit`, and runs the passes that merge the side or build
+   * its filter.
+   */
   async #apply(join: Join, fit: Fit | null): Promise<Choice> {
     const cursor = this.#cursor;
     const { index, name } = cursor.outline;
@@ -143,7 +177,8 @@ export class JoinChooser {
     const { side, rows } = fit;
     const isBroadcast = fit.fits === 'table' && canBroadcast(join, side);
     cursor.outputs.set(join.trial.index, rows);
-    // A side without input files has no part, and would get no task. The merge gives it an empty part.
+    // A side without input files has no part, and would get no task. The merge gives it an empty
+    // part.
     const needsMerge =
       rows.files.length === 0 || (isBroadcast && rows.files.length > SIDE_FILES_MAX);
     if (needsMerge) cursor.outputs.set(join.trial.index, await this.#trials.prepare(join.merge));
@@ -161,21 +196,26 @@ export class JoinChooser {
     return { summary: { name, pass: index, strategy, loaded }, storedAt: rows.step };
   }
 
-  /** Returns a stored side to broadcast or to filter by, or null if the join must be a plain shuffle. */
+  /**
+   * Returns a stored side to broadcast or to filter by, or null if the join must be a plain
+   * shuffle.
+   */
   async #findFit(join: Join): Promise<Fit | null> {
     if (!this.#options.isOptimized) return null;
     const candidates = this.#candidatesOf(join);
     if (join.fixed === null) return await this.#hostSearch.findTableOrFilter(join, candidates);
     const fit = await this.#fitFixedLimit(join, join.fixed, candidates);
     if (fit !== null) return fit;
-    // No side can be broadcast, so try a Bloom filter. It drops only rows without a match, so the output is the same
-    // whether or not a host uses one. A broadcast could change the output, so use a filter even if the table fits here.
+    // No side can be broadcast, so try a Bloom filter. It drops only rows without a match, so the
+    // output is the same whether or not a host uses one. A broadcast could change the output, so
+    // use a filter even if the table fits here.
     return await this.#hostSearch.findFilter(join, candidates);
   }
 
   /**
-   * Looks for a side that fits the fixed limit, with exact trials. Every host tries the same sides, with the same
-   * results. If neither side fits, it may try the smaller one again with the host limit.
+   * Looks for a side that fits the fixed limit, with exact trials. Every host tries the same sides,
+   * with the same results. If neither side fits, it may try the smaller one again with the host
+   * limit.
    */
   async #fitFixedLimit(
     join: Join,
@@ -199,8 +239,9 @@ export class JoinChooser {
       return fit;
     }
 
-    // Neither side fits the fixed limit. Unless this join writes the output, its rows now pass through a later shuffle
-    // on every host. The strategy then cannot affect the output, so the host limit applies.
+    // Neither side fits the fixed limit. Unless this join writes the output, its rows now pass
+    // through a later shuffle on every host. The strategy then cannot affect the output, so the
+    // host limit applies.
     const smaller = candidates.find(({ name }) => name === sides[0]);
     if (destination.kind === 'output' || smaller === undefined || smaller.tableLimit <= limitBytes)
       return null;
@@ -208,8 +249,8 @@ export class JoinChooser {
   }
 
   /**
-   * Returns the input size of a side, computed so that it is the same on every host: earlier joins count as shuffles,
-   * whatever their actual strategy.
+   * Returns the input size of a side, computed so that it is the same on every host: earlier joins
+   * count as shuffles, whatever their actual strategy.
    */
   #fixedBytesOf({ trial }: Join, side: JoinSide): number {
     const { index } = this.#cursor.outline;
@@ -236,7 +277,10 @@ export class JoinChooser {
     return rankCandidates(join, sides, ({ inputs }) => roomBytes - this.#bytesBuiltBy(inputs));
   }
 
-  /** Returns the most memory that the tables and filters chosen so far take in a map task of any of these inputs. */
+  /**
+   * Returns the most memory that the tables and filters chosen so far take in a map task of any of
+   * these inputs.
+   */
   #bytesBuiltBy(inputs: readonly InputOutline[]): number {
     const builtBy = ({ alternative }: InputOutline): number =>
       (alternative?.choices ?? [])

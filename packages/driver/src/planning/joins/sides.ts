@@ -1,6 +1,7 @@
-// Describes the two sides of a join by the sizes of their input files. In `sales.join(shops, ...)`, `sales` is the side
-// `left`, and `shops` is the side `other`. `chooser.ts` uses this to decide which side gets the first trial: an extra
-// pass that measures whether the side is small enough to broadcast.
+// Describes the two sides of a join by the sizes of their input files. In `sales.join(shops, ...)`,
+// `sales` is the side `left`, and `shops` is the side `other`. `chooser.ts` uses this to decide
+// which side gets the first trial: an extra pass that measures whether the side is small enough to
+// broadcast.
 import type { AdaptiveJoin, InputOutline, JoinSide, PassOutline } from '@lisping/core';
 import type { PassCursor } from '../../running/pass-cursor.ts';
 import type { Stored } from '../../running/stored-outputs.ts';
@@ -8,12 +9,14 @@ import { filesOf, type PlanRequest } from '../plan.ts';
 import { bytesOf, estimateTasks, withoutEmptyParts } from '../splits.ts';
 
 /**
- * Sizes below this are negligible: smaller sides count as equal, and a smaller broadcast table is always worthwhile.
+ * Sizes below this are negligible: smaller sides count as equal, and a smaller broadcast table is
+ * always worthwhile.
  */
 export const SMALL_BYTES: number = 1024 * 1024;
 /**
- * If a join is not symmetric, its left side cannot be broadcast, and can at best supply a Bloom filter. That saves less
- * time, so the left side's size is multiplied by this factor when the sides are ordered.
+ * If a join is not symmetric, its left side cannot be broadcast, and can at best supply a Bloom
+ * filter. That saves less time, so the left side's size is multiplied by this factor when the sides
+ * are ordered.
  */
 const FILTER_PENALTY = 4;
 

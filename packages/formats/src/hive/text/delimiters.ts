@@ -1,7 +1,8 @@
-// Divides Hive's text into fields. Nothing is quoted, and each level of nesting has a delimiter of its own.
+// Divides Hive's text into fields. Nothing is quoted, and each level of nesting has a delimiter of
+// its own.
 //
-// For example, the row (1, ['a', 'b'], { x: 2 }) is `1^Aa^Bb^Ax^C2`, where ^A is the byte 1. Level 0 divides the
-// columns, level 1 the items of a list or a map, and level 2 a key from its value.
+// For example, the row (1, ['a', 'b'], { x: 2 }) is `1^Aa^Bb^Ax^C2`, where ^A is the byte 1. Level
+// 0 divides the columns, level 1 the items of a list or a map, and level 2 a key from its value.
 import { LispingError, type TextLayout } from '@lisping/core';
 import { escapeAll } from '../../compile.ts';
 
@@ -17,7 +18,10 @@ export const DEFAULT_TEXT_LAYOUT: TextLayout = {
   headerLines: 0,
 };
 
-/** Returns the end of the field that starts at `from`: the position of the next delimiter, or the text's length. */
+/**
+ * Returns the end of the field that starts at `from`: the position of the next delimiter, or the
+ * text's length.
+ */
 export type FindEnd = (text: string, from: number) => number;
 
 /** @throws `LISPING_E_FORMAT` if the level is too deep for Hive's text. */

@@ -1,5 +1,6 @@
-// Parses one field of Hive's text, with all that is nested in it, to the value that the schema declares.
-// The table's type decides how the text is parsed, and the result is then converted as from a binary format.
+// Parses one field of Hive's text, with all that is nested in it, to the value that the schema
+// declares. The table's type decides how the text is parsed, and the result is then converted as
+// from a binary format.
 import { LispingError, plural, type TableColumn, type TextLayout } from '@lisping/core';
 import { createFromGetters } from '../../compile.ts';
 import { refuseRead } from '../../schema/read-row.ts';
@@ -11,8 +12,8 @@ import { createFindEnd, createUnescape, splitFields } from './delimiters.ts';
 import { createScalarParser, parseLocalTime } from './scalars.ts';
 
 /**
- * Takes undefined for a field that its line or its struct lacks. It throws a `MismatchError` for a value that does not
- * fit the schema, or a `SurplusFieldsError`.
+ * Takes undefined for a field that its line or its struct lacks. It throws a `MismatchError` for a
+ * value that does not fit the schema, or a `SurplusFieldsError`.
  */
 export type ParseField = (text: string | undefined) => unknown;
 
@@ -127,7 +128,10 @@ function createStructParser(
   };
 }
 
-/** As in Hive, an entry with a null key is left out, and the first of two entries with the same key counts. */
+/**
+ * As in Hive, an entry with a null key is left out, and the first of two entries with the same key
+ * counts.
+ */
 function createMapParser(
   parseKey: ParseField,
   parseValue: ParseField,

@@ -17,7 +17,9 @@ import { findTextLayout, RowParser } from './rows.ts';
 
 /** How much of a split is read at a time. On a remote file system, each piece is one request. */
 const PIECE_BYTES = 4 * 1024 * 1024;
-/** How much is decoded at a time, and how much is read beyond a split for the end of its last line. */
+/**
+ * How much is decoded at a time, and how much is read beyond a split for the end of its last line.
+ */
 const CHUNK_BYTES = 64 * 1024;
 
 /** One split, and the receiver of its rows. */
@@ -31,8 +33,9 @@ export interface SplitRead {
 export function* readTextSplit(read: HiveRead, task: SplitRead): RangeReader<void> {
   const { split, context } = task;
   const onLine = createLineHandler(read, task, yield* countHeaderLinesLeft(task));
-  // By Hadoop's rule, a split has the line that starts at its end, and not the one at its start. A split that a format
-  // has planned has the records within its range, which is that rule one byte earlier.
+  // By Hadoop's rule, a split has the line that starts at its end, and not the one at its start. A
+  // split that a format has planned has the records within its range, which is that rule one byte
+  // earlier.
   const start = Math.max(0, split.start - 1);
   const shifted = { ...split, start, length: split.start + split.length - 1 - start };
   const onOwnLine: OnLine = (line, offset) => {
@@ -81,7 +84,10 @@ function createLineHandler(
   };
 }
 
-/** Returns how many lines of the file's header do not start before the split. Only a tiny split starts within a header. */
+/**
+ * Returns how many lines of the file's header do not start before the split. Only a tiny split
+ * starts within a header.
+ */
 function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<number> {
   let left = findTextLayout(context.base).headerLines;
   if (left === 0 || split.start === 0) return left;
@@ -98,7 +104,10 @@ function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<numbe
 
 interface Extent {
   readonly start: number;
-  /** The bytes that the parser is known to need, which are read in large pieces. Any more are read a chunk at a time. */
+  /**
+   * The bytes that the parser is known to need, which are read in large pieces. Any more are read a
+   * chunk at a time.
+   */
   readonly expectedBytes: number;
   readonly fileSize: number;
 }

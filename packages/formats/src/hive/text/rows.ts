@@ -27,7 +27,10 @@ export function findTextLayout(base: FileBase | undefined): TextLayout {
   return base?.table?.textLayout ?? DEFAULT_TEXT_LAYOUT;
 }
 
-/** Parses the lines of one split. It finds the bounds of all fields, and parses only those that are read. */
+/**
+ * Parses the lines of one split. It finds the bounds of all fields, and parses only those that are
+ * read.
+ */
 export class RowParser implements FieldSource {
   readonly file: string;
   readonly layout: TextLayout;
@@ -37,7 +40,9 @@ export class RowParser implements FieldSource {
   readonly #onMalformed: OnMalformed;
   readonly #findEnd: FindEnd;
   readonly #toRow: (line: string, offset: number) => object | undefined;
-  /** Field `i` of the current line starts at `#starts[i]`, and ends just before `#starts[i + 1]`. */
+  /**
+   * Field `i` of the current line starts at `#starts[i]`, and ends just before `#starts[i + 1]`.
+   */
   readonly #starts: number[] = [0];
   #fieldCount = 0;
   #offset = 0;

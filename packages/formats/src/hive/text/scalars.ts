@@ -1,13 +1,13 @@
-// Parses the scalar fields of Hive's text, as the classes in org.apache.hadoop.hive.serde2.lazy do in Hive 2.3.
-// Their rules differ from those of csv(): `1.9` is the INT 1, and `1` is no BOOLEAN.
+// Parses the scalar fields of Hive's text, as the classes in org.apache.hadoop.hive.serde2.lazy do
+// in Hive 2.3. Their rules differ from those of csv(): `1.9` is the INT 1, and `1` is no BOOLEAN.
 import { dateAt, parseDecimal, scaleOf } from '@lisping/core';
 import { daysSince1970 } from '../../types/calendar.ts';
 import { decimalType } from '../../types/decimal.ts';
 import { DAY_MS, printDate } from '../../types/time-text.ts';
 
 /**
- * Returns a value as a binary format would give it, or undefined for a text that Hive reads as null. It calls
- * `onRounded` if the value has lost digits.
+ * Returns a value as a binary format would give it, or undefined for a text that Hive reads as
+ * null. It calls `onRounded` if the value has lost digits.
  */
 export type ParseScalar = (text: string, onRounded: (text: string) => void) => unknown;
 
@@ -97,7 +97,10 @@ function parseDay(text: string): Date | undefined {
   return dateAt((firstOfMonth + day - 1) * DAY_MS);
 }
 
-/** Parses `2016-01-15 23:30:00.5`, and returns it in ISO 8601. Hours, minutes and seconds may overflow too. */
+/**
+ * Parses `2016-01-15 23:30:00.5`, and returns it in ISO 8601. Hours, minutes and seconds may
+ * overflow too.
+ */
 export function parseLocalTime(text: string): string | undefined {
   const [, day = '', hours, minutes, seconds, fraction = '0'] = TIME.exec(text.trim()) ?? [];
   const midnight = parseDay(day);

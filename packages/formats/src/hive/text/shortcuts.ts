@@ -1,12 +1,16 @@
-// Reads the forms that Hive itself writes, such as `12.50`, straight from a line. scalars.ts defines what a field
-// means, and reads all other forms. A shortcut saves its regular expressions, and the detour through a stored value.
+// Reads the forms that Hive itself writes, such as `12.50`, straight from a line. scalars.ts
+// defines what a field means, and reads all other forms. A shortcut saves its regular expressions,
+// and the detour through a stored value.
 import { fromUnscaled, type TextLayout } from '@lisping/core';
 import { EXACT_DIGITS, POWERS_OF_TEN } from '../../csv/shortcuts.ts';
 import type { ScalarType } from '../../types/column-type.ts';
 import { DAY_LENGTH, parseDay } from '../../types/time-text.ts';
 import { dayAt, DATETIME } from '../../types/times.ts';
 
-/** Returns the value of the field `line[start, end)`, or undefined to leave it to the general parser. */
+/**
+ * Returns the value of the field `line[start, end)`, or undefined to leave it to the general
+ * parser.
+ */
 export type Shortcut = (line: string, start: number, end: number) => unknown;
 
 const MINUS = 0x2d;
@@ -25,7 +29,10 @@ const INTEGER_MAX: Readonly<Record<string, number>> = {
 
 export const NO_SHORTCUT: Shortcut = () => undefined;
 
-/** Chooses the shortcut for a field that is not null. `stored` is its type in the table, and `declared` in the schema. */
+/**
+ * Chooses the shortcut for a field that is not null. `stored` is its type in the table, and
+ * `declared` in the schema.
+ */
 export function chooseShortcut(
   stored: string,
   declared: ScalarType,
@@ -49,10 +56,15 @@ export function chooseShortcut(
   }
 }
 
-/** The number of digits after the point in the numeral that `readUnscaled` has read last. This saves an object per field. */
+/**
+ * The number of digits after the point in the numeral that `readUnscaled` has read last. This saves
+ * an object per field.
+ */
 let lastScale = 0;
 
-/** Returns the digits of a short numeral as one integer, such as -1250 for `-12.50`, or else NaN. */
+/**
+ * Returns the digits of a short numeral as one integer, such as -1250 for `-12.50`, or else NaN.
+ */
 function readUnscaled(line: string, start: number, end: number): number {
   if (start === end) return Number.NaN;
   const first = line.charCodeAt(start) === MINUS ? start + 1 : start;

@@ -1,7 +1,9 @@
-// Builds the values of a nested column from the entries of its leaves, as `levels.ts` explains them.
+// Builds the values of a nested column from the entries of its leaves, as `levels.ts` explains
+// them.
 //
-// A tree of parts says what to build. For `[{ sku: 'string' }]`, it is a list of a struct of a scalar. Each part becomes
-// a function that reads one value, and leaves every leaf within it at the entry after that value.
+// A tree of parts says what to build. For `[{ sku: 'string' }]`, it is a list of a struct of a
+// scalar. Each part becomes a function that reads one value, and leaves every leaf within it at the
+// entry after that value.
 import { assert } from '@lisping/core';
 import { createFromGetters } from '../../compile.ts';
 import type { Convert } from '../values.ts';
@@ -45,7 +47,10 @@ export interface StructPart {
   readonly kind: 'struct';
   readonly fields: ReadonlyMap<string, Part>;
   readonly levels: Levels;
-  /** A leaf of the struct in the file. If all of `fields` are absent, only this tells where a struct is. */
+  /**
+   * A leaf of the struct in the file. If all of `fields` are absent, only this tells where a struct
+   * is.
+   */
   readonly firstLeaf: LeafEntries;
 }
 
@@ -120,7 +125,10 @@ function listReader({ item, levels }: ListPart, cursors: LeafCursor[]): Read {
   };
 }
 
-/** Like `createReader`, for a part that may be missing. All its leaves agree on that, so `leader` alone decides. */
+/**
+ * Like `createReader`, for a part that may be missing. All its leaves agree on that, so `leader`
+ * alone decides.
+ */
 function createInnerReader(part: Part, cursors: LeafCursor[]) {
   const first = cursors.length;
   const read = createReader(part, cursors);
@@ -141,7 +149,8 @@ function structReader({ fields, levels, firstLeaf }: StructPart, cursors: LeafCu
     parts.map((part) => createReader(part, cursors)),
   );
   if (parts.some(({ kind }) => kind !== 'absent')) return read;
-  // No field moves a cursor, but the parts around the struct need one for their nulls and items. It reads no values.
+  // No field moves a cursor, but the parts around the struct need one for their nulls and items. It
+  // reads no values.
   const cursor = new LeafCursor(firstLeaf, []);
   cursors.push(cursor);
   return () => {
@@ -167,7 +176,10 @@ class LeafCursor {
     this.#pages = pages;
   }
 
-  /** Returns true unless the entry is a null or an empty list at or above the place with these levels. */
+  /**
+   * Returns true unless the entry is a null or an empty list at or above the place with these
+   * levels.
+   */
   isDefinedAt({ definition }: Levels): boolean {
     return this.#leaf.definitions[this.#entry]! >= definition;
   }

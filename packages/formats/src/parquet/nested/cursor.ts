@@ -1,5 +1,6 @@
-// The position in a nested column of a row group. The pages of its leaves end at different rows, so it decodes them all
-// when the first row is needed. It then builds the values of only those rows that are asked for.
+// The position in a nested column of a row group. The pages of its leaves end at different rows, so
+// it decodes them all when the first row is needed. It then builds the values of only those rows
+// that are asked for.
 import type { ColumnCursor, Rows } from '../../columnar/column-cursor.ts';
 import type { ColumnInGroup } from '../column-in-group.ts';
 import { createAssembler, type Assemble } from './assembly.ts';

@@ -1,5 +1,5 @@
-// Decodes the leaves of a nested column in one row group. It also checks that their levels describe the same rows,
-// since the assembly would otherwise mix the values of different rows.
+// Decodes the leaves of a nested column in one row group. It also checks that their levels describe
+// the same rows, since the assembly would otherwise mix the values of different rows.
 import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
 import { wrongRowsError, type ColumnInGroup } from '../column-in-group.ts';
 import { PageBuffers, pagesOf } from '../pages.ts';
@@ -8,7 +8,10 @@ import { ROW_LEVELS, withinList, withinOptional, type Levels } from './levels.ts
 
 /** With up to this many nodes from a column to its leaf, a level fits in one byte. */
 const DEPTH_MAX = 255;
-/** The buffers for decoding pages, which can fill megabytes. Leaves are decoded one at a time, so all share them. */
+/**
+ * The buffers for decoding pages, which can fill megabytes. Leaves are decoded one at a time, so
+ * all share them.
+ */
 const BUFFERS = /* @__PURE__ */ new PageBuffers();
 
 export interface LeafEntries {
@@ -21,7 +24,10 @@ export interface LeafEntries {
   readonly pages: readonly LeafPage[];
 }
 
-/** The values of a page are `values[indexes[0]]`, `values[indexes[1]]` and so on. Pages may share a dictionary. */
+/**
+ * The values of a page are `values[indexes[0]]`, `values[indexes[1]]` and so on. Pages may share a
+ * dictionary.
+ */
 export interface LeafPage<Values = DecodedArray> {
   readonly values: Values;
   readonly indexes: Int32Array;
@@ -114,7 +120,10 @@ function countRows({ definitions, repetitions }: LeafEntries, lists: readonly nu
   return rows;
 }
 
-/** Returns true if two leaves have the same nulls and items, down to their common ancestor with these levels. */
+/**
+ * Returns true if two leaves have the same nulls and items, down to their common ancestor with
+ * these levels.
+ */
 function agreeDownTo({ definition, repetition }: Levels, a: LeafEntries, b: LeafEntries): boolean {
   if (
     Buffer.compare(a.definitions, b.definitions) === 0 &&

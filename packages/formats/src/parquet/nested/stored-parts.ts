@@ -1,5 +1,6 @@
-// Describes a nested column as its file has it: with all its fields, and with the values of their logical types. A job
-// without a schema gets these values, and an error shows them. An old form of a list gets the same parts as the standard one.
+// Describes a nested column as its file has it: with all its fields, and with the values of their
+// logical types. A job without a schema gets these values, and an error shows them. An old form of
+// a list gets the same parts as the standard one.
 import { assert } from '@lisping/core';
 import type { SchemaTree } from 'hyparquet';
 import type { ColumnType } from '../../types/column-type.ts';
@@ -8,7 +9,10 @@ import type { Part } from './assembly.ts';
 import { levelsWithin, type LeafEntries } from './leaf-entries.ts';
 import { ROW_LEVELS, withinList, type Levels } from './levels.ts';
 
-/** The type of a part in the schema, if it has one. It affects only decimals, local times and the defaults of added fields. */
+/**
+ * The type of a part in the schema, if it has one. It affects only decimals, local times and the
+ * defaults of added fields.
+ */
 type Wanted = ColumnType | undefined;
 
 const NO_VALUE: Part = { kind: 'absent', read: () => null };
@@ -35,8 +39,8 @@ class Describer {
     if (repetition === 'REPEATED')
       return { kind: 'list', levels, item: this.#describePresent(node, levels, itemOf(wanted)) };
     const present = this.#describePresent(node, levels, wanted);
-    // Many writers make every field optional. If such a field has no nulls, it also fits a type that allows none.
-    // A null has an entry that is defined just down to the outer level.
+    // Many writers make every field optional. If such a field has no nulls, it also fits a type
+    // that allows none. A null has an entry that is defined just down to the outer level.
     const hasNulls =
       repetition === 'OPTIONAL' && this.#firstLeafOf(node).definitions.includes(outer.definition);
     return hasNulls ? { kind: 'optional', levels, present } : present;

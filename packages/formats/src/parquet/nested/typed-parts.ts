@@ -1,9 +1,12 @@
-// Fits the parts of a nested column to its type in a schema, so that the assembly builds the job's values directly.
+// Fits the parts of a nested column to its type in a schema, so that the assembly builds the job's
+// values directly.
 //
-// For example, a file has a struct with `id` and `name`, and the schema says `{ id: 'int', age: 'int?' }`. The result is a
-// struct whose `id` has been converted and checked a page at a time, whose `age` is absent, and which has no `name`.
+// For example, a file has a struct with `id` and `name`, and the schema says
+// `{ id: 'int', age: 'int?' }`. The result is a struct whose `id` has been converted and checked a
+// page at a time, whose `age` is absent, and which has no `name`.
 //
-// Each function returns null if some value may not fit. The reader then converts row by row, which reports the error.
+// Each function returns null if some value may not fit. The reader then converts row by row, which
+// reports the error.
 import { isLispingError } from '@lisping/core';
 import type { DeclaredColumn } from '../../schema/typed-values.ts';
 import type { Field, ScalarType, StructType } from '../../types/column-type.ts';
@@ -61,7 +64,8 @@ function fitItem(item: Part, { type }: Field, column: DeclaredColumn): Part | nu
 }
 
 function fitStruct(struct: StructPart, type: StructType, column: DeclaredColumn): Part | null {
-  // The warning must be that of the row-by-row conversion, which lists an object's keys. There, "0" comes before "a".
+  // The warning must be that of the row-by-row conversion, which lists an object's keys. There, "0"
+  // comes before "a".
   const found = Object.keys(Object.fromEntries(struct.fields));
   const absent = (field: Field): Part | null =>
     field.isNullable ? { kind: 'absent', read: column.absentField(field, found) } : null;

@@ -1,5 +1,5 @@
-// Chooses the `-input` arguments and the split size of the `hadoop` command, which expands paths and
-// plans splits itself.
+// Chooses the `-input` arguments and the split size of the `hadoop` command, which expands paths
+// and plans splits itself.
 import { isDeepStrictEqual } from 'node:util';
 import { BLOCK_BYTES_DEFAULT, compressionOf, planSplits } from '@lisping/core';
 import {
@@ -15,7 +15,10 @@ import type { StreamingInput } from '../streaming-job.ts';
 
 /** Half of the 1 MiB that macOS allows for a command line. Linux allows 2 MiB. */
 const ARGUMENT_BYTES_MAX = 512 * 1024;
-/** The overhead of each path on the command line: `-input`, two string terminators and two `argv` pointers. */
+/**
+ * The overhead of each path on the command line: `-input`, two string terminators and two `argv`
+ * pointers.
+ */
 const BYTES_PER_INPUT = 24;
 const HIDDEN_ON_HADOOP = /\/[_.][^/]*$/;
 
@@ -26,7 +29,9 @@ export interface CommandInput {
   readonly splitBytes: number | null;
 }
 
-/** Returns the arguments with which Hadoop computes the planned splits, or null if there are none. */
+/**
+ * Returns the arguments with which Hadoop computes the planned splits, or null if there are none.
+ */
 export async function commandInput(
   hdfs: FileSystem,
   input: StreamingInput,
@@ -56,8 +61,9 @@ export async function commandInput(
 }
 
 /**
- * Returns true if Hadoop would expand `paths` to the same files as Lisping. Unlike Lisping, Hadoop treats `**`
- * as `*`, lets wildcards enter hidden directories, hides `_name=value`, and reads unfinished uploads.
+ * Returns true if Hadoop would expand `paths` to the same files as Lisping. Unlike Lisping, Hadoop
+ * treats `**` as `*`, lets wildcards enter hidden directories, hides `_name=value`, and reads
+ * unfinished uploads.
  */
 async function expandAlike(hdfs: FileSystem, paths: readonly string[]): Promise<boolean> {
   const differs = (path: string): boolean => isHidden(path) !== HIDDEN_ON_HADOOP.test(path);

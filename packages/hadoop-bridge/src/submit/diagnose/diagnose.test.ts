@@ -12,7 +12,10 @@ function diagnose(error: LispingError): Promise<LispingError> {
   return diagnoseExit(1, [`lisping:failure ${JSON.stringify({ error })}`]);
 }
 
-/** Diagnoses a job on a stub cluster whose only reduce task has printed `stderr`, and exited with `code`. */
+/**
+ * Diagnoses a job on a stub cluster whose only reduce task has printed `stderr`, and exited with
+ * `code`.
+ */
 async function diagnoseExit(code: number, stderr: readonly string[]): Promise<LispingError> {
   const diagnostics = `Error: java.lang.RuntimeException: PipeMapRed.waitOutputThreads(): subprocess failed with code ${code}`;
   const server = createServer(({ url = '', headers: { host } }, response) => {

@@ -33,7 +33,10 @@ export function summarizeLog(lines: readonly string[]): string {
   return shorten(text, LINE_MAX);
 }
 
-/** Matches the JVM's logging warnings, and V8's native stack trace, which is long enough to displace the reason of a crash. */
+/**
+ * Matches the JVM's logging warnings, and V8's native stack trace, which is long enough to displace
+ * the reason of a crash.
+ */
 const STDERR_NOISE = /^(log4j|SLF4J):|^-+ Native stack trace|^ *\d+: 0x[\da-f]+\b/;
 
 /** Returns the last lines of a task's stderr, or undefined if the task has printed nothing. */
@@ -45,7 +48,10 @@ export function quoteStderr(log: readonly string[]): string | undefined {
   return lines.length === 0 ? undefined : lines.join('\n');
 }
 
-/** Keeps both ends of a long line. The loader's errors start with the container's long path, and end with the reason. */
+/**
+ * Keeps both ends of a long line. The loader's errors start with the container's long path, and end
+ * with the reason.
+ */
 function shortenMiddle(line: string): string {
   const characters = Array.from(line);
   if (characters.length <= LINE_MAX) return line;

@@ -2,10 +2,16 @@
 import type { Container } from '../memory.ts';
 import { flagsForRatio } from '../virtual-memory.ts';
 
-/** Matches YARN's report, such as `335.1 MB of 3 GB physical memory used; 16.8 GB of 15 GB virtual memory used`. */
+/**
+ * Matches YARN's report, such as `335.1 MB of 3 GB physical memory used; 16.8 GB of 15 GB virtual
+ * memory used`.
+ */
 const USAGE =
   /of ([\d.]+ \w+) physical memory used; ([\d.]+ \w+) of ([\d.]+ \w+) virtual memory used/;
-/** YARN kills a container as soon as it exceeds the limit, so the container may need more than it had then. */
+/**
+ * YARN kills a container as soon as it exceeds the limit, so the container may need more than it
+ * had then.
+ */
 const HEADROOM = 1.5;
 
 /** Matches V8's errors for a WebAssembly memory beyond `--wasm-max-mem-pages`. */
@@ -25,7 +31,10 @@ export function noteMaximum({ sizeMb, maxMb = Infinity }: Container): string {
   return ` (an administrator must first raise yarn.scheduler.maximum-allocation-mb from ${maxMb})`;
 }
 
-/** Returns a hint if a task's error comes from the bound that `limitNodeVirtualMemory` sets on WebAssembly. */
+/**
+ * Returns a hint if a task's error comes from the bound that `limitNodeVirtualMemory` sets on
+ * WebAssembly.
+ */
 export function hintForWebAssembly(
   { property, virtualMemoryMb }: Container,
   message: string,
@@ -35,8 +44,9 @@ export function hintForWebAssembly(
 }
 
 /**
- * Returns the flags for a container that has exceeded its virtual memory. They state a ratio, and not a size, since Node's
- * heap, and with it its virtual memory, would grow with a size that the user requests.
+ * Returns the flags for a container that has exceeded its virtual memory. They state a ratio, and
+ * not a size, since Node's heap, and with it its virtual memory, would grow with a size that the
+ * user requests.
  */
 export function flagsForMoreVirtualMemory(container: Container, diagnostics: string): string {
   const [size, used, limit] = USAGE.exec(diagnostics)?.slice(1).map(parseMegabytes) ?? [];

@@ -7,8 +7,8 @@ interface Symptom {
   /** The cause, in plain words. */
   readonly cause: string;
   /**
-   * The fix. `KIND` is replaced by `map` or `reduce`, and `MORE_MEMORY` and `MORE_VIRTUAL_MEMORY` by flags for the failed
-   * container. Defaults to the hint of the error code.
+   * The fix. `KIND` is replaced by `map` or `reduce`, and `MORE_MEMORY` and `MORE_VIRTUAL_MEMORY`
+   * by flags for the failed container. Defaults to the hint of the error code.
    */
   readonly hint?: string;
 }

@@ -43,7 +43,8 @@ export function buildSubmission(options: MasterOptions): object {
       'local-resources': {
         entry: [
           ...resources.map((each) => localResource(each, 'FILE', 'APPLICATION')),
-          ...archives.map((each) => localResource(each, 'ARCHIVE', 'PRIVATE')), // cached for the user's later jobs
+          // Cached for the user's later jobs.
+          ...archives.map((each) => localResource(each, 'ARCHIVE', 'PRIVATE')),
         ],
       },
       environment: { entry: entriesOf(environmentOf(cluster)) },

@@ -15,8 +15,8 @@ import { S3_SECRET_NAME } from '../../streaming/plan.ts';
 const PRINCIPAL = 'yarn.resourcemanager.principal';
 
 /**
- * The extra job properties on a kerberized cluster. Without this filter, the application master answers YARN's
- * proxy with 401.
+ * The extra job properties on a kerberized cluster. Without this filter, the application master
+ * answers YARN's proxy with 401.
  */
 export const SECURE_JOB_PROPERTIES: Readonly<Record<string, string>> = {
   'hadoop.http.filter.initializers':
@@ -24,8 +24,8 @@ export const SECURE_JOB_PROPERTIES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns true if the cluster uses Kerberos. If the configuration does not say, returns whether this session
- * has authenticated to `server` with Kerberos.
+ * Returns true if the cluster uses Kerberos. If the configuration does not say, returns whether
+ * this session has authenticated to `server` with Kerberos.
  */
 export function isKerberized(configuration: Configuration, server: string): boolean {
   const fallback = principalAt(server) === null ? 'simple' : 'kerberos';
@@ -64,8 +64,9 @@ export async function getApplicationToken(
 }
 
 /**
- * Returns the `credentials` of a submission: the delegation token, the key with which reducers sign their
- * shuffle fetches, and the credentials for S3. YARN gives them to the containers in a private file.
+ * Returns the `credentials` of a submission: the delegation token, the key with which reducers sign
+ * their shuffle fetches, and the credentials for S3. YARN gives them to the containers in a private
+ * file.
  */
 export function credentialsOf(token: string | null, s3: string | undefined): object {
   const secrets = [{ key: 'MapReduceShuffleToken', value: randomBytes(8).toString('base64url') }];

@@ -1,4 +1,5 @@
-// When the client polls, retries, resubmits or gives up, against a ResourceManager with scripted answers.
+// When the client polls, retries, resubmits or gives up, against a ResourceManager with scripted
+// answers.
 import { LispingError } from '@lisping/core';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { skipSleeps } from '../../../test/support/stub-server.ts';
@@ -26,7 +27,8 @@ const secondsSlept = (): number => delays.reduce((sum, ms) => sum + ms, 0) / 100
 function scripted<T>(...answers: (T | Error)[]): () => Promise<T> {
   let calls = 0;
   return async () => {
-    const answer = answers[Math.min(calls++, answers.length - 1)] as T | Error; // the index is in range
+    // The index is in range.
+    const answer = answers[Math.min(calls++, answers.length - 1)] as T | Error;
     if (answer instanceof Error) throw answer;
     return answer;
   };

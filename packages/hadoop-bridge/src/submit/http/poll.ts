@@ -68,7 +68,10 @@ export async function waitUntilEnded(tracked: TrackedApplication): Promise<Appli
   }
 }
 
-/** Reports the job's progress, and ignores errors: the application master may not be up yet, or may have exited. */
+/**
+ * Reports the job's progress, and ignores errors: the application master may not be up yet, or may
+ * have exited.
+ */
 async function reportProgress(
   { resourceManager, application }: TrackedApplication,
   onProgress: (progress: JobProgress) => void,
@@ -109,8 +112,8 @@ export async function retryWhileUnreachable<T>(action: () => Promise<T>): Promis
 }
 
 /**
- * Repeats the kill request until the application has ended or `isOver` returns true, because a failover can
- * lose a request that was accepted. On timeout, throws if the last request failed.
+ * Repeats the kill request until the application has ended or `isOver` returns true, because a
+ * failover can lose a request that was accepted. On timeout, throws if the last request failed.
  */
 export async function killWithRetry(
   { resourceManager, application }: TrackedApplication,

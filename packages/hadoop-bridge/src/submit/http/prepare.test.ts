@@ -1,4 +1,5 @@
-// Stages a job in a stub HDFS, and compares it with the files and the request that a real MRAppMaster has run.
+// Stages a job in a stub HDFS, and compares it with the files and the request that a real
+// MRAppMaster has run.
 import { webHdfs } from '@lisping/hdfs';
 import { expect, onTestFinished, test } from 'vitest';
 import {
@@ -61,7 +62,8 @@ async function prepare(
   const application = { id: 'application_1_2', memoryMax: 1024 };
   const job = { ...JOB, ...changes };
   const submission = { job, hdfs, cluster, inherited: {}, user: 'ann', application, token: null };
-  const body = (await prepareSubmission(submission)) as SubmissionBody; // `readStagedJob` throws for another shape
+  // `readStagedJob` throws for another shape.
+  const body = (await prepareSubmission(submission)) as SubmissionBody;
   return { ...readStagedJob(stub, body), body, cluster, stub };
 }
 

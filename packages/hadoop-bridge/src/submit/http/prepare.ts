@@ -117,8 +117,9 @@ async function fileSplits({ job: { input }, hdfs, cluster }: HttpSubmission): Pr
     firsts.has(file) && file.size > 0 && !isUrl(file.path) ? await hostsOf(hdfs, file) : null,
   );
   return splits.map(({ file, start, length }, task) => {
-    // With a manifest, each task gets a one-byte split just before its line: Hadoop's line reader skips to the
-    // first line that starts after a split's first byte. The split at offset 0 reads line 0.
+    // With a manifest, each task gets a one-byte split just before its line: Hadoop's line reader
+    // skips to the first line that starts after a split's first byte. The split at offset 0 reads
+    // line 0.
     const { path, ...range } =
       manifest === null
         ? { path: files[file]!.path, start, length }

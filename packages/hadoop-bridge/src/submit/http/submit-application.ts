@@ -17,7 +17,10 @@ const POLL_MS = 300;
 const SENDS_MAX = 3;
 
 interface SendOptions {
-  /** Whether ResourceManager recovery is enabled, so that after a failover YARN knows every started application. */
+  /**
+   * Whether ResourceManager recovery is enabled, so that after a failover YARN knows every started
+   * application.
+   */
   readonly isRecoverable: boolean;
   readonly isKilled: () => boolean;
   /** Called when YARN has received the application. */
@@ -25,9 +28,10 @@ interface SendOptions {
 }
 
 /**
- * Submits the application. Returns its status once YARN has accepted or failed it, or an error if YARN
- * definitely does not have it. If a failover lost the application, resubmits it. A resubmission cannot run the
- * job twice: YARN starts an application only after persisting it, and ignores an id that it already knows.
+ * Submits the application. Returns its status once YARN has accepted or failed it, or an error if
+ * YARN definitely does not have it. If a failover lost the application, resubmits it. A
+ * resubmission cannot run the job twice: YARN starts an application only after persisting it, and
+ * ignores an id that it already knows.
  *
  * @throws LISPING_E_NETWORK if the outcome is unknown, so the job may be running.
  */
@@ -47,7 +51,10 @@ export async function submitApplication(
   }
 }
 
-/** Sends the submission once. Returns null if YARN has received the application, and otherwise the error. */
+/**
+ * Sends the submission once. Returns null if YARN has received the application, and otherwise the
+ * error.
+ */
 async function send(tracked: TrackedApplication, body: object): Promise<LispingError | null> {
   try {
     return await tracked.resourceManager.submit(body);

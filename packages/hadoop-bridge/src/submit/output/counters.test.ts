@@ -1,4 +1,5 @@
-// Counters must survive the round trip through Hadoop, which truncates names and limits their number.
+// Counters must survive the round trip through Hadoop, which truncates names and limits their
+// number.
 import { CounterSet, warningsIn, type Counters } from '@lisping/core';
 import { expect, test } from 'vitest';
 import {

@@ -24,8 +24,8 @@ export function jobCounters(all: readonly HadoopCounter[]): Counters {
 const TASK_GROUP = /TaskCounter$|^Map-Reduce Framework$/;
 
 /**
- * Checks that the tasks read every record that Hadoop sent them. Hadoop reports success even if a child process
- * exits before it has read all its input.
+ * Checks that the tasks read every record that Hadoop sent them. Hadoop reports success even if a
+ * child process exits before it has read all its input.
  *
  * @throws LISPING_E_HADOOP_JOB if the tasks read a different number of records than Hadoop sent.
  */

@@ -1,7 +1,8 @@
 // Stages the files that tasks write for one location, in HDFS or in S3.
 //
-// In HDFS, tasks write to a directory that the commit moves. S3 cannot move, so tasks upload to the final keys, but leave
-// the uploads pending, and write a receipt for each to HDFS. The client completes the uploads at the commit (ADR 52).
+// In HDFS, tasks write to a directory that the commit moves. S3 cannot move, so tasks upload to the
+// final keys, but leave the uploads pending, and write a receipt for each to HDFS. The client
+// completes the uploads at the commit (ADR 52).
 import { LispingError, parseJson } from '@lisping/core';
 import { parentOf } from '@lisping/hdfs';
 import {
@@ -28,8 +29,8 @@ export interface Destination {
   readonly bucket: S3FileSystem | null;
   readonly staging: StagingArea;
   /**
-   * Prepares the commit. `written` are the files that the successful attempts have left in HDFS: for S3, their
-   * receipts.
+   * Prepares the commit. `written` are the files that the successful attempts have left in HDFS:
+   * for S3, their receipts.
    */
   beforeCommit(written: readonly FileRef[]): Promise<void>;
   beforeAbort(): Promise<void>;
@@ -51,7 +52,8 @@ export function openInHdfs(
   return {
     location: CLUSTER + path,
     bucket: null,
-    // The staging directory is not created here, since the `hadoop` command refuses one that exists.
+    // The staging directory is not created here, since the `hadoop` command refuses one that
+    // exists.
     staging: directoryStaging(fileSystems, CLUSTER + path, workspace, taskOutput),
     async beforeCommit() {
       // A new lake table has no directory yet, into which the run's directory could move.
@@ -76,7 +78,8 @@ export async function openInS3(
     staging,
     beforeCommit: addUploads,
     async beforeAbort() {
-      // Abort the uploads that have receipts. Nothing else distinguishes this run's uploads from another run's.
+      // Abort the uploads that have receipts. Nothing else distinguishes this run's uploads from
+      // another run's.
       await ignoreFileErrors(listParts(fileSystems, taskOutput, true).then(addUploads));
     },
   };

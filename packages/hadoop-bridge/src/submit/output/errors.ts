@@ -1,7 +1,10 @@
 // Handles the errors of the file operations of a submission.
 import { isLispingError } from '@lisping/core';
 
-/** Awaits `cleanup`, and ignores any `LispingError`. A failed cleanup must not mask the failure that led to it. */
+/**
+ * Awaits `cleanup`, and ignores any `LispingError`. A failed cleanup must not mask the failure that
+ * led to it.
+ */
 export async function ignoreFileErrors(cleanup: Promise<unknown>): Promise<void> {
   try {
     await cleanup;

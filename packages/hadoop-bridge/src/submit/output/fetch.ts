@@ -1,4 +1,5 @@
-// Prepares the local directory of `--fetch`, and recognizes one that an earlier client of the same command has filled.
+// Prepares the local directory of `--fetch`, and recognizes one that an earlier client of the same
+// command has filled.
 import { createHash } from 'node:crypto';
 import { isLispingError, type LispingError } from '@lisping/core';
 import {
@@ -17,10 +18,16 @@ import type { CommittedPart } from './parts.ts';
 export type Fetch =
   | { readonly kind: 'none' }
   | { readonly kind: 'new'; readonly committer: OutputCommitter }
-  /** The directory exists. That is an `error`, unless it is the download of a run that is only being reported. */
+  /**
+   * The directory exists. That is an `error`, unless it is the download of a run that is only being
+   * reported.
+   */
   | { readonly kind: 'existing'; readonly directory: Location; readonly error: LispingError };
 
-/** Opens the directory, and tests that files can be staged for it, so that the download does not fail after the job. */
+/**
+ * Opens the directory, and tests that files can be staged for it, so that the download does not
+ * fail after the job.
+ */
 export async function openFetch(directory: Location | null): Promise<Fetch> {
   if (directory === null) return { kind: 'none' };
   let committer: OutputCommitter | undefined;

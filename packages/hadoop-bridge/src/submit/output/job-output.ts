@@ -1,5 +1,6 @@
-// Stages and commits the output of a submission. Tasks write to the workspace of the run, and the client commits.
-// For a lake table, they write a new directory as they would write any other, and one commit then adds its files.
+// Stages and commits the output of a submission. Tasks write to the workspace of the run, and the
+// client commits. For a lake table, they write a new directory as they would write any other, and
+// one commit then adds its files.
 import { assert } from '@lisping/core';
 import { asOutputFile, commitJob, outputLayouts, type CommitResult } from '@lisping/driver';
 import { childOf, isS3, isWithin, type CommitTracker, type StagingArea } from '@lisping/io';
@@ -13,7 +14,9 @@ import type { FoundParts } from './parts.ts';
 
 /** An output that is set up, so that passes can write to it. */
 export interface JobOutput extends PartPlacement {
-  /** Commits `parts`. Just before the output changes, it logs them with the `summary` of the run. */
+  /**
+   * Commits `parts`. Just before the output changes, it logs them with the `summary` of the run.
+   */
   commit(parts: FoundParts, summary: SubmitSummary): Promise<CommitResult<PlannedPart>>;
   /** Removes the staged output of a run that can no longer be resumed. No pass may be running. */
   abort(): Promise<void>;
@@ -85,7 +88,10 @@ export async function setUpOutput(
   };
 }
 
-/** Returns a staging area that a failing committer cannot discard while another client may resume the run. */
+/**
+ * Returns a staging area that a failing committer cannot discard while another client may resume
+ * the run.
+ */
 function keepWhileResumable(area: StagingArea, log: RunLog): StagingArea {
   return {
     ...area,

@@ -8,8 +8,9 @@ import type { CommittedPart, PartFormat } from './parts.ts';
 const CONCURRENCY = 8;
 
 /**
- * Finds the committed parts by their names, since the output may also hold the files of other runs. Returns them sorted
- * by name, without those that a later commit has removed or is known to have replaced.
+ * Finds the committed parts by their names, since the output may also hold the files of other runs.
+ * Returns them sorted by name, without those that a later commit has removed or is known to have
+ * replaced.
  */
 export async function locateParts(
   files: FileSystem,

@@ -1,4 +1,5 @@
-// Deletes what a run leaves in HDFS: when the run ends, when a new run replaces it, or when it has been abandoned.
+// Deletes what a run leaves in HDFS: when the run ends, when a new run replaces it, or when it has
+// been abandoned.
 import { isLispingError } from '@lisping/core';
 import { childOf, deleteReceipt, type FileSystem } from '@lisping/io';
 import type { Context } from '../context.ts';
@@ -7,14 +8,17 @@ import { RunLog } from './run-log.ts';
 import { Workspace } from './workspace.ts';
 
 const HOUR_MS = 3_600_000;
-/** A run is abandoned once its log has not changed for this many days, and its application has ended. */
+/**
+ * A run is abandoned once its log has not changed for this many days, and its application has
+ * ended.
+ */
 export const RETENTION_DAYS = 7;
 /** Starts the name of each log in the user's staging directory. */
 export const LOG_PREFIX = '.lisping-log-';
 
 /**
- * Ends the log's current run, which this client owns. It kills the application of an earlier client, and deletes the
- * run's files.
+ * Ends the log's current run, which this client owns. It kills the application of an earlier
+ * client, and deletes the run's files.
  */
 export async function endRun(context: Context, log: RunLog): Promise<void> {
   if (!log.isDiscarded) await log.recordDiscarded();
@@ -42,15 +46,18 @@ async function killApplication({ launcher, options }: Context, application: stri
   await Promise.all([running.kill(), ended]);
 }
 
-/** Changes a log every hour, so that its run does not count as abandoned. Returns a function that stops doing so. */
+/**
+ * Changes a log every hour, so that its run does not count as abandoned. Returns a function that
+ * stops doing so.
+ */
 export function startHeartbeat(log: RunLog): () => void {
   const timer = setInterval(() => void ignoreFileErrors(log.writeHeartbeat()), HOUR_MS).unref();
   return () => clearInterval(timer);
 }
 
 /**
- * Removes the user's abandoned runs, whatever their outputs. `own` is a log that this client has just written. Its time
- * stands for the present, so that only the NameNode's clock matters.
+ * Removes the user's abandoned runs, whatever their outputs. `own` is a log that this client has
+ * just written. Its time stands for the present, so that only the NameNode's clock matters.
  */
 export async function removeAbandonedRuns(context: Context, own: RunLog): Promise<void> {
   const { fileSystems: files, logs } = context;

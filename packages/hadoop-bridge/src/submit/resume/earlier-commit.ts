@@ -1,8 +1,8 @@
-// Finds out whether an earlier client of the same command has committed before it died. If so, the submission reports
-// that run's success, and runs nothing.
+// Finds out whether an earlier client of the same command has committed before it died. If so, the
+// submission reports that run's success, and runs nothing.
 //
-// This must come before the output is opened. After the commit, a run into a new directory would be refused, and an
-// `--update` would be applied to its own result.
+// This must come before the output is opened. After the commit, a run into a new directory would be
+// refused, and an `--update` would be applied to its own result.
 import { createWarning, LispingError, type Warning } from '@lisping/core';
 import { unlessGone } from '@lisping/driver';
 import {
@@ -34,8 +34,8 @@ export type Decision =
 
 const RUN = { kind: 'run', committedMembers: [], warnings: [] } as const;
 /**
- * Decides whether the logged run has already done this submission's work. If that run has begun its commit, this client
- * takes it over, and completes or undoes the commit.
+ * Decides whether the logged run has already done this submission's work. If that run has begun its
+ * commit, this client takes it over, and completes or undoes the commit.
  */
 export async function examineEarlierCommit(
   context: Context,
@@ -68,7 +68,8 @@ export async function examineEarlierCommit(
     await identifyInputs(context.fileSystems, found, start),
   );
   if (changed !== undefined) {
-    // This may be the next scheduled run, or a retry after one more file has arrived. Only the user can tell.
+    // This may be the next scheduled run, or a retry after one more file has arrived. Only the user
+    // can tell.
     const mayApplyTwice = start.readsOutput && mode.kind !== 'append';
     const warning = createWarning(
       'LISPING_W_ALREADY_COMMITTED',
@@ -83,7 +84,8 @@ export async function examineEarlierCommit(
       ? { ...RUN, committedMembers }
       : { kind: 'report', planned, outcome };
   }
-  // Running again does no harm, so the earlier result counts only if it is complete and certainly not stale.
+  // Running again does no harm, so the earlier result counts only if it is complete and certainly
+  // not stale.
   const hasSameClock = start.loading === undefined || resume === true;
   if (outcome === undefined || !hasSameClock) return RUN;
   return (await isStillInOutput(context, planned)) ? { kind: 'report', planned, outcome } : RUN;
@@ -105,9 +107,9 @@ export function undoneAppendError(output: string): LispingError {
 }
 
 /**
- * Warns if another command has committed an update of the same table, with the same parameters, and has not reported it.
- * This submission may be its retry, with a program that was deployed again. The other run is not taken over, since its
- * own command may still be repeated.
+ * Warns if another command has committed an update of the same table, with the same parameters, and
+ * has not reported it. This submission may be its retry, with a program that was deployed again.
+ * The other run is not taken over, since its own command may still be repeated.
  */
 export async function checkUnreportedUpdates(context: Context): Promise<Warning[]> {
   const { options, output, logs, fileSystems: files } = context;
@@ -129,7 +131,10 @@ export async function checkUnreportedUpdates(context: Context): Promise<Warning[
   return [];
 }
 
-/** Returns true if a run replaces rows without reading them, so that doing it twice gives the same output. */
+/**
+ * Returns true if a run replaces rows without reading them, so that doing it twice gives the same
+ * output.
+ */
 export function isIdempotent({ options: { mode } }: Context, { readsOutput }: RunStart): boolean {
   return mode.kind !== 'create' && mode.kind !== 'append' && mode.kind !== 'update' && !readsOutput;
 }
@@ -153,7 +158,10 @@ async function settleCommit(
   return commits;
 }
 
-/** Returns the outcome of a commit whose files are all in place. A Hive table may still have to register them. */
+/**
+ * Returns the outcome of a commit whose files are all in place. A Hive table may still have to
+ * register them.
+ */
 async function completeCommit(
   { fileSystems }: Context,
   record: CommitRecord,

@@ -1,4 +1,5 @@
-// Decides what becomes of a failed run: it is kept, so that the same command resumes it, or it is deleted (ADR 70).
+// Decides what becomes of a failed run: it is kept, so that the same command resumes it, or it is
+// deleted (ADR 70).
 import { isLispingError, shellQuote, type ErrorCode } from '@lisping/core';
 import { splitOrigin } from '@lisping/io';
 import type { Context } from '../context.ts';
@@ -24,13 +25,19 @@ const FINAL_ERRORS: readonly ErrorCode[] = [
 
 interface Failure {
   readonly error: unknown;
-  /** Whether this client follows an application that may still be running, in which case no file may be deleted. */
+  /**
+   * Whether this client follows an application that may still be running, in which case no file may
+   * be deleted.
+   */
   readonly mayRun: boolean;
   /** Deletes the staged output, which for S3 is not in the workspace. */
   readonly abort: () => Promise<void>;
 }
 
-/** Keeps the files of a failed run if that saves work, and otherwise deletes them. Returns the error to report. */
+/**
+ * Keeps the files of a failed run if that saves work, and otherwise deletes them. Returns the error
+ * to report.
+ */
 export async function settleFailure(
   context: Context,
   run: Run,
@@ -38,7 +45,8 @@ export async function settleFailure(
 ): Promise<unknown> {
   const { log } = run;
   const { error, mayRun, abort } = failure;
-  // A client that takes over moves files and kills applications, which causes misleading errors here.
+  // A client that takes over moves files and kills applications, which causes misleading errors
+  // here.
   if (await log.isDisplaced()) {
     await ignoreFileErrors(deleteIfEnded(context, log));
     return displacedError();
@@ -51,7 +59,10 @@ export async function settleFailure(
   return error;
 }
 
-/** Returns a hint on how to resume a run and how to delete its files, or null if the run has nothing to resume. */
+/**
+ * Returns a hint on how to resume a run and how to delete its files, or null if the run has nothing
+ * to resume.
+ */
 export function hintToResume(
   { route }: Context,
   { log, workspace }: Run,
@@ -79,13 +90,17 @@ export function hintToResume(
 async function discard(context: Context, log: RunLog, abort: Failure['abort']): Promise<void> {
   if (log.state === 'running') await log.recordDiscarded();
   await abort();
-  // A commit may take effect although it reports an error. The next client needs the log and the receipt to find out.
+  // A commit may take effect although it reports an error. The next client needs the log and the
+  // receipt to find out.
   if (log.plannedCommit !== undefined) return await Workspace.delete(context, log.start);
   await endRun(context, log);
   await log.delete();
 }
 
-/** Deletes the workspace if its new owner has already ended the run, since this client may have created it again. */
+/**
+ * Deletes the workspace if its new owner has already ended the run, since this client may have
+ * created it again.
+ */
 async function deleteIfEnded(context: Context, { directory, start }: RunLog): Promise<void> {
   const current = await RunLog.read(context.fileSystems, directory);
   if (current?.start.runId !== start.runId) await Workspace.delete(context, start);

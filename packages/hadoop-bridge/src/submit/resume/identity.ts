@@ -1,7 +1,9 @@
-// Decides whether two submissions are the same run. They are if they have the same command and the same input.
+// Decides whether two submissions are the same run. They are if they have the same command and the
+// same input.
 //
-// The two are kept apart because the command must be recognized before any input is listed: after a commit, an
-// `--update` finds other files in its table, and a run into a new directory finds that its output exists.
+// The two are kept apart because the command must be recognized before any input is listed: after a
+// commit, an `--update` finds other files in its table, and a run into a new directory finds that
+// its output exists.
 //
 // Only digests are stored, since a parameter or a variable may be a secret.
 import { sha256Of } from '@lisping/bundle';
@@ -31,9 +33,14 @@ export type Command = Pick<SubmitOptions, 'settings' | 'inputs' | 'mode' | 'comp
 
 /** Digests of what a run reads. */
 export interface InputIdentity {
-  /** The side files, and the input files outside the output, by a label such as `the input "sales"`. */
+  /**
+   * The side files, and the input files outside the output, by a label such as `the input "sales"`.
+   */
   readonly sources: Readonly<Record<string, string>>;
-  /** The input files within the output, and the schema of the output table. The run's own commit changes these. */
+  /**
+   * The input files within the output, and the schema of the output table. The run's own commit
+   * changes these.
+   */
   readonly output: string;
 }
 
@@ -41,7 +48,10 @@ export function digestOf(value: unknown): string {
   return sha256Of(JSON.stringify([value])).slice(0, DIGEST_LENGTH);
 }
 
-/** Returns a digest that the commands share which make one load, even if its program is edited or its files are moved. */
+/**
+ * Returns a digest that the commands share which make one load, even if its program is edited or
+ * its files are moved.
+ */
 export function identifyLoad({ settings, mode }: Command, output: string): string {
   return digestOf([output, identifyMode(mode), listUserParameters(settings)]).slice(
     0,
@@ -49,7 +59,10 @@ export function identifyLoad({ settings, mode }: Command, output: string): strin
   );
 }
 
-/** Returns a digest of the program, the paths, and the flags that determine the output. It starts with that of the load. */
+/**
+ * Returns a digest of the program, the paths, and the flags that determine the output. It starts
+ * with that of the load.
+ */
 export function identifyCommand(command: Command, output: string): string {
   const { bundle, settings, inputs, compress, delta = false } = command;
   const flags = identityOfSettings({ ...settings, parameters: {} });
@@ -58,7 +71,10 @@ export function identifyCommand(command: Command, output: string): string {
   return identifyLoad(command, output) + rest.slice(0, DIGEST_LENGTH / 2);
 }
 
-/** A run may be resumed with `--overwrite` or `--overwrite-partitions all` added, to get past an existing output. */
+/**
+ * A run may be resumed with `--overwrite` or `--overwrite-partitions all` added, to get past an
+ * existing output.
+ */
 function identifyMode(mode: WriteMode): WriteMode | null {
   switch (mode.kind) {
     case 'create':
@@ -91,7 +107,8 @@ export async function identifyInputs(
     inOutput.push(digestFiles(ofInput.filter(isInOutput)));
   }
   for (const [name, file] of Object.entries(inputs.sideFiles)) {
-    // A local file counts by its content, since a retry may run in another container, with a copy of the file.
+    // A local file counts by its content, since a retry may run in another container, with a copy
+    // of the file.
     const digest = isUrl(file.location)
       ? digestFiles([file])
       : sha256Of(await readAll(files, file));
@@ -114,8 +131,9 @@ function createOutputTest(
 }
 
 /**
- * For a table's file, `base` has the columns, the partition values and the deleted rows. The table's version does not
- * count, so a commit to a partition that the run skips leaves the digest as it is.
+ * For a table's file, `base` has the columns, the partition values and the deleted rows. The
+ * table's version does not count, so a commit to a partition that the run skips leaves the digest
+ * as it is.
  */
 function digestFiles(files: readonly FileRef[]): string {
   return digestOf(

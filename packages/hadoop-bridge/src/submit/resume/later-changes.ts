@@ -1,16 +1,20 @@
-// Finds out what has become of the commit of a dead client. A restore or emptying the output undoes it. A later load or
-// a compaction does not, even if it replaces all the commit's files.
+// Finds out what has become of the commit of a dead client. A restore or emptying the output undoes
+// it. A later load or a compaction does not, even if it replaces all the commit's files.
 import { hasReceipt, holdsData, listFiles, requestAll, type TableCommit } from '@lisping/io';
 import { settingsOfOutput, type Context } from '../context.ts';
 import type { PlannedCommit, RunLog } from './run-log.ts';
 
 /**
- * What a run has committed, by the name of the member, or by '' for its only output. The members of `outputs()` count
- * apart if they are lake tables, which commit one after the other. The value is null for a directory or a Hive table.
+ * What a run has committed, by the name of the member, or by '' for its only output. The members of
+ * `outputs()` count apart if they are lake tables, which commit one after the other. The value is
+ * null for a directory or a Hive table.
  */
 export type Commits = ReadonlyMap<string, TableCommit | null>;
 
-/** Returns the keys of the `commits` that have been undone, and whether it is certain that the others have not. */
+/**
+ * Returns the keys of the `commits` that have been undone, and whether it is certain that the
+ * others have not.
+ */
 export async function findUndone(
   context: Context,
   log: RunLog,
@@ -58,11 +62,15 @@ async function isDirectoryUndone(
   );
   if (await isStillInOutput(context, planned)) return false;
   if (planned.parts.length > 0 && !(await listFiles(files, location)).some(holdsData)) return true;
-  // Later loads keep the receipt. Without it, another tool has rewritten the directory, from its rows or from older ones.
+  // Later loads keep the receipt. Without it, another tool has rewritten the directory, from its
+  // rows or from older ones.
   return keepsReceipt || log.isDiscarded ? false : 'unknown';
 }
 
-/** Returns true if a commit has added files, and it is certain that no later load has replaced any of them. */
+/**
+ * Returns true if a commit has added files, and it is certain that no later load has replaced any
+ * of them.
+ */
 export async function isStillInOutput(
   context: Context,
   { record, parts }: PlannedCommit,

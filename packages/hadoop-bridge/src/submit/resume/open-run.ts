@@ -1,5 +1,6 @@
-// Decides whether a submission resumes the run that an earlier client of the same command has left, or starts a new
-// run (ADR 70). It never refuses, so that a scheduler can always repeat the command.
+// Decides whether a submission resumes the run that an earlier client of the same command has left,
+// or starts a new run (ADR 70). It never refuses, so that a scheduler can always repeat the
+// command.
 import { randomUUID } from 'node:crypto';
 import { plural, type Warning } from '@lisping/core';
 import { restartWith, type OutputPlan, type ResolvedInputs } from '@lisping/driver';
@@ -31,8 +32,8 @@ export interface PlannedRun {
 /**
  * Returns the log that an earlier client of the same command has left, or null. It changes nothing.
  *
- * Restarts the run if `--resume` continues a program that has read the clock or drawn a random number.
- * The job file must then be evaluated with the earlier time and seed.
+ * Restarts the run if `--resume` continues a program that has read the clock or drawn a random
+ * number. The job file must then be evaluated with the earlier time and seed.
  */
 export async function readEarlierLog(context: Context): Promise<RunLog | null> {
   const { resume, settings } = context.options;
@@ -95,7 +96,8 @@ async function createRun(context: Context, start: RunStart): Promise<Run> {
 
 async function replaceRun(context: Context, log: RunLog, start: RunStart): Promise<Run> {
   await endRun(context, log);
-  // A new run must not use the earlier run's time, with which `--resume` has evaluated the job file.
+  // A new run must not use the earlier run's time, with which `--resume` has evaluated the job
+  // file.
   if (start.loading !== undefined && start.loading.seed === log.start.loading?.seed)
     restartWith({ loading: newEvaluationConditions() });
   await log.recordStarted({ ...start, earlierRunIds: listUndecidedRuns(context, log, start) });
@@ -103,8 +105,9 @@ async function replaceRun(context: Context, log: RunLog, start: RunStart): Promi
 }
 
 /**
- * Returns the logged runs that have begun to commit the same change as `start` to a lake table. Nothing can stop a
- * request that their clients have already sent, so the new run must look for their commits before it makes its own.
+ * Returns the logged runs that have begun to commit the same change as `start` to a lake table.
+ * Nothing can stop a request that their clients have already sent, so the new run must look for
+ * their commits before it makes its own.
  */
 function listUndecidedRuns(context: Context, log: RunLog, start: RunStart): readonly string[] {
   const { runId, earlierRunIds, inputs } = log.start;

@@ -114,7 +114,8 @@ const PLANNED = {
   parameters: { a: '1', b: '2' },
   sideFiles: {},
 };
-const planWith = (changes: object = {}) => ({ ...PLANNED, ...changes }) as unknown as PassPlan; // the log reads no other member
+// The log reads no other member.
+const planWith = (changes: object = {}) => ({ ...PLANNED, ...changes }) as unknown as PassPlan;
 const SUBMITTED = { application: 'application_1_1', target: '/work/é' };
 const FINISHED = { ...SUBMITTED, counters: { n: 1 }, parts: [FILE] };
 

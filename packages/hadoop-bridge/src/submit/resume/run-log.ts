@@ -1,12 +1,15 @@
-// The log of one command of `lisping submit`, from which a repetition of the command continues its run (ADR 70).
+// The log of one command of `lisping submit`, from which a repetition of the command continues its
+// run (ADR 70).
 //
-// The log is a directory in HDFS with a file for each entry, which is created exclusively and atomically. The client that
-// has appended the last entry owns the run. So a client takes over by appending an entry. This fences the previous
-// client, whose next append fails. For example, if the client A dies during the second of two passes:
+// The log is a directory in HDFS with a file for each entry, which is created exclusively and
+// atomically. The client that has appended the last entry owns the run. So a client takes over by
+// appending an entry. This fences the previous client, whose next append fails. For example, if the
+// client A dies during the second of two passes:
 //
 //   A: started, submitted, finished, submitted     B: taken over, finished, committing, committed
 //
-// If the run cannot be continued, its new owner starts another one in the same log, with a further `started`.
+// If the run cannot be continued, its new owner starts another one in the same log, with a further
+// `started`.
 import { randomBytes } from 'node:crypto';
 import { assert, compareStrings, isLispingError, LispingError } from '@lisping/core';
 import type { CommitResult, PassPlan } from '@lisping/driver';
@@ -32,18 +35,24 @@ export interface RunStart {
   /** See `CommitTracker`. */
   readonly earlierRunIds: readonly string[];
   readonly inputs: InputIdentity;
-  /** The locations of the output's directories. There are several if each member of `outputs()` is a table. */
+  /**
+   * The locations of the output's directories. There are several if each member of `outputs()` is a
+   * table.
+   */
   readonly roots: readonly string[];
   /** Whether an input of the run is the table that it loads. */
   readonly readsOutput: boolean;
   /** The HDFS location next to which, or else in which, the run has its workspace. */
   readonly near: string;
   /**
-   * The task memory of the first client's engine. A resumed run reuses it, so that the driver chooses the same
-   * joins.
+   * The task memory of the first client's engine. A resumed run reuses it, so that the driver
+   * chooses the same joins.
    */
   readonly taskMemoryBytes: number;
-  /** The time and the random seed with which the first client evaluated the program, if the program has used either. */
+  /**
+   * The time and the random seed with which the first client evaluated the program, if the program
+   * has used either.
+   */
   readonly loading?: EvaluationConditions | undefined;
 }
 
@@ -57,8 +66,8 @@ export interface FinishedStep extends PassOutcome {
   /** The intermediate parts of the pass. Empty if the pass has written to the output. */
   readonly parts: readonly FileRef[];
   /**
-   * True if the pass tried to divide a CSV file at arbitrary offsets, and failed. Its target is deleted, and the driver
-   * repeats it after a scan of the file.
+   * True if the pass tried to divide a CSV file at arbitrary offsets, and failed. Its target is
+   * deleted, and the driver repeats it after a scan of the file.
    */
   readonly isDiscarded?: true;
 }
@@ -73,7 +82,10 @@ export interface PlannedPart {
   readonly version?: string | undefined;
 }
 
-/** What a client logs before it commits, so that another client can find the outcome, and report the run. */
+/**
+ * What a client logs before it commits, so that another client can find the outcome, and report the
+ * run.
+ */
 export interface PlannedCommit {
   readonly record: CommitRecord;
   readonly summary: SubmitSummary;
@@ -85,7 +97,8 @@ export type CommitOutcome = Omit<CommitResult<never>, 'parts'>;
 
 /**
  * - `running`: the run can be resumed.
- * - `committing`: the commit has begun to move the staged files, and may or may not have taken effect.
+ * - `committing`: the commit has begun to move the staged files, and may or may not have taken
+ *   effect.
  * - `committed`: only the report and the cleanup remain.
  * - `discarded`: the run's files are being deleted.
  */
@@ -112,8 +125,8 @@ export class RunLog {
   readonly #files: FileSystem;
   readonly #entries: [Entry, ...Entry[]];
   /**
-   * The latest append. Each append is chained to the previous one, so they run in order, and stop after a
-   * failure.
+   * The latest append. Each append is chained to the previous one, so they run in order, and stop
+   * after a failure.
    */
   #appended: Promise<void> = Promise.resolve();
 
@@ -125,7 +138,10 @@ export class RunLog {
     return log;
   }
 
-  /** Reads the log of an earlier client, or returns null if `directory` has none. Call `takeOver` before any change. */
+  /**
+   * Reads the log of an earlier client, or returns null if `directory` has none. Call `takeOver`
+   * before any change.
+   */
   static async read(files: FileSystem, directory: string): Promise<RunLog | null> {
     const first = await readEntry(files, childOf(directory, FIRST_ENTRY));
     if (first?.kind !== 'started') return null;
@@ -153,7 +169,9 @@ export class RunLog {
     return states.find((kind) => this.#ofKind(kind).length > 0) ?? 'running';
   }
 
-  /** True once a client has begun to delete the run's files, including the receipt of its commit. */
+  /**
+   * True once a client has begun to delete the run's files, including the receipt of its commit.
+   */
   get isDiscarded(): boolean {
     return this.#ofKind('discarded').length > 0;
   }
@@ -169,7 +187,10 @@ export class RunLog {
     return this.#ofKind('finished').length;
   }
 
-  /** The latest submitted application, unless it has finished or failed. The application may be running. */
+  /**
+   * The latest submitted application, unless it has finished or failed. The application may be
+   * running.
+   */
   get pending(): EntryOf<'submitted'> | undefined {
     const last = this.#current().findLast(({ kind }) =>
       ['submitted', 'finished', 'failed'].includes(kind),
@@ -198,7 +219,8 @@ export class RunLog {
   }
 
   /**
-   * Returns the pending application, if any. `plan` must be the plan of the first step that has not finished.
+   * Returns the pending application, if any. `plan` must be the plan of the first step that has not
+   * finished.
    *
    * @throws `LISPING_E_INPUT_CHANGED` if the application was submitted with another plan.
    */
@@ -209,7 +231,8 @@ export class RunLog {
   /**
    * Makes this client the owner of the run, and fences the previous client.
    *
-   * @throws `LISPING_E_OUTPUT_TAKEN` if another client has moved the run to another state since the log was read.
+   * @throws `LISPING_E_OUTPUT_TAKEN` if another client has moved the run to another state since the
+   * log was read.
    */
   async takeOver(): Promise<void> {
     if (this.#entries.at(-1)?.client === this.client) return await this.assertOwned();
@@ -228,7 +251,10 @@ export class RunLog {
     return this.#append({ kind: 'submitted', plan: digestOfPlan(plan), ...step });
   }
 
-  /** Records that the pending application has ended without a usable result, and that its files will be deleted. */
+  /**
+   * Records that the pending application has ended without a usable result, and that its files will
+   * be deleted.
+   */
   recordFailed(): Promise<void> {
     return this.#append({ kind: 'failed' });
   }
@@ -261,12 +287,18 @@ export class RunLog {
     await this.#files.delete(this.directory);
   }
 
-  /** @throws `LISPING_E_OUTPUT_TAKEN` if another client has taken over the run, or has deleted the log. */
+  /**
+   * @throws `LISPING_E_OUTPUT_TAKEN` if another client has taken over the run, or has deleted the
+   * log.
+   */
   async assertOwned(): Promise<void> {
     if (!(await this.#isOwned())) throw displacedError();
   }
 
-  /** Returns true if this client is known to have lost the run, and false also if the log cannot be read. */
+  /**
+   * Returns true if this client is known to have lost the run, and false also if the log cannot be
+   * read.
+   */
   async isDisplaced(): Promise<boolean> {
     try {
       return !(await this.#isOwned());
@@ -285,12 +317,15 @@ export class RunLog {
     }
   }
 
-  /** @throws `LISPING_E_OUTPUT_TAKEN` if another client has taken over the run, or has deleted the log. */
+  /**
+   * @throws `LISPING_E_OUTPUT_TAKEN` if another client has taken over the run, or has deleted the
+   * log.
+   */
   #append(event: Event): Promise<void> {
     const entry = { ...event, client: this.client };
     this.#appended = this.#appended.then(async () => {
-      // A write also succeeds if the log has just been deleted, so only the second check is conclusive. The first one
-      // avoids creating the directory again.
+      // A write also succeeds if the log has just been deleted, so only the second check is
+      // conclusive. The first one avoids creating the directory again.
       const isAppended =
         (await this.#exists()) &&
         (await this.#write(this.#entries.length, entry)) &&
@@ -311,7 +346,8 @@ export class RunLog {
     const location = childOf(this.directory, this.#nameOf(index));
     if (await this.#files.createExclusive(location, Buffer.from(JSON.stringify(entry))))
       return true;
-    // After a lost response, `createExclusive` may wrongly return false, so check who wrote the entry.
+    // After a lost response, `createExclusive` may wrongly return false, so check who wrote the
+    // entry.
     return (await this.#read(index))?.client === this.client;
   }
 
@@ -330,7 +366,10 @@ export class RunLog {
     return readEntry(this.#files, childOf(this.directory, this.#nameOf(index)));
   }
 
-  /** Later entries are named after the first client, so that a delayed write to a deleted log is not part of a new one. */
+  /**
+   * Later entries are named after the first client, so that a delayed write to a deleted log is not
+   * part of a new one.
+   */
   #nameOf(index: number): string {
     return index === 0 ? FIRST_ENTRY : `${this.#entries[0].client}-${index}`;
   }
@@ -361,7 +400,10 @@ async function readEntry(files: FileSystem, location: string): Promise<Entry | n
   return (await readRecord(files, location)) as Entry | null; // written by RunLog
 }
 
-/** Side files count only by name. The run's identity has the user's, and the others are the output of logged passes. */
+/**
+ * Side files count only by name. The run's identity has the user's, and the others are the output
+ * of logged passes.
+ */
 function digestOfPlan({ index, files, splits, reduces, parameters, sideFiles }: PassPlan): string {
   const sorted = Object.keys(parameters).sort(compareStrings);
   const values = sorted.map((name) => [name, parameters[name]]);
@@ -376,8 +418,8 @@ function digestOfPlan({ index, files, splits, reduces, parameters, sideFiles }: 
 }
 
 /**
- * Returns `step`, and throws if it was logged with a different plan. The run's identity does not detect a program that
- * builds different passes each time it is evaluated.
+ * Returns `step`, and throws if it was logged with a different plan. The run's identity does not
+ * detect a program that builds different passes each time it is evaluated.
  */
 function assertSamePlan<Step extends { readonly plan: string }>(
   step: Step | undefined,

@@ -1,11 +1,12 @@
-// The workspace of a run: a private directory in HDFS, next to the output, with all files that its passes write.
+// The workspace of a run: a private directory in HDFS, next to the output, with all files that its
+// passes write.
 //
 //   CLIENT/work/     the intermediate output of the passes that one client has started
 //   CLIENT/output/   the output that one client has staged
 //   intact/          shows that the workspace was never deleted, since a running application would create it again
 //
-// Each client has its own directories. So a client that has lost the run, or an application that it has started, cannot
-// change the files that the owner commits.
+// Each client has its own directories. So a client that has lost the run, or an application that it
+// has started, cannot change the files that the owner commits.
 import { posix } from 'node:path';
 import { LispingError } from '@lisping/core';
 import { childOf, isHidden, splitOrigin, workspaceTag } from '@lisping/io';
@@ -57,8 +58,9 @@ export class Workspace {
   }
 
   /**
-   * Moves a directory of the output, which a finished pass of an earlier client has written, into `output`. Each client
-   * that reuses the pass does so, and the latest one that has the directory thus has the pass's files.
+   * Moves a directory of the output, which a finished pass of an earlier client has written, into
+   * `output`. Each client that reuses the pass does so, and the latest one that has the directory
+   * thus has the pass's files.
    *
    * @throws `LISPING_E_OUTPUT_DELETED` if no client has the directory.
    */
@@ -70,7 +72,8 @@ export class Workspace {
       if ((await files.status(source)) === null) continue;
       await createDirectory(parentOf(target));
       await files.move(source, target);
-      // The earlier client may have begun to prepare its commit, by adding files such as `_SUCCESS`.
+      // The earlier client may have begun to prepare its commit, by adding files such as
+      // `_SUCCESS`.
       for (const { name } of (await files.list(target)) ?? [])
         if (isHidden(name)) await files.delete(childOf(target, name));
       return;

@@ -1,8 +1,8 @@
-// The WebHDFS request layer. It builds the URL of an operation, sends it to the active NameNode, and turns every error
-// response into an HdfsFailure.
+// The WebHDFS request layer. It builds the URL of an operation, sends it to the active NameNode,
+// and turns every error response into an HdfsFailure.
 //
-// A read or a write of data takes two steps. In step one, the NameNode answers with a redirect to a DataNode. In step
-// two, the client transfers the bytes with that DataNode.
+// A read or a write of data takes two steps. In step one, the NameNode answers with a redirect to a
+// DataNode. In step two, the client transfers the bytes with that DataNode.
 import { parseJson } from '@lisping/core';
 import { cookieHeader, sendAuthenticated } from '../../security/authenticate.ts';
 import { asksForPassword, passwordError } from '../../security/password.ts';
@@ -42,7 +42,10 @@ export interface Client {
   request<T>(operation: Operation, read: (reply: TextResponse) => T): Promise<T>;
   /** Step one of a data operation: asks the NameNode which DataNode to use. */
   locate(operation: Operation): Promise<DataLocation>;
-  /** Returns the headers that authenticate step two. HttpFS redirects to itself, and then needs its cookie. */
+  /**
+   * Returns the headers that authenticate step two. HttpFS redirects to itself, and then needs its
+   * cookie.
+   */
   credentialsFor(server: Server): Readonly<Record<string, string>>;
 }
 
@@ -93,8 +96,8 @@ export function createClient(options: HdfsOptions): Client {
     failedDataNodes: new FailedDataNodes(),
     retry,
     onWait,
-    // A cluster that the user has not named is untrusted, and its redirects get no cookie. It could otherwise redirect
-    // to the user's own cluster, with an operation of its choice.
+    // A cluster that the user has not named is untrusted, and its redirects get no cookie. It could
+    // otherwise redirect to the user's own cluster, with an operation of its choice.
     credentialsFor: (server) => (isUntrusted ? {} : cookieHeader(urlOf(server, '/'))),
     request: async (operation, read) =>
       await nameNodes.request({
@@ -130,8 +133,8 @@ function untrustedError(server: Server, { op, path }: Operation): HdfsFailure {
 type AuthParameters = Readonly<Record<string, string | undefined>>;
 
 /**
- * Returns the query parameters that authenticate a request. A delegation token identifies the user. HDFS rejects a
- * request that also has `user.name`.
+ * Returns the query parameters that authenticate a request. A delegation token identifies the user.
+ * HDFS rejects a request that also has `user.name`.
  */
 function authParameters({ user, token, doAs }: HdfsOptions): AuthParameters {
   return token === undefined

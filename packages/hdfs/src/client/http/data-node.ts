@@ -1,5 +1,6 @@
-// The second step of a WebHDFS read or write: the request to the DataNode to which the NameNode has redirected. If it
-// fails, the client asks the NameNode for a different DataNode, or retries the same one if there is no other.
+// The second step of a WebHDFS read or write: the request to the DataNode to which the NameNode has
+// redirected. If it fails, the client asks the NameNode for a different DataNode, or retries the
+// same one if there is no other.
 import { lookup } from 'node:dns/promises';
 import type { Client, Operation } from './client.ts';
 import type { HttpResponse } from './exchange.ts';
@@ -24,7 +25,8 @@ export async function withDataNode<T>(
     const location = await locateExcluding(client, operation, excluded);
     try {
       const result = await use(location, operation);
-      // Another DataNode has succeeded, so the fault lay with the excluded ones, and not with the request.
+      // Another DataNode has succeeded, so the fault lay with the excluded ones, and not with the
+      // request.
       client.failedDataNodes.add(excluded);
       return result;
     } catch (error) {
@@ -41,7 +43,10 @@ export async function withDataNode<T>(
   }
 }
 
-/** Resolves a DataNode's host name. Redirects contain host names, but `excludedatanodes` accepts only IP addresses. */
+/**
+ * Resolves a DataNode's host name. Redirects contain host names, but `excludedatanodes` accepts
+ * only IP addresses.
+ */
 async function addressOf(host: string): Promise<string> {
   return await lookup(host, 4).then(
     ({ address }) => address,

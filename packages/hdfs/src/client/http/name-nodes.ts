@@ -15,8 +15,8 @@ export interface NameNodes {
 interface NameNodeRequest<T> {
   readonly send: (nameNode: Server) => Promise<T>;
   /**
-   * Whether the request is safe to repeat. If not, a failure after which it may have taken effect is thrown, and not
-   * retried.
+   * Whether the request is safe to repeat. If not, a failure after which it may have taken effect
+   * is thrown, and not retried.
    */
   readonly idempotent: boolean;
 }

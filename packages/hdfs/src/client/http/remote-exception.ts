@@ -62,8 +62,8 @@ export function remoteFailure(json: unknown, request: string, status: number): H
 }
 
 /**
- * Classifies an exception that `CLASSIFICATIONS` does not list. Running out of space has no exception class of its own.
- * Other 5xx errors are retried.
+ * Classifies an exception that `CLASSIFICATIONS` does not list. Running out of space has no
+ * exception class of its own. Other 5xx errors are retried.
  */
 function classifyUnlisted(exception: string, message: string, status: number): Classification {
   const isSpace =

@@ -1,8 +1,8 @@
-// Retry with exponential backoff. Transient errors are limited by a number of attempts, and waiting for an unavailable
-// NameNode by a total time.
+// Retry with exponential backoff. Transient errors are limited by a number of attempts, and waiting
+// for an unavailable NameNode by a total time.
 //
-// For example, with two NameNodes that refuse connections, the default waits are 0, 100, 0, 200, 0, 400 ms and so on:
-// the other server is tried at once, and the backoff doubles after each round.
+// For example, with two NameNodes that refuse connections, the default waits are 0, 100, 0, 200, 0,
+// 400 ms and so on: the other server is tried at once, and the backoff doubles after each round.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { HdfsFailure } from '../failure.ts';
 import type { RetryConfig } from '../options.ts';
@@ -18,7 +18,8 @@ export interface RetryPolicy {
 export function createRetryPolicy(retry: RetryConfig, serverCount = 1): RetryPolicy {
   let startedAt = performance.now();
   let failures = 0;
-  let lastAliveAt = -serverCount; // the failure count when a server last reported standby or "try later"
+  // The failure count when a server last reported standby or "try later".
+  let lastAliveAt = -serverCount;
   return {
     nextBackoff: ({ retryAction }) => {
       failures++;

@@ -77,8 +77,8 @@ export function parseLocation(location: string): { server: Server; target: strin
 }
 
 /**
- * Replaces an address that the cluster advertises by one that this machine can reach. `hosts` is the user's host map
- * (LISPING_HDFS_HOSTS), whose keys are `host:port` or `host`.
+ * Replaces an address that the cluster advertises by one that this machine can reach. `hosts` is
+ * the user's host map (LISPING_HDFS_HOSTS), whose keys are `host:port` or `host`.
  */
 export function applyHostMap(server: Server, hosts: Readonly<Record<string, string>>): Server {
   const to = hosts[authorityOf(server)] ?? hosts[server.host];

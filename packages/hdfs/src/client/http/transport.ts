@@ -77,8 +77,8 @@ export function openTransport(retry: RetryConfig, tls: TlsOptions): Transport {
 }
 
 /**
- * Returns the TLS options for a server whose advertised name, `ownName`, the user has mapped to `host`. Its certificate
- * may have either name.
+ * Returns the TLS options for a server whose advertised name, `ownName`, the user has mapped to
+ * `host`. Its certificate may have either name.
  */
 function acceptEitherName(ownName: string, host: string): ConnectionOptions {
   return {

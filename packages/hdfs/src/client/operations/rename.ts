@@ -1,5 +1,5 @@
-// Renames a path in HDFS. RENAME is not idempotent: after a lost response, a retry would fail although the first
-// attempt succeeded. So the client checks both paths before it retries.
+// Renames a path in HDFS. RENAME is not idempotent: after a lost response, a retry would fail
+// although the first attempt succeeded. So the client checks both paths before it retries.
 import type { Client, Operation } from '../http/client.ts';
 import { HdfsFailure, permanentFailure } from '../failure.ts';
 import type { FileStatus } from '../hdfs.ts';

@@ -41,8 +41,9 @@ export async function createFile(
 }
 
 /**
- * Returns true if nothing is at `path`, and false if a file is there that may be overwritten. Otherwise it throws,
- * before any data is sent. The final rename settles a race with another writer.
+ * Returns true if nothing is at `path`, and false if a file is there that may be overwritten.
+ * Otherwise it throws, before any data is sent. The final rename settles a race with another
+ * writer.
  */
 async function isNameFree(client: Client, path: string, overwrite: boolean): Promise<boolean> {
   const existing = await statusOrNull(client, path);

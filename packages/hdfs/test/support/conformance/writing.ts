@@ -23,7 +23,10 @@ function recoversFrom(what: string, side: Side, fault: Fault, op = 'CREATE'): Co
   };
 }
 
-/** Creates a directory and a file with the umask 077, and returns their modes. With an ACL, the group's digit is its mask. */
+/**
+ * Creates a directory and a file with the umask 077, and returns their modes. With an ACL, the
+ * group's digit is its mask.
+ */
 async function createPrivately({ open, dir }: Fixture): Promise<string[]> {
   const hdfs = await open({ umask: '077' });
   await hdfs.mkdirs(`${dir}/d`);
@@ -78,7 +81,8 @@ export const WRITE_CASES: readonly ConformanceCase[] = [
         proxy.plan({ side: 'dataNode', op: 'CREATE', fault: half('upload-cut') });
       }
       await expect(hdfs.create(`${dir}/f`, BYTES)).rejects.toMatchObject({
-        code: expect.stringMatching(/^LISPING_E_(NETWORK|HDFS_INTERRUPTED)$/) as unknown, // a matcher has no type
+        // A matcher has no type.
+        code: expect.stringMatching(/^LISPING_E_(NETWORK|HDFS_INTERRUPTED)$/) as unknown,
       });
       proxy.clear();
       expect(await oracle.names(dir)).toEqual([]);

@@ -39,12 +39,17 @@ export function unescapeName(name: string): string {
   return name.replaceAll(ESCAPE, (_, char: string | undefined) => char ?? ',');
 }
 
-/** Returns whether a glob has no wildcards or alternatives, and so matches only the result of `unescapeName`. */
+/**
+ * Returns whether a glob has no wildcards or alternatives, and so matches only the result of
+ * `unescapeName`.
+ */
 export function isLiteral(glob: string): boolean {
   return !/[*?[{]/.test(glob.replaceAll(ESCAPE, ''));
 }
 
-/** Returns a glob that matches only this name or path. Braces keep a comma from splitting a list. */
+/**
+ * Returns a glob that matches only this name or path. Braces keep a comma from splitting a list.
+ */
 export function escapeName(name: string): string {
   return name.replaceAll(/[*?[\]{}\\]/g, '\\$&').replaceAll(',', '{\\,}');
 }

@@ -6,7 +6,8 @@ const PRINTABLE_ASCII = /^[ -~]*$/;
 
 /** Orders names as an HDFS listing does: by signed UTF-8 bytes, so `é` comes before `a`. */
 export function compareNames(a: string, b: string): number {
-  // Most names are ASCII, whose code units are its bytes. Encoding them would slow down a large listing.
+  // Most names are ASCII, whose code units are its bytes. Encoding them would slow down a large
+  // listing.
   if (PRINTABLE_ASCII.test(a) && PRINTABLE_ASCII.test(b)) return compareStrings(a, b);
   const [left, right] = [a, b].map((name) => encodeUtf8(name).map((byte) => byte ^ SIGN));
   return Buffer.compare(left!, right!);

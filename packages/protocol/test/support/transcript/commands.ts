@@ -231,7 +231,9 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
     else world.disks.full.delete(node);
   },
 
-  /** `journal fail list|read` fails the next such operation. `journal truncate N` keeps N entries. */
+  /**
+   * `journal fail list|read` fails the next such operation. `journal truncate N` keeps N entries.
+   */
   journal({ journal }, args) {
     if (wordOf(args, 0) === 'fail') return void journal.failing.add(`journal-${wordOf(args, 1)}`);
     assert(wordOf(args, 0) === 'truncate', 'usage: journal fail|truncate');

@@ -1,6 +1,6 @@
 /**
- * Draws the parts that the timeline and the scoreboard share: the time axis, the horizontal lane of each node, the
- * injected faults and the vertical markers.
+ * Draws the parts that the timeline and the scoreboard share: the time axis, the horizontal lane of
+ * each node, the injected faults and the vertical markers.
  */
 import type { ReportedFault } from '../../format/report.ts';
 import { AXIS, GUTTER, ticks, xOf, type Lane, type Layout, type Span } from '../lanes.ts';
@@ -200,7 +200,9 @@ function symbolOf({ kind, link }: ReportedFault): string {
   return link === null ? '◆ ' : '⇄ ';
 }
 
-/** Draws the node names and the time axis. Call it last, to cover content that scrolled under them. */
+/**
+ * Draws the node names and the time axis. Call it last, to cover content that scrolled under them.
+ */
 export function drawAxes(scene: Scene): void {
   const { context, span, palette, height, top, run, spans, node } = scene;
   const now = run.at[scene.record] ?? 0;

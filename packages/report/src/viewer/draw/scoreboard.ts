@@ -1,7 +1,8 @@
 /**
- * Draws the scoreboard over time. The scoreboard is the primary's record of the state of each replica (worker), such as
- * `idle` or `lost`. A band shows that state for each primary, and a thin line below it shows whether the process was
- * actually up. For example, a replica behind a network partition may be `lost` while its line continues.
+ * Draws the scoreboard over time. The scoreboard is the primary's record of the state of each
+ * replica (worker), such as `idle` or `lost`. A band shows that state for each primary, and a thin
+ * line below it shows whether the process was actually up. For example, a replica behind a network
+ * partition may be `lost` while its line continues.
  */
 import { extent, shownLanes, SMALL, type Scene } from './frame.ts';
 import { GUTTER, type Lane } from '../lanes.ts';

@@ -1,9 +1,11 @@
 /**
- * Draws task attempts as bars in the slots of their replicas (workers), and messages as arrows between the lanes of
- * nodes. A record is one trace event, and an arrow is identified by the record that sends its message.
+ * Draws task attempts as bars in the slots of their replicas (workers), and messages as arrows
+ * between the lanes of nodes. A record is one trace event, and an arrow is identified by the record
+ * that sends its message.
  *
- * The detail depends on how much is in view. For example, of 10,000 delivered messages only every fourth is drawn,
- * faintly and without an arrowhead. Lost messages are not sampled, since they often explain a failure.
+ * The detail depends on how much is in view. For example, of 10,000 delivered messages only every
+ * fourth is drawn, faintly and without an arrowhead. Lost messages are not sampled, since they
+ * often explain a failure.
  */
 import type { ReportedAttempt } from '../../format/report.ts';
 import { drawOutages, shownLanes, SMALL, type Scene } from './frame.ts';
@@ -170,8 +172,9 @@ function classOf(message: string): Class {
 }
 
 /**
- * Draws the messages that cross the visible time range. Such a message may have been sent before that range, so the
- * search starts 200 ms earlier. The few messages that take longer are listed in `run.longArrows`.
+ * Draws the messages that cross the visible time range. Such a message may have been sent before
+ * that range, so the search starts 200 ms earlier. The few messages that take longer are listed in
+ * `run.longArrows`.
  */
 function drawArrows(scene: Scene, withHeartbeats: boolean): void {
   const { context, run, span, palette } = scene;
@@ -253,7 +256,8 @@ function countArrows(
 type Line = readonly [x: number, y: number, toX: number, toY: number];
 
 /**
- * Returns the line between the records `from` and `to`, or null if it is outside the time range or a node has no lane.
+ * Returns the line between the records `from` and `to`, or null if it is outside the time range or
+ * a node has no lane.
  */
 function arrowLine({ run, layout, span, top }: Scene, from: number, to: number): Line | null {
   const start = layout.laneOf[run.node[from] ?? 0];

@@ -1,4 +1,6 @@
-/** Explains why a job has not finished, for the messages of the termination and deadlock checkers. */
+/**
+ * Explains why a job has not finished, for the messages of the termination and deadlock checkers.
+ */
 import { PRIMARY, SUCCESSOR } from '../../cluster/nodes.ts';
 import type { WorldView } from '../../cluster/observer.ts';
 import type { CheckContext } from '../checker.ts';

@@ -13,11 +13,15 @@ export class LeakChecker extends BaseChecker {
   readonly title: string = 'No attempt, map output or temporary file leaks';
   readonly failureTitle: string = 'A finished job leaked resources';
 
-  /** Looks for leaks if the run has converged: its jobs have finished, and cleanup has ended or run out of time. */
+  /**
+   * Looks for leaks if the run has converged: its jobs have finished, and cleanup has ended or run
+   * out of time.
+   */
   end(now: Microseconds, how: 'converged' | 'stuck' | 'stopped'): void {
     const { world } = this;
     if (how !== 'converged' || world === null) return;
-    // A primary whose clock jumps ahead cleans up too early, so a delayed request can recreate an empty directory.
+    // A primary whose clock jumps ahead cleans up too early, so a delayed request can recreate an
+    // empty directory.
     const mayLeaveEmptyDirectory = hasPrimaryClockJumpedAhead(this.context.faults);
     for (const { temporary } of world.store.outputs()) {
       for (const [job, files] of temporary) {

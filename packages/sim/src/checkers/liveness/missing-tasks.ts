@@ -1,6 +1,7 @@
 /**
- * Describes where the unfinished tasks of a stalled job run and what they wait for, for the messages of the termination
- * and deadlock checkers. An example is `reduce-0/1.0 on replica-2 waits for map 3 (not stored or running anywhere)`.
+ * Describes where the unfinished tasks of a stalled job run and what they wait for, for the
+ * messages of the termination and deadlock checkers. An example is `reduce-0/1.0 on replica-2 waits
+ * for map 3 (not stored or running anywhere)`.
  */
 import { attemptName, type AttemptId, type Microseconds, type NodeId } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';

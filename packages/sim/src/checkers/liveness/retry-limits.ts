@@ -1,7 +1,8 @@
 /**
  * L2: attempts are bounded. The primary does not assign a task that has committed its part or has
  * used up its retries, and it charges only real failures to the retry limit. Retries after faults
- * and speculative attempts are policy: L1 bounds their duration and `cost.long.test.ts` counts them.
+ * and speculative attempts are policy: L1 bounds their duration and `cost.long.test.ts` counts
+ * them.
  */
 import {
   attemptName,
@@ -90,8 +91,8 @@ export class RetryLimitsChecker extends BaseChecker implements JournalReader {
   }
 
   /**
-   * Whether the task has found the output store full more often than the limit allows in this epoch. One extra attempt
-   * is allowed, since the primary ignores the report of a revoked attempt.
+   * Whether the task has found the output store full more often than the limit allows in this
+   * epoch. One extra attempt is allowed, since the primary ignores the report of a revoked attempt.
    */
   private hasFoundFullTooOften({ kind, task, epoch }: AttemptId): boolean {
     const times = this.foundFull.filter(

@@ -1,6 +1,6 @@
 /**
- * P1: a straggler has a bounded cost. With one replica up to ten times slower, a job takes at most 1.5
- * times as long as the same seed without faults, plus the speculation delay.
+ * P1: a straggler has a bounded cost. With one replica up to ten times slower, a job takes at most
+ * 1.5 times as long as the same seed without faults, plus the speculation delay.
  */
 import type { JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
 import { BaseChecker } from '../base-checker.ts';
@@ -16,7 +16,9 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
   readonly name: string = 'one-slow-node-costs-little';
   readonly title: string = 'One slow replica delays the job by a bounded time';
   readonly failureTitle: string = 'One slow node delayed the job too much';
-  /** Whether one slow replica is the only fault, in a cluster and a job for which the bound holds. */
+  /**
+   * Whether one slow replica is the only fault, in a cluster and a job for which the bound holds.
+   */
   private readonly applies: boolean;
   /** False once something other than the slow replica may have delayed the job. */
   private isComparable = true;

@@ -6,7 +6,8 @@
  * - A replica reports a part only after the store has acknowledged the upload.
  * - A successful job commits no attempt whose report was rejected, since the replica discards it.
  *
- * An epoch is the term of one primary. It adopts the entries that it reads from the journal when it starts.
+ * An epoch is the term of one primary. It adopts the entries that it reads from the journal when it
+ * starts.
  */
 import {
   attemptName,
@@ -131,8 +132,8 @@ export class AcknowledgedChecker extends BaseChecker implements JournalReader {
   }
 
   /**
-   * Reports a commit of an attempt whose report was rejected, once the job succeeds. A failing job is exempt, since it
-   * may reject reports that are being journaled.
+   * Reports a commit of an attempt whose report was rejected, once the job succeeds. A failing job
+   * is exempt, since it may reject reports that are being journaled.
    */
   entry(now: Microseconds, entry: JournalEntry): void {
     if (entry.kind === 'map-committed' || entry.kind === 'part-committed') {
@@ -155,7 +156,10 @@ export class AcknowledgedChecker extends BaseChecker implements JournalReader {
     this.rejectedCommit = null;
   }
 
-  /** Checks that a new epoch has adopted the entry behind every acknowledgment of the earlier epochs. */
+  /**
+   * Checks that a new epoch has adopted the entry behind every acknowledgment of the earlier
+   * epochs.
+   */
   settled(now: Microseconds, adoption: Adoption): void {
     for (const { epoch, index, to, message } of this.acknowledgments) {
       if (epoch >= adoption.epoch) continue;

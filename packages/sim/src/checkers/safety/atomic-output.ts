@@ -150,7 +150,10 @@ export class AtomicOutputChecker extends BaseChecker implements JournalReader {
     this.violation.report(now, `the job ended as ${entry.status} before ${missing}`);
   }
 
-  /** Checks that a job that did not succeed has left no output directory, which a delayed request could recreate. */
+  /**
+   * Checks that a job that did not succeed has left no output directory, which a delayed request
+   * could recreate.
+   */
   end(now: Microseconds, how: 'converged' | 'stuck' | 'stopped'): void {
     const { faults, job, output } = this.context;
     const ended = this.journal.ended?.entry.status ?? 'succeeded';

@@ -95,8 +95,9 @@ export class ClientChecker extends BaseChecker implements JournalReader {
   }
 
   /**
-   * Updates the lower bounds on the progress that a primary may report. A primary starts a journal write only after it
-   * has applied the previous one, so by now it has applied every commit in the journal.
+   * Updates the lower bounds on the progress that a primary may report. A primary starts a journal
+   * write only after it has applied the previous one, so by now it has applied every commit in the
+   * journal.
    */
   asked(_now: Microseconds, _node: NodeId, effect: Effect): void {
     if (effect.kind !== 'journal-write' || effect.epoch !== this.journal.latestEpoch) return;
@@ -162,7 +163,10 @@ export class ClientChecker extends BaseChecker implements JournalReader {
     this.noteDisruption(now);
   }
 
-  /** Reports a job that succeeds or fails although a cancel has had enough time to reach the primary. */
+  /**
+   * Reports a job that succeeds or fails although a cancel has had enough time to reach the
+   * primary.
+   */
   entry(now: Microseconds, entry: JournalEntry): void {
     const { cancelledAt, isDecided } = this;
     if (entry.kind !== 'job-outcome' || entry.job !== this.context.job) return;

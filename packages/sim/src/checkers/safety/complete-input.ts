@@ -2,7 +2,8 @@
  * S6: no reduce starts before it holds a verified segment of every map. It neither starts nor keeps
  * running on a map output version that its replica knows to be superseded.
  *
- * A map's output starts at version 1. It gets the next version if the map runs again and produces different bytes.
+ * A map's output starts at version 1. It gets the next version if the map runs again and produces
+ * different bytes.
  */
 import {
   attemptName,

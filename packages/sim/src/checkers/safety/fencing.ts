@@ -6,8 +6,8 @@
  * - A duplicate or late assignment starts nothing, so each attempt runs once.
  * - No node sends messages for an epoch that it knows to be over.
  *
- * An epoch is the term of one primary, and an incarnation is one life of a process between restarts. An epoch notice is
- * a message that tells its receiver the sender's epoch.
+ * An epoch is the term of one primary, and an incarnation is one life of a process between
+ * restarts. An epoch notice is a message that tells its receiver the sender's epoch.
  */
 import {
   attemptName,

@@ -156,8 +156,9 @@ export class FinalStatusChecker extends BaseChecker implements JournalReader {
   }
 
   /**
-   * Checks that a cancel takes effect. An outcome that was decided before the cancel arrived stands, but it is in the
-   * write under way or in the next one. So any outcome in a later write must be `cancelling`.
+   * Checks that a cancel takes effect. An outcome that was decided before the cancel arrived
+   * stands, but it is in the write under way or in the next one. So any outcome in a later write
+   * must be `cancelling`.
    */
   journalDurable(
     now: Microseconds,

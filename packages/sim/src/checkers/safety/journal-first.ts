@@ -3,8 +3,9 @@
  * primary needs a supporting entry in the committed log, and every later epoch must adopt that
  * entry.
  *
- * For example, a primary may publish a part only after its `part-committed` entry is durable. The committed log is what
- * a new primary would recover now. An epoch is the term of one primary, and it adopts the entries that it recovers.
+ * For example, a primary may publish a part only after its `part-committed` entry is durable. The
+ * committed log is what a new primary would recover now. An epoch is the term of one primary, and
+ * it adopts the entries that it recovers.
  */
 import {
   attemptName,
@@ -123,7 +124,8 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
     const model = this.models[node];
     if (model === undefined) return;
     if (request.kind === 'journal-list') {
-      // After each write, a primary lists the journal to rule out a successor. Only then may the write take effect.
+      // After each write, a primary lists the journal to rule out a successor. Only then may the
+      // write take effect.
       model.acted = model.pending;
       model.pending = NOTHING;
     }
@@ -159,7 +161,9 @@ export class JournalFirstChecker extends BaseChecker implements JournalReader {
     this.actUpon(evidence);
   }
 
-  /** A retry must wait until the failure is journaled, since that failure may be the last allowed. */
+  /**
+   * A retry must wait until the failure is journaled, since that failure may be the last allowed.
+   */
   private onAssign(now: Microseconds, node: NodeId, { epoch, attempt }: Assign): void {
     const failed = this.models[node]?.pending.find(
       (entry) => isFailure(entry) && isSameTask(entry.attempt, attempt),

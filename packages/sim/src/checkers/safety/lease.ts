@@ -2,9 +2,9 @@
  * S4, for leases: a replica whose lease has expired stops its attempts and starts no new ones. The
  * output is correct without this rule, but it bounds the work wasted by a partitioned replica.
  *
- * A lease is a replica's permission to work. It counts from the sending of the last heartbeat or registration that the
- * primary has acknowledged. With a lease of 3 s, a heartbeat that is sent at 10 s and acknowledged at 12 s permits work
- * until 13 s.
+ * A lease is a replica's permission to work. It counts from the sending of the last heartbeat or
+ * registration that the primary has acknowledged. With a lease of 3 s, a heartbeat that is sent at
+ * 10 s and acknowledged at 12 s permits work until 13 s.
  */
 import {
   attemptName,

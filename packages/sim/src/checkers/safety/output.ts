@@ -73,7 +73,10 @@ export class OutputChecker extends BaseChecker {
     }
   }
 
-  /** Reports a failed job, unless a fault explains the error or the sequential run fails in the same way. */
+  /**
+   * Reports a failed job, unless a fault explains the error or the sequential run fails in the same
+   * way.
+   */
   private checkFailure(now: Microseconds, error: TaskError | null): void {
     const { expected } = this.context;
     const code = error?.code ?? 'no error';
@@ -160,8 +163,9 @@ export class OutputChecker extends BaseChecker {
   }
 
   /**
-   * Whether the job has only one correct output. That holds if no map's output has changed on a rerun, or if the
-   * simulator itself varies the bytes of map output, which does not change the result.
+   * Whether the job has only one correct output. That holds if no map's output has changed on a
+   * rerun, or if the simulator itself varies the bytes of map output, which does not change the
+   * result.
    */
   private hasUniqueOutput(): boolean {
     return this.nondeterministicMap < 0 || this.context.nondeterministicMaps;
@@ -196,7 +200,9 @@ export class OutputChecker extends BaseChecker {
   }
 }
 
-/** Whether the error has the code and the record of an expected failure, as far as that names them. */
+/**
+ * Whether the error has the code and the record of an expected failure, as far as that names them.
+ */
 function isAt({ record, code }: ExpectedFailure, error: TaskError | null): boolean {
   if (code !== undefined && error?.code !== code) return false;
   if (record === null) return true;

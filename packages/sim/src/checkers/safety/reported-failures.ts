@@ -2,8 +2,9 @@
  * S12: a replica reports only failures that its host has seen. The primary answers a report by
  * running tasks again, so a false report leaves the output right, and no other checker notices it.
  *
- * This covers fetches, task processes, input, the disk and the output store. It leaves out the outcomes
- * that a replica may decide itself, such as an expired lease, or a failure for too many counters.
+ * This covers fetches, task processes, input, the disk and the output store. It leaves out the
+ * outcomes that a replica may decide itself, such as an expired lease, or a failure for too many
+ * counters.
  */
 import {
   attemptName,
@@ -37,7 +38,9 @@ export class ReportedFailuresChecker extends BaseChecker {
     messages: ['fetch-failure', 'report'],
     effects: ['fetch', 'run-map', 'run-reduce', 'store'],
   };
-  /** The results that the hosts have returned, except for successful fetches. See {@link resultKey}. */
+  /**
+   * The results that the hosts have returned, except for successful fetches. See {@link resultKey}.
+   */
   private readonly seen = new Set<string>();
 
   completed(_now: Microseconds, _node: NodeId, request: Effect, result: EffectResult): void {
@@ -75,7 +78,9 @@ export class ReportedFailuresChecker extends BaseChecker {
   }
 }
 
-/** Identifies a result that an attempt received. The result of a fetch also names the map output. */
+/**
+ * Identifies a result that an attempt received. The result of a fetch also names the map output.
+ */
 function resultKey(attempt: AttemptId, status: string, output?: AttemptId): string {
   const key = `${attempt.job} ${attemptName(attempt)} ${status}`;
   return output === undefined ? key : `${key} ${attemptName(output)}`;

@@ -15,7 +15,10 @@ import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import { heartbeatResponseIn } from '../support/responses.ts';
 
-/** The number of reports to remember per replica. It exceeds the number that a replica has in flight. */
+/**
+ * The number of reports to remember per replica. It exceeds the number that a replica has in
+ * flight.
+ */
 const REPORTS = 16;
 
 export class SlotLimitChecker extends BaseChecker {
@@ -54,7 +57,10 @@ export class SlotLimitChecker extends BaseChecker {
     }
   }
 
-  /** Checks that the primary's response to a heartbeat stops enough of `running` for the rest to fit the slots. */
+  /**
+   * Checks that the primary's response to a heartbeat stops enough of `running` for the rest to fit
+   * the slots.
+   */
   private onResponse(
     now: Microseconds,
     from: NodeId,
@@ -62,7 +68,8 @@ export class SlotLimitChecker extends BaseChecker {
     effects: readonly Effect[],
   ): void {
     const answer = heartbeatResponseIn(effects);
-    // A response lists at most `pageSize` attempts to kill, so a full list may be incomplete and proves nothing.
+    // A response lists at most `pageSize` attempts to kill, so a full list may be incomplete and
+    // proves nothing.
     const isComplete =
       answer !== undefined && answer.attemptsToKill.length < this.context.timing.pageSize;
     if (!isComplete || answer.resync) return;

@@ -10,9 +10,10 @@ export function hasClockFault({ faults }: CheckContext, node: NodeId): boolean {
 }
 
 /**
- * Whether a fault moves a primary's clock ahead, which excuses a leftover directory. The primary repeats a job's
- * cleanup after the longest delay of a store operation. It cannot measure a jump of its clock exactly, so each one makes
- * the cleanup up to two ticks early, and a delayed request can still create an empty directory.
+ * Whether a fault moves a primary's clock ahead, which excuses a leftover directory. The primary
+ * repeats a job's cleanup after the longest delay of a store operation. It cannot measure a jump of
+ * its clock exactly, so each one makes the cleanup up to two ticks early, and a delayed request can
+ * still create an empty directory.
  */
 export function hasPrimaryClockJumpedAhead(faults: readonly Fault[]): boolean {
   return faults.some(

@@ -5,8 +5,9 @@
  * Entries that an older epoch writes beyond its adopted prefix are durable but never committed.
  * This is an independent implementation of the rules in docs/internals/protocol.md.
  *
- * An epoch is the term of one primary. For example, epoch 2 starts and reads five entries of epoch 1: it adopts that
- * prefix. If the old primary then writes a sixth entry, that entry is on disk, but not in the committed log.
+ * An epoch is the term of one primary. For example, epoch 2 starts and reads five entries of epoch
+ * 1: it adopts that prefix. If the old primary then writes a sixth entry, that entry is on disk,
+ * but not in the committed log.
  */
 import type {
   AttemptId,
@@ -206,7 +207,10 @@ export class CommittedLog implements Observer {
     }
   }
 
-  /** Whether the entry fails a succeeding job whose output was deleted. No other second outcome is allowed. */
+  /**
+   * Whether the entry fails a succeeding job whose output was deleted. No other second outcome is
+   * allowed.
+   */
   revokesSuccess({ outcome, error }: JobOutcome): boolean {
     const isDeleted = outcome === 'failing' && error?.code === 'LISPING_E_OUTPUT_DELETED';
     return isDeleted && this.outcome?.entry.outcome === 'succeeding';

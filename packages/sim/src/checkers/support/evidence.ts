@@ -1,7 +1,7 @@
 /**
- * Finds the journal entry that must be committed before a primary may send a message or issue a store operation. For
- * example, the evidence for publishing a part is the `part-committed` entry of the same attempt. `JournalFirstChecker`
- * and `AcknowledgedChecker` use it.
+ * Finds the journal entry that must be committed before a primary may send a message or issue a
+ * store operation. For example, the evidence for publishing a part is the `part-committed` entry of
+ * the same attempt. `JournalFirstChecker` and `AcknowledgedChecker` use it.
  */
 import {
   isFinal,

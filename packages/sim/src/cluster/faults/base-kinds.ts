@@ -1,7 +1,7 @@
 /**
- * Generates a random fault of each base kind for a cluster. The base kinds apply to any protocol: they affect
- * processes, clocks, links and disks. The order of the draws determines which fault a seed produces, so reordering them
- * changes the trace hashes that the golden tests expect.
+ * Generates a random fault of each base kind for a cluster. The base kinds apply to any protocol:
+ * they affect processes, clocks, links and disks. The order of the draws determines which fault a
+ * seed produces, so reordering them changes the trace hashes that the golden tests expect.
  */
 import type { Microseconds } from '@lisping/protocol';
 import type {
@@ -58,7 +58,10 @@ export function baseFaultOfKind(kind: BaseFaultKind, draws: FaultDraws): BaseFau
   }
 }
 
-/** Returns `at`, except that half of the primary's faults begin during or just after a journal write. */
+/**
+ * Returns `at`, except that half of the primary's faults begin during or just after a journal
+ * write.
+ */
 function startTime(draws: FaultDraws, target: string, at: Microseconds): Microseconds {
   return target === 'primary' ? draws.pick(at, draws.moment()) : at;
 }

@@ -1,6 +1,6 @@
 /**
- * The random choices behind one fault of a cluster: its times, durations, nodes, links and tasks, biased toward values at
- * which the protocol tends to break.
+ * The random choices behind one fault of a cluster: its times, durations, nodes, links and tasks,
+ * biased toward values at which the protocol tends to break.
  */
 import type { Draws } from '@lisping/host/instruments';
 import type { Microseconds, Timing } from '@lisping/protocol';
@@ -19,14 +19,18 @@ export interface SwarmOptions {
   readonly maps: number;
   readonly reduces: number;
   readonly jobs: number;
-  /** Runs the job under these faults, and returns the events at which a further fault can be aimed. */
+  /**
+   * Runs the job under these faults, and returns the events at which a further fault can be aimed.
+   */
   readonly injectionPoints: (faults: readonly Fault[]) => readonly InjectionPoint[];
 }
 
 /** A journal write and its immediate consequences are over within this time. */
 const WRITE_WINDOW: Microseconds = 6_000;
 
-/** Limits {@link FaultDraws.others}. With this many, the primary can tell which node is at fault. */
+/**
+ * Limits {@link FaultDraws.others}. With this many, the primary can tell which node is at fault.
+ */
 const MAX_OTHERS = 8;
 
 /** Correlates the faults of one schedule. */
@@ -58,7 +62,10 @@ export class FaultDraws extends Choices {
 
   // ------------------------------------------------------------------ times
 
-  /** A start time: near the theme's focus if it has one, else mostly uniform over the run. A tenth is late, and a tenth early. */
+  /**
+   * A start time: near the theme's focus if it has one, else mostly uniform over the run. A tenth
+   * is late, and a tenth early.
+   */
   at(): Microseconds {
     const { focus } = this.theme;
     const uniform = this.below(this.options.makespan);

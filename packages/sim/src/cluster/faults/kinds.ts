@@ -71,7 +71,10 @@ function cancel(draws: FaultDraws, at: Microseconds): Fault {
   return draws.jobs === 1 || draws.oneIn(4) ? all : { ...all, job: draws.below(draws.jobs) };
 }
 
-/** Draws a fault of user code. One in nine affects every replica for long enough to exhaust the retries. */
+/**
+ * Draws a fault of user code. One in nine affects every replica for long enough to exhaust the
+ * retries.
+ */
 function taskFault(draws: FaultDraws): Fault {
   const isEverywhere = draws.oneIn(3);
   const isFatal = isEverywhere && draws.oneIn(3);

@@ -59,7 +59,10 @@ interface InFlightCheckpoint {
 }
 
 export class PrimaryHost implements Host<MapReduce> {
-  /** The armed `crash-at-write` faults. Each counts durable writes, and crashes the process at a given one. */
+  /**
+   * The armed `crash-at-write` faults. Each counts durable writes, and crashes the process at a
+   * given one.
+   */
   crashPoints: readonly CrashPoint[] = [];
   private faults = NO_FAULTS;
   private readonly context: HostContext;
@@ -162,7 +165,10 @@ export class PrimaryHost implements Host<MapReduce> {
     this.useJournal(now, operation);
   }
 
-  /** Queues an operation behind this process's earlier ones, and applies the active journal faults to it. */
+  /**
+   * Queues an operation behind this process's earlier ones, and applies the active journal faults
+   * to it.
+   */
   private useJournal(now: Microseconds, operation: ClusterOperation): void {
     const { world, config, crashes } = this.context;
     const { request } = operation;

@@ -19,8 +19,8 @@ export interface PendingWrite {
 interface JournalFile {
   entries: PackedEntries;
   /**
-   * The length of the epoch's log: one for its first checkpoint, plus every entry appended since. Later checkpoints do
-   * not shorten it, so observers can identify an entry by its index.
+   * The length of the epoch's log: one for its first checkpoint, plus every entry appended since.
+   * Later checkpoints do not shorten it, so observers can identify an entry by its index.
    */
   logLength: number;
   /** The logs of earlier epochs on which this one builds. */

@@ -3,8 +3,8 @@
  * million commits, which would exhaust the heap as objects. Commits without counters are therefore
  * packed into a few 64-bit words and rebuilt on reading. Other entries are kept as they are.
  *
- * For example, the commit of a part takes five words: a tag, the job and epoch, the task and attempt number, the part's
- * length, and its checksum.
+ * For example, the commit of a part takes five words: a tag, the job and epoch, the task and
+ * attempt number, the part's length, and its checksum.
  */
 import type {
   AttemptId,

@@ -53,7 +53,10 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   /** The attempts in progress. Replaced instead of mutated, so that it can change during a loop. */
   private dirs: readonly AttemptDir<ClusterOperation>[] = [];
   private replica: Replica | null = null;
-  /** True while `died` finishes the writes that survive a crash. Those must not trigger another crash. */
+  /**
+   * True while `died` finishes the writes that survive a crash. Those must not trigger another
+   * crash.
+   */
   private isCrashing = false;
 
   constructor(context: HostContext, options: ReplicaHostOptions) {
@@ -408,7 +411,8 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   serve(now: Microseconds, process: ClusterProcess, operation: ClusterOperation): void {
     const { request } = operation;
     assert(request.kind === 'fetch', 'a replica serves only fetches');
-    // Under a permanent partition, a replica of another group gets no response, so its fetch times out.
+    // Under a permanent partition, a replica of another group gets no response, so its fetch times
+    // out.
     if ((operation.issuer.node - process.node) % this.context.config.replicaGroups !== 0) return;
     const found = this.lookUp(request);
     let bytes = 0;

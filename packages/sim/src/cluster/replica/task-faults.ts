@@ -30,7 +30,10 @@ export function faultedDuration(
   return Math.max(1, Math.min(timeout, fault.until - now));
 }
 
-/** The hint of an injected error. It replaces the error code's default hint, which would blame the user's code. */
+/**
+ * The hint of an injected error. It replaces the error code's default hint, which would blame the
+ * user's code.
+ */
 const INJECTED_HINT =
   'An injected task fault outlasted every retry. End the fault sooner, or apply it to fewer replicas.';
 

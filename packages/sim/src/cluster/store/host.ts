@@ -47,7 +47,8 @@ export class StoreHost implements Host<MapReduce> {
   private apply({ operation: storeOperation }: Store, operation: ClusterOperation): StoreStatus {
     const { content, interrupted, orphaned } = operation;
     if (storeOperation.kind === 'upload' && content !== null && (interrupted || orphaned)) {
-      // None or a part of the upload arrived, or all of it if the sender crashed after the last byte.
+      // None or a part of the upload arrived, or all of it if the sender crashed after the last
+      // byte.
       const fate = this.context.crashes.below(interrupted ? 2 : 3, mixKey(operation.key, 5));
       if (fate === 0) return 'unknown';
       if (fate === 1) {

@@ -1,6 +1,7 @@
 /**
- * Runs the candidates that the shrinking passes propose, and keeps the last one that reproduces the failure. The budget is
- * counted in simulated events, so the result does not depend on the machine's speed.
+ * Runs the candidates that the shrinking passes propose, and keeps the last one that reproduces the
+ * failure. The budget is counted in simulated events, so the result does not depend on the
+ * machine's speed.
  */
 export abstract class BudgetedRunner<Case> {
   /** The smallest case so far that reproduces the failure. */

@@ -1,8 +1,9 @@
 /**
  * Shrinking passes over a fault schedule: each tries to make it shorter or simpler.
  *
- * Shrinking turns a failing run into one that is easier to understand. A pass proposes a change, such as one pause in
- * place of two, and the change is kept if the simulation still fails in the same way.
+ * Shrinking turns a failing run into one that is easier to understand. A pass proposes a change,
+ * such as one pause in place of two, and the change is kept if the simulation still fails in the
+ * same way.
  */
 import type { FaultRecord } from '../fault.ts';
 import { ddmin } from './ddmin.ts';

@@ -3,8 +3,8 @@
  * simplifier works on field names rather than kinds, and relies on a validator to reject variants
  * that make no sense.
  *
- * For example, a cut of `a<->b` at 3.217 s has the variants `a->b` at 3.217 s and `a<->b` at 3 s, among others. The
- * shrinker keeps the first variant that still reproduces the failure.
+ * For example, a cut of `a<->b` at 3.217 s has the variants `a->b` at 3.217 s and `a<->b` at 3 s,
+ * among others. The shrinker keeps the first variant that still reproduces the failure.
  */
 import type { FaultRecord } from '../fault.ts';
 import { joinLink, splitLink } from '../target.ts';
@@ -19,7 +19,10 @@ const ROUND_TIMES = [1_000_000, 2_000_000, 5_000_000, 10_000_000];
 /** Returns the fields as a fault, or null if they are not a valid fault in the simulated system. */
 export type Validator<F> = (fields: Fields) => F | null;
 
-/** Returns the valid variants of `fault` that are strictly simpler and no stronger, in the order to try them. */
+/**
+ * Returns the valid variants of `fault` that are strictly simpler and no stronger, in the order to
+ * try them.
+ */
 export function simplerFaults<F extends FaultRecord>(fault: F, valid: Validator<F>): F[] {
   const now = complexity(fault);
   const simpler: F[] = [];
@@ -36,9 +39,9 @@ export function simplerFaults<F extends FaultRecord>(fault: F, valid: Validator<
 const STRENGTHS = ['perMille', 'factor', 'by', 'down', 'offset', 'drift'];
 
 /**
- * Whether a variant lasts longer or does more harm than the original. Users replay a shrunk schedule to test their fix,
- * and a stronger fault may also break the corrected system. A disk that is 10,000,000 times slower has a rounder factor
- * than 45, but it finishes no write.
+ * Whether a variant lasts longer or does more harm than the original. Users replay a shrunk
+ * schedule to test their fix, and a stronger fault may also break the corrected system. A disk that
+ * is 10,000,000 times slower has a rounder factor than 45, but it finishes no write.
  */
 function isStronger(variant: Fields, original: Fields): boolean {
   if (durationOf(variant) > durationOf(original)) return true;

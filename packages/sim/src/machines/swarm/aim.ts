@@ -1,7 +1,7 @@
 /**
- * Creates a fault that starts at an event of an earlier run, which is called its trigger. For example, if `a` sent a
- * vote to `b` at 2 s, the fault may cut `a->b` at that instant, or crash `a` one microsecond later. A fault at a random
- * time would rarely hit such a moment.
+ * Creates a fault that starts at an event of an earlier run, which is called its trigger. For
+ * example, if `a` sent a vote to `b` at 2 s, the fault may cut `a->b` at that instant, or crash `a`
+ * one microsecond later. A fault at a random time would rarely hit such a moment.
  */
 import type { Microseconds } from '@lisping/protocol';
 import { BASE_FAULT_KINDS, type BaseFault, type BaseFaultKind } from '../../faults/fault.ts';
@@ -34,7 +34,10 @@ const WEIGHTS: Readonly<Record<Trigger['kind'], Partial<Record<BaseFaultKind, nu
 const ONE_EVENT: Microseconds = 1;
 /** The longest fault, as a multiple of a timer. It outlasts several retries. */
 const TIMERS_MAX = 10;
-/** The number of draws after which a system counts as having no event at which an allowed fault can start. */
+/**
+ * The number of draws after which a system counts as having no event at which an allowed fault can
+ * start.
+ */
 const DRAWS_MAX = 100;
 
 /** Returns null if the run has no event at which an allowed fault can start. */
@@ -45,8 +48,8 @@ export function drawAimedFault(
 ): BaseFault | null {
   const steps = groupBySteps(log.triggers);
   for (let draw = 0; draw < DRAWS_MAX; draw++) {
-    // A step is a group of like events, such as all heartbeats on one link. Drawing the step first keeps frequent
-    // events from crowding out rare ones.
+    // A step is a group of like events, such as all heartbeats on one link. Drawing the step first
+    // keeps frequent events from crowding out rare ones.
     const repetitions = choices.among(steps) ?? [];
     // The first repetition gets half of the draws, since it usually changes the state.
     const trigger = choices.pick(repetitions[0], choices.among(repetitions));
@@ -96,7 +99,8 @@ function aimFault(
     case 'delay':
       return { at, kind, target: link, until, perMille: 1000, by: duration() };
     case 'duplication': {
-      // Duplicates block nothing, so they can affect all links without hiding what another fault does.
+      // Duplicates block nothing, so they can affect all links without hiding what another fault
+      // does.
       const fault = { at, kind, target: choices.pick(link, '*->*'), until, perMille: 1000 };
       return choices.pick<BaseFault>(fault, { ...fault, by: duration() });
     }
@@ -131,7 +135,10 @@ function aimFault(
   }
 }
 
-/** Returns a duration at one of four scales: one event, any order of magnitude below a timer, about a timer, or several timers. */
+/**
+ * Returns a duration at one of four scales: one event, any order of magnitude below a timer, about
+ * a timer, or several timers.
+ */
 function drawDuration(timer: Microseconds, choices: Choices): Microseconds {
   const belowTimer = choices.below(Math.floor(timer / 2 ** choices.below(12))) + 1;
   const nearTimer = Math.max(1, timer + choices.pick(-belowTimer, belowTimer));

@@ -1,13 +1,17 @@
 /**
- * Groups the events of a run by the step of the protocol that they repeat, such as all heartbeats on a link. Two events
- * are the same step if they have the same nodes, and the same strings in those top-level fields that name a type.
+ * Groups the events of a run by the step of the protocol that they repeat, such as all heartbeats
+ * on a link. Two events are the same step if they have the same nodes, and the same strings in
+ * those top-level fields that name a type.
  */
 import { groupBy } from '../group-by.ts';
 import { isPlainObject, type PlainObject } from '../plain-data.ts';
 import { kindOf } from '../protocol.ts';
 import type { Trigger } from './triggers.ts';
 
-/** The most message types on one link. A field with more distinct strings holds data, such as a request id. */
+/**
+ * The most message types on one link. A field with more distinct strings holds data, such as a
+ * request id.
+ */
 const TYPES_MAX = 16;
 
 /** Returns the repetitions of each step, in the order of time. */

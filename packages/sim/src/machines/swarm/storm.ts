@@ -1,9 +1,10 @@
 /**
  * Draws storms: schedules with dozens of faults at random times, which keep a system in recovery.
  *
- * A storm with every kind of fault would mostly stop the system, and a system that does nothing violates nothing. So each
- * storm has a random subset of the ingredients, each with its own random strength. One storm may have only quick restarts
- * and slow disks, and the next only partitions. See A. Groce et al., "Swarm Testing", ISSTA 2012.
+ * A storm with every kind of fault would mostly stop the system, and a system that does nothing
+ * violates nothing. So each storm has a random subset of the ingredients, each with its own random
+ * strength. One storm may have only quick restarts and slow disks, and the next only partitions.
+ * See A. Groce et al., "Swarm Testing", ISSTA 2012.
  */
 import type { Microseconds } from '@lisping/protocol';
 import type { Choices } from '../../faults/choices.ts';
@@ -26,9 +27,14 @@ interface Storm {
   readonly system: System;
   readonly runs: Runs;
   readonly choices: Choices;
-  /** The nodes that the option `spare` does not exempt from faults, or all nodes if it lists every one. */
+  /**
+   * The nodes that the option `spare` does not exempt from faults, or all nodes if it lists every
+   * one.
+   */
   readonly servers: readonly string[];
-  /** The length of a timeout that the system may have. The lengths of the faults are scaled by it. */
+  /**
+   * The length of a timeout that the system may have. The lengths of the faults are scaled by it.
+   */
   readonly timer: Microseconds;
   /** No fault begins later. */
   readonly end: Microseconds;
@@ -147,7 +153,10 @@ function nodeTrouble(storm: Storm): BaseFault[] {
   });
 }
 
-/** Clocks jump in both directions, often past a deadline. A lease then ends on one node while its holder still works. */
+/**
+ * Clocks jump in both directions, often past a deadline. A lease then ends on one node while its
+ * holder still works.
+ */
 function clockJumps(storm: Storm): BaseFault[] {
   const { system, choices, timer } = storm;
   const farthest = choices.pick(timer, system.duration, system.timerMax);
@@ -186,8 +195,8 @@ function partitions(storm: Storm): BaseFault[] {
 }
 
 /**
- * Returns the link between two groups, such as `a,x<->b,c`, or null if a group is empty. A node in neither group reaches
- * both. That lets a client talk to an old leader and to a new one.
+ * Returns the link between two groups, such as `a,x<->b,c`, or null if a group is empty. A node in
+ * neither group reaches both. That lets a client talk to an old leader and to a new one.
  */
 function drawGroups({ system, servers, choices }: Storm): string | null {
   const isolated = choices.among(servers);
@@ -202,7 +211,10 @@ function drawGroups({ system, servers, choices }: Storm): string | null {
   return groups.right.length === 0 ? null : joinLink({ ...groups, arrow: '<->' });
 }
 
-/** One kind of message rarely gets through, while the others do. So one step of the protocol is left half done again and again. */
+/**
+ * One kind of message rarely gets through, while the others do. So one step of the protocol is left
+ * half done again and again.
+ */
 function blockedMessages(storm: Storm): BaseFault[] {
   const { choices, timer } = storm;
   const sent = storm.runs.latest.triggers.filter(({ kind }) => kind === 'message');

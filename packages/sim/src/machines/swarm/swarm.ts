@@ -1,11 +1,13 @@
 /**
- * Generates the fault schedules for a user's system. Two searches take turns, since they find different bugs (ADR 89).
+ * Generates the fault schedules for a user's system. Two searches take turns, since they find
+ * different bugs (ADR 89).
  *
- * A series finds bugs that need a few faults at exact moments, such as a crash between a vote and its write. It begins
- * with a run without faults. Each schedule then adds one fault, aimed at an event of the run before it. See P. Alvaro et
- * al., "Lineage-driven Fault Injection", SIGMOD 2015.
+ * A series finds bugs that need a few faults at exact moments, such as a crash between a vote and
+ * its write. It begins with a run without faults. Each schedule then adds one fault, aimed at an
+ * event of the run before it. See P. Alvaro et al., "Lineage-driven Fault Injection", SIGMOD 2015.
  *
- * A storm finds bugs that need a long scenario, such as four leaders in a row. It has dozens of faults at random times.
+ * A storm finds bugs that need a long scenario, such as four leaders in a row. It has dozens of
+ * faults at random times.
  */
 import { Draws } from '@lisping/host/instruments';
 import { Choices } from '../../faults/choices.ts';
@@ -30,7 +32,10 @@ interface SwarmOptions extends System {
   readonly logOf: (schedule: Schedule) => TriggerLog;
 }
 
-/** The number of series at the start that no storms follow, so that a simple bug is found with few faults. */
+/**
+ * The number of series at the start that no storms follow, so that a simple bug is found with few
+ * faults.
+ */
 const CALM_SERIES = 6;
 
 /** Yields schedules without end. */
@@ -61,7 +66,10 @@ export function* machineSwarm(options: SwarmOptions): Generator<Schedule, never>
   }
 }
 
-/** The first two series have one fault, the next four have two, the next eight have three, and so on. */
+/**
+ * The first two series have one fault, the next four have two, the next eight have three, and so
+ * on.
+ */
 function lengthOfSeries(series: number): number {
   return Math.floor(Math.log2(series + 2));
 }

@@ -20,7 +20,10 @@ export class TriggerLog implements WorldObserver<UserProtocol> {
   readonly triggers: Trigger[] = [];
   /** The durations of the timers that were set. */
   readonly timers: Set<Microseconds> = new Set();
-  /** The time of the last effect other than a message or a timer. Later events are likely to be mere heartbeats. */
+  /**
+   * The time of the last effect other than a message or a timer. Later events are likely to be mere
+   * heartbeats.
+   */
   busyUntil: Microseconds = 0;
   private readonly names: Names;
   private readonly until: Microseconds;

@@ -1,6 +1,6 @@
 /**
- * Chooses the few dozen entries of a run that explain its failure. The last entry is the focus: the event that violated a
- * check, or the response that fits no order. An excerpt has
+ * Chooses the few dozen entries of a run that explain its failure. The last entry is the focus: the
+ * event that violated a check, or the response that fits no order. An excerpt has
  *
  * - all faults and restarts,
  * - the chain of messages and writes that led to the focus, however long ago it began,
@@ -37,9 +37,14 @@ const CAUSES_MAX = 8;
 const RELATED_CALLS_MAX = 5;
 /** An entry after a fault counts as this many times as distant as one before the focus. */
 const FAULT_DISTANCE = 3;
-/** Records are what checks look at, so one counts as this many times closer to the focus than it is. */
+/**
+ * Records are what checks look at, so one counts as this many times closer to the focus than it is.
+ */
 const RECORD_CLOSENESS = 6;
-/** The second of two like entries can be the duplicate that causes the failure, so only later ones are folded. */
+/**
+ * The second of two like entries can be the duplicate that causes the failure, so only later ones
+ * are folded.
+ */
 const REPEATS_SHOWN = 2;
 
 /** Returns the lines that lead up to the violation, without a line for the violation itself. */
@@ -63,7 +68,10 @@ export function excerpt(all: readonly Entry[], violation: Violation): TimelineLi
   return lines;
 }
 
-/** The time at which the violation showed. An `atEnd` check notices a wrong response only seconds later. */
+/**
+ * The time at which the violation showed. An `atEnd` check notices a wrong response only seconds
+ * later.
+ */
 export function focusTime({ at, unorderable }: Violation): Microseconds {
   return unorderable?.call.ended ?? at;
 }
@@ -81,9 +89,10 @@ function isRecordAt(entry: Entry, node: string | undefined, at: Microseconds | n
 }
 
 /**
- * Finds the traffic that has been seen before. Either its text is the same, or it differs only in numbers, as a heartbeat
- * with a counter does, and nothing but traffic has happened in between. A system that is stuck may also write in
- * every round of its loop. So after a timeout, writes count as traffic, and what remains is the start of that loop.
+ * Finds the traffic that has been seen before. Either its text is the same, or it differs only in
+ * numbers, as a heartbeat with a counter does, and nothing but traffic has happened in between. A
+ * system that is stuck may also write in every round of its loop. So after a timeout, writes count
+ * as traffic, and what remains is the start of that loop.
  */
 function findRepeats(entries: readonly Entry[], { isLiveness }: Violation): Set<Entry> {
   const repeats = new Set<Entry>();

@@ -30,7 +30,10 @@ import type { Violation } from '../run.ts';
 import { excerpt, focusTime, lineOf, type Entry } from './excerpt.ts';
 import { formatValue, ValueSeries } from './values.ts';
 
-/** The faults that keep a message in the network. A timeline with one of them ends with the messages that are missing. */
+/**
+ * The faults that keep a message in the network. A timeline with one of them ends with the messages
+ * that are missing.
+ */
 const DELAYING_KINDS: readonly BaseFaultKind[] = ['hold', 'delay', 'reorder'];
 /** The most missing messages that a timeline lists. */
 const MAX_MISSING = 4;
@@ -215,7 +218,9 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     this.entries.push({ at, node: 'network', text, exactText: text, category: 'traffic', cause });
   }
 
-  /** Adds the entry for one call of a handler. `input` describes the event as if it had no effects. */
+  /**
+   * Adds the entry for one call of a handler. `input` describes the event as if it had no effects.
+   */
   private addEvent(
     at: Microseconds,
     node: NodeId,
@@ -241,7 +246,10 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     }
   }
 
-  /** Returns the text that follows an effect's verb. A long value is compared with the node's last one of the same sort. */
+  /**
+   * Returns the text that follows an effect's verb. A long value is compared with the node's last
+   * one of the same sort.
+   */
   private contentOf(node: string, effect: UserEffect): string {
     const format = (value: unknown, ...sort: readonly unknown[]): string =>
       this.values.format([node, effect.kind, ...sort].join(), value);

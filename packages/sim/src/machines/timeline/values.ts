@@ -1,7 +1,7 @@
 /**
- * Formats plain data for a timeline. A long value is cut, but not simply at its end: a log grows there, so all of its
- * versions would look alike. The text instead keeps the part that differs from the previous version, as in
- * `{term: 3, log: [… 11 items, "x4"]}`.
+ * Formats plain data for a timeline. A long value is cut, but not simply at its end: a log grows
+ * there, so all of its versions would look alike. The text instead keeps the part that differs from
+ * the previous version, as in `{term: 3, log: [… 11 items, "x4"]}`.
  */
 import { plural, shorten } from '@lisping/core';
 import { isEqual, isPlainObject, type PlainObject } from '../plain-data.ts';
@@ -16,12 +16,18 @@ const FIELDS_MAX = 6;
 /** The characters of a long string that are shown before its first difference. */
 const CONTEXT_LENGTH = 8;
 
-/** Formats a value, given its previous version if it has one. An object with a `kind` is printed as `granted {token: 2}`. */
+/**
+ * Formats a value, given its previous version if it has one. An object with a `kind` is printed as
+ * `granted {token: 2}`.
+ */
 export function formatValue(value: unknown, previous?: unknown): string {
   return formatWithin(LENGTH_MAX, value, previous);
 }
 
-/** Remembers the last value of each series, such as the writes of one node, and formats the next one against it. */
+/**
+ * Remembers the last value of each series, such as the writes of one node, and formats the next one
+ * against it.
+ */
 export class ValueSeries {
   private readonly last = new Map<string, { readonly value: unknown; readonly text: string }>();
 

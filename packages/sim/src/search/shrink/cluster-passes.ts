@@ -1,9 +1,9 @@
 /**
  * Shrinking passes over the cluster configuration: fewer knobs, replicas and tasks.
  *
- * A pass proposes smaller variants of a failing run, and the runner keeps those that still fail in the same way. For
- * example, a crash of `replica-37` among 50 replicas may become a crash of `replica-0` among two. Knobs are the cluster
- * settings that the run overrides.
+ * A pass proposes smaller variants of a failing run, and the runner keeps those that still fail in
+ * the same way. For example, a crash of `replica-37` among 50 replicas may become a crash of
+ * `replica-0` among two. Knobs are the cluster settings that the run overrides.
  */
 import type { Fault } from '../../cluster/faults/fault.ts';
 import { NO_KNOBS, withoutOneKnob } from '../../cluster/knobs.ts';
@@ -131,8 +131,8 @@ export function reduceReplicas(runner: ShrinkRunner): void {
 const RESEED_TRIES = 40;
 
 /**
- * Removes replicas together with the faults that target them. Returns whether it succeeded. It also tries `origin`, the
- * list of faults at an earlier stage of shrinking.
+ * Removes replicas together with the faults that target them. Returns whether it succeeded. It also
+ * tries `origin`, the list of faults at an earlier stage of shrinking.
  */
 export function removeFaultedReplicas(runner: ShrinkRunner, origin: readonly Fault[]): boolean {
   const { best } = runner;

@@ -1,8 +1,9 @@
 /**
  * Shrinking passes over the input: they remove records and merge splits.
  *
- * A pass proposes smaller inputs for a failing run, and the runner keeps those that still fail in the same way. A piece
- * is the unit of removal: one record, or a whole file if its format cannot be cut.
+ * A pass proposes smaller inputs for a failing run, and the runner keeps those that still fail in
+ * the same way. A piece is the unit of removal: one record, or a whole file if its format cannot be
+ * cut.
  */
 import type { InputBytes, RecordRef } from '@lisping/core';
 import type { KeyGroup } from '../../oracle/oracle.ts';
@@ -22,9 +23,9 @@ export function keepOnlyRecord(runner: ShrinkRunner, { input, offset }: RecordRe
 }
 
 /**
- * Halves the set of keys while the failure remains, and keeps all records of each key together. Removing records
- * blindly would separate the two sides of a join. Each step halves the keys, so there are few runs, and they are not
- * charged to the budget.
+ * Halves the set of keys while the failure remains, and keeps all records of each key together.
+ * Removing records blindly would separate the two sides of a join. Each step halves the keys, so
+ * there are few runs, and they are not charged to the budget.
  */
 export function removeKeyGroups(runner: ShrinkRunner): void {
   const { best } = runner;
@@ -38,7 +39,8 @@ export function removeKeyGroups(runner: ShrinkRunner): void {
   const emitting = holding(groups);
   const keep = (kept: typeof groups): boolean => {
     const wanted = holding(kept);
-    // A record that emits nothing belongs to no key. It is kept if the record before it is, or if it starts its file.
+    // A record that emits nothing belongs to no key. It is kept if the record before it is, or if
+    // it starts its file.
     let isKept = true;
     const remaining = pieces.all.filter((piece, index) => {
       if (piece.file !== pieces.all[index - 1]?.file) isKept = true;

@@ -18,7 +18,10 @@ const numbered: InputFormat<unknown> = {
   },
 };
 
-/** Returns what remains of a file if only the piece with its second record, or its only one, is kept. */
+/**
+ * Returns what remains of a file if only the piece with its second record, or its only one, is
+ * kept.
+ */
 function cut(input: InputFormat<unknown>, bytes: Uint8Array): Buffer {
   const reader = job({ input, map() {} });
   const inputs = [{ path: 'in', bytes }];

@@ -1,6 +1,6 @@
 /**
- * Divides input files into the pieces that a minimizer may remove, and puts the rest together again.
- * A piece is a record if the file is a header followed by its records, as in a text format.
+ * Divides input files into the pieces that a minimizer may remove, and puts the rest together
+ * again. A piece is a record if the file is a header followed by its records, as in a text format.
  * Any other file, such as one in Parquet, is a single piece.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -81,8 +81,8 @@ function findCuts(job: AnyJob, input: InputBytes): number[] | null {
     (offset, at) => offset < (offsets[at + 1] ?? input.bytes.length),
   );
   if (!isAscending) return null;
-  // A JSON array or a user's own format may not allow cuts. So remove the even records and then the odd ones, and check
-  // that the rest parse as before.
+  // A JSON array or a user's own format may not allow cuts. So remove the even records and then the
+  // odd ones, and check that the rest parse as before.
   const parsesHalf = (parity: number): boolean => {
     const isKept = (_: unknown, index: number): boolean => index % 2 === parity;
     const trial = cutTo(input, first, rangesBetween(offsets, input.bytes.length).filter(isKept));

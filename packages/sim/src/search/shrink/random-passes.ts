@@ -12,8 +12,9 @@ const SUBSET_TRIES = 600;
 const MAX_SUBSET_SHIFT = 2_000_000;
 
 /**
- * Tries small random subsets of `origin`, an earlier list of faults, with other seeds, and half of them with shifted
- * times. Even if no single fault can be removed from a long schedule, fewer faults at other times may expose the bug.
+ * Tries small random subsets of `origin`, an earlier list of faults, with other seeds, and half of
+ * them with shifted times. Even if no single fault can be removed from a long schedule, fewer
+ * faults at other times may expose the bug.
  */
 export function tryRandomSubsets(runner: ShrinkRunner, origin: readonly Fault[]): void {
   const draws = new Draws(runner.best.seed, 'shrink');

@@ -1,4 +1,7 @@
-/** Runs the candidates for shrinking a failure of a MapReduce job, and charges their cost to the budget. */
+/**
+ * Runs the candidates for shrinking a failure of a MapReduce job, and charges their cost to the
+ * budget.
+ */
 import { isLispingError } from '@lisping/core';
 import { suppressSideEffects } from '@lisping/host/instruments';
 import { type KeyGroup, recordsByKey } from '../../oracle/oracle.ts';

@@ -67,8 +67,8 @@ export interface ShrinkOptions {
   /** The name of the check that must keep failing. Defaults to the one that failed first. */
   readonly check?: string;
   /**
-   * Called after every run with the fraction of the budget spent. `soFar` returns the best result so
-   * far. Return `false` to stop the search.
+   * Called after every run with the fraction of the budget spent. `soFar` returns the best result
+   * so far. Return `false` to stop the search.
    */
   readonly onStep?: (fraction: number, soFar: () => ShrinkResult | null) => boolean;
 }
@@ -115,12 +115,14 @@ export function shrink(
 }
 
 /**
- * Applies the steps of shrinking. Each step tries smaller cases, and `runner.best` is the smallest that still fails. The
- * steps that can remove much come first, since a smaller case makes all later runs cheaper. The finer steps then repeat
- * until none succeeds. The number given to `removeFaults` is how many other seeds it tries for each shorter list.
+ * Applies the steps of shrinking. Each step tries smaller cases, and `runner.best` is the smallest
+ * that still fails. The steps that can remove much come first, since a smaller case makes all later
+ * runs cheaper. The finer steps then repeat until none succeeds. The number given to `removeFaults`
+ * is how many other seeds it tries for each shorter list.
  */
 function runPasses(runner: ShrinkRunner, record: RecordRef | undefined): void {
-  // Removing faults can end at a long list of which each is needed, so some steps start again from this earlier list.
+  // Removing faults can end at a long list of which each is needed, so some steps start again from
+  // this earlier list.
   let origin = runner.best.faults;
   if (record !== undefined) keepOnlyRecord(runner, record);
   resetKnobs(runner);
@@ -164,8 +166,8 @@ function freshSimulation(options: SimulationOptions, testCase: ShrinkCase): Simu
 type ShrinkGoal = Pick<ShrinkRunnerOptions, 'options' | 'failure'>;
 
 /**
- * Removes faults until each one is needed for the failure. For each that remains, returns how the run ends without it:
- * `passed`, or another failed check, error or verdict.
+ * Removes faults until each one is needed for the failure. For each that remains, returns how the
+ * run ends without it: `passed`, or another failed check, error or verdict.
  */
 function removeUnneededFaults(
   runner: ShrinkRunner,

@@ -33,7 +33,8 @@ export function drawFaults(
     const entry = drawsOf(mixKey(4, index));
     const scenario = scenarios.length > 0 && entry.oneIn(2) ? entry.among(scenarios) : undefined;
     const kind = entry.among(weighted);
-    // A scenario's faults matter only together, so it may use any allowed kind, even one that is not enabled.
+    // A scenario's faults matter only together, so it may use any allowed kind, even one that is
+    // not enabled.
     if (scenario !== undefined) faults.push(...scenario(entry).filter(isAllowed));
     else if (kind !== undefined) faults.push(faultOfKind(kind, entry));
   }

@@ -1,9 +1,11 @@
 /**
- * Draws the first schedule of a user's simulation, which is the only one in a property test (ADR 116).
+ * Draws the first schedule of a user's simulation, which is the only one in a property test
+ * (ADR 116).
  *
- * The swarm tests the protocol, and most of its schedules run each task once. The first schedule tests the job instead.
- * It has random faults that let the job succeed, and it crashes a replica just as that has finished a task, so that the
- * task's code must run again. It may do the same to the second attempt.
+ * The swarm tests the protocol, and most of its schedules run each task once. The first schedule
+ * tests the job instead. It has random faults that let the job succeed, and it crashes a replica
+ * just as that has finished a task, so that the task's code must run again. It may do the same to
+ * the second attempt.
  */
 import { Draws } from '@lisping/host/instruments';
 import type { Microseconds } from '@lisping/protocol';
@@ -21,7 +23,10 @@ const LOST_ATTEMPTS_MAX = 2;
 const DOWN_TIME: Microseconds = 500_000;
 const KEYS = { attempts: 1, kind: 2, task: 3 } as const;
 
-/** Returns the generators of the swarm for a simulation with this seed, which is also the seed of its first schedule. */
+/**
+ * Returns the generators of the swarm for a simulation with this seed, which is also the seed of
+ * its first schedule.
+ */
 export function createSwarm(firstSeed: string): { faults: FaultGenerator; knobs: KnobGenerator } {
   return {
     faults: (seed, options) => (seed === firstSeed ? drawFirstFaults : swarmFaults)(seed, options),
@@ -51,7 +56,10 @@ function drawFirstFaults(seed: string, options: FaultGeneratorOptions): Fault[] 
   return faults;
 }
 
-/** Draws a map or a reduce with equal chances, so that the choice stays the same while the input shrinks. */
+/**
+ * Draws a map or a reduce with equal chances, so that the choice stays the same while the input
+ * shrinks.
+ */
 function drawTask(draws: Draws, { maps = 1, reduces = 1 }: FaultGeneratorOptions): string {
   return reduces > 0 && draws.below(2, KEYS.kind) === 0
     ? `reduce-${draws.below(reduces, KEYS.task)}`

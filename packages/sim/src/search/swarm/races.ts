@@ -1,6 +1,6 @@
 /**
- * Makes task reports race. The primary kills a losing attempt within a heartbeat, and a commit takes
- * milliseconds, so two reports of one task rarely meet by chance.
+ * Makes task reports race. The primary kills a losing attempt within a heartbeat, and a commit
+ * takes milliseconds, so two reports of one task rarely meet by chance.
  *
  * A race has two steps. One replica falls behind, so that the primary runs its tasks a second time.
  * Then the network holds the reports until both attempts have ended, and releases them together.
@@ -24,7 +24,10 @@ interface Setback {
 }
 
 type TaskKind = 'map' | 'reduce';
-/** Runs the job under the given faults, and returns its events, so that further faults can be timed by them. */
+/**
+ * Runs the job under the given faults, and returns its events, so that further faults can be timed
+ * by them.
+ */
 type TrialRun = SwarmOptions['injectionPoints'];
 
 /** Long enough for the primary to expire a replica, and for another attempt to run. */
@@ -51,7 +54,8 @@ export function raceReports(
 function race(draws: FaultDraws, kind: TaskKind, baseline: TrialRun): readonly Fault[] {
   const attempt = pickAttempt(draws, kind, baseline([]));
   if (attempt === null) return [];
-  // Make the attempt fail in three of five races. The replica's other attempts race too, and cover success.
+  // Make the attempt fail in three of five races. The replica's other attempts race too, and cover
+  // success.
   const failures = draws.below(5) < 3 ? [fail(draws, attempt)] : [];
   const trial: TrialRun = (faults) => baseline([...failures, ...faults]);
   const setback =
@@ -105,7 +109,9 @@ function straggle(
   return { fault: { ...slow, until: second.at }, holdFrom: second.at };
 }
 
-/** Cuts the replica off just after it has sent the report, so that the primary revokes the attempt. */
+/**
+ * Cuts the replica off just after it has sent the report, so that the primary revokes the attempt.
+ */
 function expire(
   draws: FaultDraws,
   { replica, task, at }: Attempt,

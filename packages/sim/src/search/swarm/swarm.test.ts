@@ -1,4 +1,5 @@
-// Tests that the swarm generates valid faults, and that scenarios can aim faults at the events of a trial run.
+// Tests that the swarm generates valid faults, and that scenarios can aim faults at the events of a
+// trial run.
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { clusterOptions } from '../../../test/support/run-schedule.ts';

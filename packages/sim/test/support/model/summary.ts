@@ -15,7 +15,9 @@ export interface ModelSummary {
   readonly tasks: { readonly maps: number; readonly reduces: number };
   /** The time from the first submission to the completion of the last job. */
   readonly makespan: Microseconds;
-  /** The share of slot time within the makespan, from 0 to 1, spent on tasks that ran to completion. */
+  /**
+   * The share of slot time within the makespan, from 0 to 1, spent on tasks that ran to completion.
+   */
   readonly slotUtilization: number;
   /** The time from submission until the client reports success, over the successful jobs. */
   readonly latency: {

@@ -1,6 +1,7 @@
 /**
- * Serves a workload model to the simulated hosts. Durations and sizes come from the model. Checksums
- * are derived from the job, task and partition, so all attempts of a task produce the same ones.
+ * Serves a workload model to the simulated hosts. Durations and sizes come from the model.
+ * Checksums are derived from the job, task and partition, so all attempts of a task produce the
+ * same ones.
  */
 import { assert, type LispingError } from '@lisping/core';
 import { mixKey } from '@lisping/host/instruments';
@@ -104,8 +105,8 @@ export class ModelWorkloadPort implements WorkloadPort {
   }
 
   /**
-   * Estimates the remaining work from the published parts alone. Finished maps of a job with reduces
-   * are counted again, so the estimate errs on the high side.
+   * Estimates the remaining work from the published parts alone. Finished maps of a job with
+   * reduces are counted again, so the estimate errs on the high side.
    */
   remaining({ store, slots, now }: ClusterSnapshot): RemainingWork {
     const published = new Map(store.outputs().map(({ job, parts }) => [job, parts.size]));

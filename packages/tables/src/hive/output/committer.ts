@@ -1,4 +1,5 @@
-// Commits a load to a Hive table in two steps: the files as in any directory, and then the partitions in the metastore.
+// Commits a load to a Hive table in two steps: the files as in any directory, and then the
+// partitions in the metastore.
 import { assert, compareStrings } from '@lisping/core';
 import {
   partitionOfFile,
@@ -22,7 +23,10 @@ interface HiveLoad {
   readonly open: OpenTable;
   readonly layout: OutputLayout;
   readonly partitions: LoadedPartitions;
-  /** Names the run's pending record. Absent if it needs none, since doing it twice has the same result. */
+  /**
+   * Names the run's pending record. Absent if it needs none, since doing it twice has the same
+   * result.
+   */
   readonly pendingDigest?: string;
 }
 

@@ -1,5 +1,6 @@
-// Checks that the output of a program fits a Hive table. The metastore's columns decide, and not the old files, which
-// may have other formats and fewer columns. Names match in any case, as in Hive.
+// Checks that the output of a program fits a Hive table. The metastore's columns decide, and not
+// the old files, which may have other formats and fewer columns. Names match in any case, as in
+// Hive.
 import {
   LispingError,
   shellQuote,
@@ -19,10 +20,11 @@ export interface FittedOutput {
 }
 
 /**
- * `isRewrite` is true if the run reads the table and replaces rows of it. Any other run may leave out columns, which
- * are then null.
+ * `isRewrite` is true if the run reads the table and replaces rows of it. Any other run may leave
+ * out columns, which are then null.
  *
- * @throws `LISPING_E_TABLE_FORMAT` unless the program writes `hive()`, or `LISPING_E_TABLE_MISMATCH`.
+ * @throws `LISPING_E_TABLE_FORMAT` unless the program writes `hive()`, or
+ * `LISPING_E_TABLE_MISMATCH`.
  */
 export function fitOutput(
   table: HiveTable,
@@ -54,7 +56,10 @@ export function fitOutput(
   };
 }
 
-/** Returns each partition column of the table, with the program's `type`, and with its name there as `column`. */
+/**
+ * Returns each partition column of the table, with the program's `type`, and with its name there as
+ * `column`.
+ */
 function matchPartitionColumns(
   table: HiveTable,
   partitionBy: readonly PartitionColumn[],

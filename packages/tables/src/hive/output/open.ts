@@ -1,5 +1,5 @@
-// Finds the Hive table that a run loads, and refuses the kinds whose readers would not get the right rows from plain
-// Parquet files in `column=value` directories.
+// Finds the Hive table that a run loads, and refuses the kinds whose readers would not get the
+// right rows from plain Parquet files in `column=value` directories.
 import { LispingError, type TableColumn } from '@lisping/core';
 import type { FileSystem, Metastore } from '@lisping/io';
 import { identifyFormat } from '../storage.ts';
@@ -15,7 +15,10 @@ export interface OpenTable {
 /** The types of time that are not stored as INT96, which `hive()` writes. */
 const OTHER_TIME = /(?<=^|[<,:])(timestamp_ntz|timestamp with local time zone)(?=$|[>,])/i;
 
-/** @throws `LISPING_E_OUTPUT_MISSING`, or `LISPING_E_TABLE_FORMAT` if Lisping cannot write the table. */
+/**
+ * @throws `LISPING_E_OUTPUT_MISSING`, or `LISPING_E_TABLE_FORMAT` if Lisping cannot write the
+ * table.
+ */
 export async function openToLoad(
   files: FileSystem,
   metastore: Metastore,
@@ -55,7 +58,10 @@ function assertLoadable({ location, definition }: HiveTable): void {
   }
 }
 
-/** The metastore has names in lower case, but Spark names the directories of its own tables as their creator did. */
+/**
+ * The metastore has names in lower case, but Spark names the directories of its own tables as their
+ * creator did.
+ */
 function spellPartitionColumns({
   definition: { properties },
   partitionColumns,

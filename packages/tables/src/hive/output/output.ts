@@ -1,5 +1,5 @@
-// A Hive table as the output of a run (ADR 101). The table's directory follows the rules of any directory, and this
-// module adds those that need the metastore.
+// A Hive table as the output of a run (ADR 101). The table's directory follows the rules of any
+// directory, and this module adds those that need the metastore.
 import { randomUUID } from 'node:crypto';
 import { LispingError } from '@lisping/core';
 import {
@@ -123,7 +123,8 @@ function toDirectoryMode(mode: WriteMode, { table }: OpenTable): DirectoryMode {
       hint: "To add rows, read the table too, export `table.union(newRows.antiJoin(table, 'id', 'id'))`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.",
     });
   }
-  // `--overwrite` deletes no partitions, so it can only fill an empty table that has partition columns.
+  // `--overwrite` deletes no partitions, so it can only fill an empty table that has partition
+  // columns.
   const needsEmptyTable =
     mode.kind === 'replace-unpartitioned' && table.partitionColumns.length > 0;
   return needsEmptyTable ? { kind: 'create' } : mode;

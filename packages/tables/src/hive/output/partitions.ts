@@ -1,8 +1,9 @@
-// Compares the directories that a load replaces with the partitions in the metastore, and decides which partitions to
-// register and to drop.
+// Compares the directories that a load replaces with the partitions in the metastore, and decides
+// which partitions to register and to drop.
 //
-// For example, the metastore has `year=2026/month=01` and `year=2026/month=02`. A run with `--overwrite-partitions
-// year=2026` writes the months 2 and 3. It registers `month=02` again, adds `month=3`, and drops `month=01`.
+// For example, the metastore has `year=2026/month=01` and `year=2026/month=02`. A run with
+// `--overwrite-partitions year=2026` writes the months 2 and 3. It registers `month=02` again, adds
+// `month=3`, and drops `month=01`.
 import { compareStrings, InvalidValueError, isLispingError, LispingError } from '@lisping/core';
 import { DEFAULT_PARTITION, parsePartitionName } from '@lisping/formats/partitions';
 import { createLengthEnforcer, findLimit } from '@lisping/formats/tables';
@@ -24,8 +25,9 @@ import type { OpenTable } from './open.ts';
 import { assertSameZone } from './zone.ts';
 
 /**
- * How many of the partitions that a load keeps are checked for a location within a replaced directory. The metastore
- * cannot search by location, and fetching all partitions of a large table would burden it on every load.
+ * How many of the partitions that a load keeps are checked for a location within a replaced
+ * directory. The metastore cannot search by location, and fetching all partitions of a large table
+ * would burden it on every load.
  */
 const KEPT_CHECKED_MAX = 200;
 
@@ -37,7 +39,10 @@ interface RegisteredPartition {
   readonly directory: string | null;
 }
 
-/** The partitions of one load. A partition's key is equal for all spellings of its name and its directory. */
+/**
+ * The partitions of one load. A partition's key is equal for all spellings of its name and its
+ * directory.
+ */
 export class LoadedPartitions {
   readonly #open: OpenTable;
   readonly #layout: OutputLayout;
@@ -52,7 +57,10 @@ export class LoadedPartitions {
     this.#named = namedPartitionsOf(mode, [layout])?.paths ?? [];
   }
 
-  /** Checks the partitions that the flags replace, whichever rows the run writes. @throws As `planRegistration`. */
+  /**
+   * Checks the partitions that the flags replace, whichever rows the run writes. @throws As
+   * `planRegistration`.
+   */
   async assertReplaceable(): Promise<void> {
     await this.planRegistration([]);
   }
@@ -117,8 +125,8 @@ export class LoadedPartitions {
   }
 
   /**
-   * Returns true if one of `directories` exists, although no partition has its name. Renaming a partition of an
-   * external table leaves such a directory, which is still in use.
+   * Returns true if one of `directories` exists, although no partition has its name. Renaming a
+   * partition of an external table leaves such a directory, which is still in use.
    */
   async #hasUnregistered(
     directories: readonly string[],
@@ -161,7 +169,10 @@ export class LoadedPartitions {
     });
   }
 
-  /** Checks the values of a directory against types such as TINYINT. The tasks check only the columns in the files. */
+  /**
+   * Checks the values of a directory against types such as TINYINT. The tasks check only the
+   * columns in the files.
+   */
   #assertValuesFit(directory: string): void {
     const levels = directory.split('/');
     for (const [at, { name, type }] of this.#open.table.partitionColumns.entries()) {
@@ -174,7 +185,10 @@ export class LoadedPartitions {
     }
   }
 
-  /** `code=a` and `code=a ` are one value of a CHAR(2), but a commit of one would keep the old rows of the other. */
+  /**
+   * `code=a` and `code=a ` are one value of a CHAR(2), but a commit of one would keep the old rows
+   * of the other.
+   */
   #assertSamePadding(written: readonly string[], kept: readonly string[]): void {
     const { location, partitionColumns } = this.#open.table;
     const enforcers = partitionColumns.map(({ type }) => createLengthEnforcer(type));

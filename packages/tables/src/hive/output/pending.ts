@@ -1,9 +1,9 @@
-// Records a commit that the metastore does not know yet, for a run that cannot simply be done twice. Such a run either
-// needs an empty table, or reads the rows that it replaces.
+// Records a commit that the metastore does not know yet, for a run that cannot simply be done
+// twice. Such a run either needs an empty table, or reads the rows that it replaces.
 //
-// For example, an `--update` that doubles all prices commits `_lisping-unregistered-DIGEST` together with its files,
-// and deletes that record once they are registered. If it dies in between, the same command has the same digest. It
-// finds the record, and only registers the files.
+// For example, an `--update` that doubles all prices commits `_lisping-unregistered-DIGEST`
+// together with its files, and deletes that record once they are registered. If it dies in between,
+// the same command has the same digest. It finds the record, and only registers the files.
 import { LispingError, shellQuote } from '@lisping/core';
 import {
   childOf,
@@ -56,7 +56,10 @@ export async function completePending(
   return total;
 }
 
-/** The error for a run that depends on the table's rows, while the metastore does not show all of them. */
+/**
+ * The error for a run that depends on the table's rows, while the metastore does not show all of
+ * them.
+ */
 export function pendingError({ table: { location } }: OpenTable): LispingError {
   const message = `An earlier run has committed files to ${location}, but has not registered them in the metastore`;
   return new LispingError('LISPING_E_TABLE_INCOMPLETE', message, {

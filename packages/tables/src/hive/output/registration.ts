@@ -1,4 +1,5 @@
-// Tells the metastore about files that are already committed. Registering them twice has the same result.
+// Tells the metastore about files that are already committed. Registering them twice has the same
+// result.
 import { isLispingError, LispingError } from '@lisping/core';
 import {
   childOf,
@@ -51,7 +52,8 @@ async function changeMetastore(
   }));
   const updated = loaded.length > 0 ? await metastore.registerPartitions(table.name, loaded) : 0;
 
-  // Another run may have filled a directory again. But two names for one written directory would repeat its rows.
+  // Another run may have filled a directory again. But two names for one written directory would
+  // repeat its rows.
   const directories = new Set(written.map(({ directory }) => directory));
   const others = emptied.filter(({ directory }) => !directories.has(directory));
   const refilled = new Set(await filterExisting(open, others));

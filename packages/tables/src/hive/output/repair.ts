@@ -1,4 +1,5 @@
-// Completes the interrupted loads of a Hive table, whose files may be committed but not registered in the metastore.
+// Completes the interrupted loads of a Hive table, whose files may be committed but not registered
+// in the metastore.
 import { LispingError } from '@lisping/core';
 import {
   asLocation,
@@ -32,7 +33,10 @@ export async function repairHiveTable(
   return pending.length === 0 ? result : { ...result, recovery: 'completed' };
 }
 
-/** Registers the files of a tracked commit that is known to have taken effect. Doing so twice has the same result. */
+/**
+ * Registers the files of a tracked commit that is known to have taken effect. Doing so twice has
+ * the same result.
+ */
 export async function registerHiveCommit(
   files: FileSystem,
   { name, registration, pendingDigest }: Extract<CommitRecord, { readonly kind: 'Hive table' }>,

@@ -1,4 +1,5 @@
-// Checks the `timeZone` of a load against the files that stay in a Hive table, since the metastore records no zone.
+// Checks the `timeZone` of a load against the files that stay in a Hive table, since the metastore
+// records no zone.
 import { compareStrings } from '@lisping/core';
 import { compareZone } from '@lisping/formats/fit';
 import {

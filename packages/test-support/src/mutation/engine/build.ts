@@ -12,7 +12,8 @@ import type { Edit, Mutant } from './mutant.ts';
 
 const root = findWorkspaceRoot(fileURLToPath(new URL('.', import.meta.url)));
 const packagesDirectory = join(root, 'packages');
-// Inside node_modules, so that third-party imports resolve and vitest does not transform the bundles.
+// Inside node_modules, so that third-party imports resolve and vitest does not transform the
+// bundles.
 const cacheDirectory = join(root, 'node_modules/.cache/lisping-mutants');
 
 /**

@@ -1,8 +1,8 @@
 /**
  * `npm run mutants`: runs the swarm against each mutant and prints the check that killed it.
  *
- * A mutant is a deliberate bug, and the swarm is the simulator's random fault generator. A check kills a mutant by
- * failing, which shows that the simulator can find such a bug.
+ * A mutant is a deliberate bug, and the swarm is the simulator's random fault generator. A check
+ * kills a mutant by failing, which shows that the simulator can find such a bug.
  */
 import { parseArgs } from 'node:util';
 import { mutantNamed, MUTANTS } from '../mutants/index.ts';

@@ -2,7 +2,8 @@
  * Runs swarm schedules against one mutant until a check fails. Every mutant gets the same
  * schedules; the search knows nothing about the bug that it is looking for.
  *
- * A mutant is a deliberate bug. A swarm schedule is one simulated run with random faults and cluster settings.
+ * A mutant is a deliberate bug. A swarm schedule is one simulated run with random faults and
+ * cluster settings.
  */
 import type { Check, SimulationResult } from '@lisping/sim';
 import { CLUSTERS, optionsFor } from '../../clusters.ts';

@@ -1,4 +1,7 @@
-/** Deliberate bugs in `primary/scheduler.ts` for the simulator to find. Each edit replaces its `anchor` text. */
+/**
+ * Deliberate bugs in `primary/scheduler.ts` for the simulator to find. Each edit replaces its
+ * `anchor` text.
+ */
 import type { Mutant } from '../engine/mutant.ts';
 
 const file = 'protocol/src/primary/scheduler.ts';

@@ -1,4 +1,7 @@
-/** Deliberate bugs in `task/reduce/reduce-task.ts` for the simulator to find. Each edit replaces its `anchor` text. */
+/**
+ * Deliberate bugs in `task/reduce/reduce-task.ts` for the simulator to find. Each edit replaces its
+ * `anchor` text.
+ */
 import type { Mutant } from '../engine/mutant.ts';
 
 const file = 'core/src/task/reduce/reduce-task.ts';

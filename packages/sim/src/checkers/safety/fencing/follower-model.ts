@@ -1,7 +1,8 @@
 // The rules of fencing for a node that follows a primary: the client or a replica.
 //
-// Fencing keeps a replaced primary from having any effect. Each new primary has a higher epoch. For example, a replica
-// that has seen epoch 2 must not run an assignment from epoch 1, and must reply with a notice of the newer epoch.
+// Fencing keeps a replaced primary from having any effect. Each new primary has a higher epoch. For
+// example, a replica that has seen epoch 2 must not run an assignment from epoch 1, and must reply
+// with a notice of the newer epoch.
 import type { Effect, Message, Microseconds, NodeId } from '@lisping/protocol';
 import { NodeModel } from './node-model.ts';
 

@@ -1,7 +1,8 @@
 // The rules of fencing that apply to every role.
 //
-// Fencing means that a stale message has no effect. A message is stale if it belongs to an older epoch (the term of one
-// primary) or an older incarnation (one life of a process). The only reply allowed is a notice of the current epoch.
+// Fencing means that a stale message has no effect. A message is stale if it belongs to an older
+// epoch (the term of one primary) or an older incarnation (one life of a process). The only reply
+// allowed is a notice of the current epoch.
 import type { Effect, JobId, Message, Microseconds, NodeId } from '@lisping/protocol';
 import { nodeName } from '../../../cluster/nodes.ts';
 import type { FirstViolation } from '../../base-checker.ts';
@@ -44,8 +45,8 @@ export abstract class NodeModel {
     message: Message,
     pushed: readonly Effect[],
   ): void {
-    // After a pause, any event makes a primary list the journal to look for a successor. That is not a reaction to this
-    // message, so it does not count.
+    // After a pause, any event makes a primary list the journal to look for a successor. That is
+    // not a reaction to this message, so it does not count.
     const effects = pushed.filter(({ kind }) => kind !== 'journal-list');
     const [first] = effects;
     if (first === undefined) {

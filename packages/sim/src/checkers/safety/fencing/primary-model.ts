@@ -1,6 +1,7 @@
-// The rules of fencing for a primary: it must not act on a replica's message from an older epoch (the term of one
-// primary) or an older incarnation (one life of the replica's process). The model also records when each attempt was
-// reported and revoked, so that `FencingChecker` can check the commits.
+// The rules of fencing for a primary: it must not act on a replica's message from an older epoch
+// (the term of one primary) or an older incarnation (one life of the replica's process). The model
+// also records when each attempt was reported and revoked, so that `FencingChecker` can check the
+// commits.
 import type {
   AttemptId,
   Effect,
@@ -29,14 +30,18 @@ export class PrimaryModel extends NodeModel {
   /** The primary's own epoch, 0 until its journal is open. */
   private epoch = 0;
   /**
-   * The epoch whose first checkpoint is written, while the primary lists the journal to rule out a successor. Else 0.
+   * The epoch whose first checkpoint is written, while the primary lists the journal to rule out a
+   * successor. Else 0.
    */
   private adopting = 0;
   /** By node: the replica's incarnation. */
   private readonly incarnations: number[] = [];
   /** By node: the highest heartbeat number accepted. */
   private readonly heartbeats: number[] = [];
-  /** By node: the latest snapshot whose first page has arrived. A replica registers with a snapshot of its state. */
+  /**
+   * By node: the latest snapshot whose first page has arrived. A replica registers with a snapshot
+   * of its state.
+   */
   private readonly snapshots: number[] = [];
 
   completed(

@@ -1,6 +1,7 @@
-// The rules of fencing for a replica. It must ignore messages that were meant for another incarnation of its process,
-// register with each new primary that it sees, start an attempt only once, and stop working on a revoked attempt. To
-// register, a replica sends a numbered snapshot of its state, one page at a time.
+// The rules of fencing for a replica. It must ignore messages that were meant for another
+// incarnation of its process, register with each new primary that it sees, start an attempt only
+// once, and stop working on a revoked attempt. To register, a replica sends a numbered snapshot of
+// its state, one page at a time.
 import {
   attemptName,
   sameAttempt,

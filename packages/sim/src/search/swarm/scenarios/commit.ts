@@ -1,7 +1,8 @@
 /**
  * Scenarios for the end of a job: publishing to the store, cleanup, and cancellation.
  *
- * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are
+ * in microseconds.
  */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws } from '../../../cluster/faults/draws.ts';

@@ -1,7 +1,8 @@
 /**
  * Scenarios that assume no particular bug: they inject a fault at whatever rare event a run has.
  *
- * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are
+ * in microseconds.
  */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import { faultOfKind } from '../../../cluster/faults/kinds.ts';

@@ -1,6 +1,7 @@
 /**
- * The table of all scenarios. A scenario is a template for faults that matter only together. The order and the weights
- * decide which faults a seed produces, so changing them changes the trace hashes that the golden tests expect.
+ * The table of all scenarios. A scenario is a template for faults that matter only together. The
+ * order and the weights decide which faults a seed produces, so changing them changes the trace
+ * hashes that the golden tests expect.
  */
 import { COMMIT_SCENARIOS } from './commit.ts';
 import { generalScenarios } from './general.ts';

@@ -1,7 +1,8 @@
 /**
  * Scenarios for the journal: failover, fencing of the old primary, and recovery.
  *
- * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are
+ * in microseconds.
  */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import { crashAtWrite } from '../../../cluster/faults/base-kinds.ts';
@@ -45,7 +46,8 @@ export const JOURNAL_SCENARIOS: readonly Scenario[] = [
     },
   },
   {
-    // The primary crashes during or right after a journal write, and a successor competes with its restart.
+    // The primary crashes during or right after a journal write, and a successor competes with its
+    // restart.
     name: 'crash-at-write-with-successor',
     weight: 2,
     make: (draws) => [

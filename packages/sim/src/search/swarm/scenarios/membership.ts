@@ -1,7 +1,8 @@
 /**
  * Scenarios for membership: registration, expiry, leases, and messages that outlive an incarnation.
  *
- * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are
+ * in microseconds.
  */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import { restartPrimary, slowJournal, type Scenario } from './scenario.ts';
@@ -27,7 +28,8 @@ export const MEMBERSHIP_SCENARIOS: readonly Scenario[] = [
     },
   },
   {
-    // An expired replica returns while its loss, or the re-execution of its tasks, is being journaled.
+    // An expired replica returns while its loss, or the re-execution of its tasks, is being
+    // journaled.
     name: 'return-during-slow-journal',
     weight: 3,
     make(draws) {
@@ -125,7 +127,8 @@ export const MEMBERSHIP_SCENARIOS: readonly Scenario[] = [
     },
   },
   {
-    // The primary restarts and then loses contact with one replica, or its responses are duplicated.
+    // The primary restarts and then loses contact with one replica, or its responses are
+    // duplicated.
     name: 'unreliable-link-after-failover',
     weight: 3,
     make(draws) {
@@ -151,7 +154,8 @@ export const MEMBERSHIP_SCENARIOS: readonly Scenario[] = [
     },
   },
   {
-    // One replica is down until its tasks have been re-executed. When it returns, another one crashes.
+    // One replica is down until its tasks have been re-executed. When it returns, another one
+    // crashes.
     name: 'rolling-crashes',
     weight: 2,
     make(draws) {

@@ -1,7 +1,8 @@
 /**
  * The definition of a scenario, and the building blocks that several scenarios share.
  *
- * An injection point is an event of a preliminary run, such as a journal write, by which a fault can be timed.
+ * An injection point is an event of a preliminary run, such as a journal write, by which a fault
+ * can be timed.
  */
 import type { Microseconds } from '@lisping/protocol';
 import type { Fault } from '../../../cluster/faults/fault.ts';
@@ -21,8 +22,8 @@ export interface Scenario {
 }
 
 /**
- * Builds a scenario in two steps: runs the schedule under the `setup` faults, then aims more faults at
- * what that run did. Most rare states arise only after a fault, and last only milliseconds.
+ * Builds a scenario in two steps: runs the schedule under the `setup` faults, then aims more faults
+ * at what that run did. Most rare states arise only after a fault, and last only milliseconds.
  *
  * @param aim Receives the injection points from the first setup fault on, and those before it.
  */
@@ -44,7 +45,9 @@ export function twoStep(
   };
 }
 
-/** Picks a kind of event first and then an occurrence, so rare kinds are as likely as common ones. */
+/**
+ * Picks a kind of event first and then an occurrence, so rare kinds are as likely as common ones.
+ */
 export function pickRare(
   draws: FaultDraws,
   points: readonly InjectionPoint[],

@@ -1,7 +1,8 @@
 /**
  * Scenarios for the shuffle: map outputs that are unreachable, corrupt or lost.
  *
- * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are
+ * in microseconds.
  */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws } from '../../../cluster/faults/draws.ts';
@@ -15,7 +16,9 @@ import {
   type Scenario,
 } from './scenario.ts';
 
-/** Wipes a replica's disk during the shuffle. Half of the time, another replica is slow to reduce. */
+/**
+ * Wipes a replica's disk during the shuffle. Half of the time, another replica is slow to reduce.
+ */
 function loseOutputs(draws: FaultDraws): readonly Fault[] {
   const at = draws.late();
   const target = draws.replica();

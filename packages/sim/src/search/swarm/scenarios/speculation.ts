@@ -1,7 +1,8 @@
 /**
  * Scenarios for tasks that need several attempts: stragglers, speculation and retries.
  *
- * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are in microseconds.
+ * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are
+ * in microseconds.
  */
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws } from '../../../cluster/faults/draws.ts';
@@ -20,7 +21,8 @@ function straggler(
 
 export const SPECULATION_SCENARIOS: readonly Scenario[] = [
   {
-    // One replica is ten times slower, and nothing else goes wrong: the case that invariant P1 bounds.
+    // One replica is ten times slower, and nothing else goes wrong: the case that invariant P1
+    // bounds.
     name: 'straggler',
     weight: 3,
     make: (draws) => [straggler(draws, draws.replica(), 10)],
@@ -45,7 +47,8 @@ export const SPECULATION_SCENARIOS: readonly Scenario[] = [
     },
   },
   {
-    // The original attempt succeeds or fails while the speculative one is being journaled, or vice versa.
+    // The original attempt succeeds or fails while the speculative one is being journaled, or vice
+    // versa.
     name: 'attempts-finish-together',
     weight: 4,
     applies: ({ replicas }) => replicas > 1,
