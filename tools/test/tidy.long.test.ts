@@ -124,6 +124,7 @@ describe('oxlint rejects', () => {
       'switch-exhaustiveness-check',
       `export function f(x: 'a' | 'b'): number { switch (x) { case 'a': return 1; } return 2; }`,
     ],
+    ['io', 'max-len', `//${' word'.repeat(20)}\nexport {};`],
     ['core', 'no-unused-vars', 'const unused = 1; export {};'],
     ['io', 'no-restricted-imports', `export { x } from '../../../tools/test/markdown.ts';`],
     [
@@ -141,7 +142,7 @@ describe('oxlint rejects', () => {
     copy = mkdtempSync(join(tmpdir(), 'lisping-tidy-'));
     for (const name of ['.oxlintrc.json', 'tsconfig.base.json'])
       copyFileSync(join(root, name), join(copy, name));
-    symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'));
+    for (const name of ['node_modules', 'tools']) symlinkSync(join(root, name), join(copy, name));
     for (const name of packages) {
       mkdirSync(join(copy, 'packages', name, 'src'), { recursive: true });
       const config = join('packages', name, 'tsconfig.json');

@@ -9,16 +9,12 @@ import { nestedTables } from './support/nested-rows.ts';
 
 const numRuns = caseCount(600, { quick: 40 });
 
+// prettier-ignore
 const ODD_VALUES = [
-  ...[null, undefined, true, -0, 0.5, 2 ** 31, -(2 ** 53), Number.NaN, 7n, decimal('0.00001')],
-  ...['', 'é😀'.repeat(40), 'a\ud800', '2026-02-30', '1969-12-31T23:59:59.999999Z'],
-  ...[
-    '2026-03-01T00:00:00.000000+',
-    '2026-03-01T00:00:00+01:00',
-    new Date(-1),
-    new Date(Number.NaN),
-  ],
-  ...[[], [undefined], {}, { a: 1, surplus: 2 }],
+  null, undefined, true, -0, 0.5, 2 ** 31, -(2 ** 53), Number.NaN, 7n, decimal('0.00001'),
+  '', 'é😀'.repeat(40), 'a\ud800', '2026-02-30', '1969-12-31T23:59:59.999999Z',
+  '2026-03-01T00:00:00.000000+', '2026-03-01T00:00:00+01:00', new Date(-1), new Date(Number.NaN),
+  [], [undefined], {}, { a: 1, surplus: 2 },
 ];
 
 /** Returns a copy of a value, in which the part that `choices` lead to is `odd`. */

@@ -1,4 +1,5 @@
-// A user's module whose exports all have inferred types. With `declaration: true`, tsc must be able to name each of them.
+// A user's module whose exports all have inferred types. With `declaration: true`, tsc must be able
+// to name each of them.
 import * as lisping from 'lisping';
 import { csv, desc, job, outputs, read, run, sum, tryRead } from 'lisping';
 

@@ -1,4 +1,5 @@
-// A user's test that runs in a realm of its own, as under Jest. package.long.test.ts runs it with the installed tarball.
+// A user's test that runs in a realm of its own, as under Jest. package.long.test.ts runs it with
+// the installed tarball.
 import { runInThisContext } from 'node:vm';
 import { fromRows } from 'lisping';
 import { expect, test } from 'vitest';

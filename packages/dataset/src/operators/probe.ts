@@ -157,7 +157,7 @@ export class Probe {
     return row;
   }
 
-  /* oxlint-disable no-restricted-globals, no-restricted-properties -- it guards against their use */
+  /* oxlint-disable no-restricted-globals, no-restricted-properties -- this detects their use */
   call({ f, isDelete }: ProbedFilter, record: unknown): Outcome {
     this.unknown = null;
     // A filter must be pure. But if one samples rows at random, a single false must not drop all

@@ -43,7 +43,7 @@ test.each<{ type: ScalarType; texts: fc.Arbitrary<string> }>([
       const value = type.fromCodeUnits?.(units, 1, units.length - 1);
       if (value === undefined) continue;
       accepted++;
-      expect(String(value)).toBe(String(type.fromText(text)));
+      expect(JSON.stringify(value)).toBe(JSON.stringify(type.fromText(text)));
       expect(value).toEqual(type.fromText(text));
     }
   });
