@@ -37,7 +37,7 @@ export function findSourceLocation(error: unknown, bundle: MappedBundle): Source
   for (const { stack = '' } of causesOf(error).reverse()) {
     for (const [line, column] of stackPositions(stack, bundle.url)) {
       const map =
-        // esbuild wrote it.
+        // The cast is safe: esbuild wrote the map.
         parsed.get(bundle) ?? new SourceMap(JSON.parse(bundle.sourceMap) as SourceMapPayload);
       parsed.set(bundle, map);
       // An unmapped position yields an empty object.

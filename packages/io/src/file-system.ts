@@ -98,7 +98,7 @@ export interface FileSystem {
    * Present if the file system can be read without the event loop. It does not check the version.
    */
   readonly open?: OpenFile;
-  /** Creates or replaces a file, and creates its parents. The file appears whole or not at all. */
+  /** Creates or replaces a file, and creates its parents. The file appears atomically. */
   create(location: string, content: Content): Promise<void>;
   /**
    * Like `create`, but returns false if the file exists. Of concurrent calls, one creates the file.

@@ -125,7 +125,7 @@ function readReply<T>({ type, fields }: Message, call: Call<T>): T {
 }
 
 function rejectedError(method: string, exception: Fields): LispingError {
-  // Without Java's stack trace.
+  // Drop Java's stack trace.
   const [reason] = readText(exception[EXCEPTION.message]).split(/\n\s+at /);
   return new LispingError(
     'LISPING_E_METASTORE',

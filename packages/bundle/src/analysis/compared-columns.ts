@@ -93,7 +93,7 @@ function findEffects(parsed: SourceFunction): Map<string, Effect[]> {
 /** Returns all uses of the parameter `row`, or null if one of them does not name a column. */
 function findUses(row: Node, script: Script, parents: ReadonlyMap<Node, Node>): Use[] | null {
   const referencesTo = (name: Node): Node[] =>
-    // JSX is never parsed.
+    // The cast is safe: JSX is never parsed.
     (script.variables.get(name)?.references ?? []).map(({ identifier }) => identifier as Node);
   const uses: Use[] = [];
   if (row.type === 'Identifier') {

@@ -155,7 +155,7 @@ export function outlinePass(
       compressionRatio: input?.compressionRatio,
       hasPartitions: kind === 'dataset' || Boolean(input?.table?.select),
       partitionFilter: filter && { comparedColumns: filter.comparedColumns },
-      // True of the default formats.
+      // The default formats accept lines.
       acceptsLines: input === null || input.openNumbered !== undefined,
       hasHeader: input?.headerLength !== undefined,
       hiveColumns: input?.hiveColumns,

@@ -56,7 +56,9 @@ export class RowCodec {
   }
 
   /**
-   * Returns an encoded row as a line without its line break. @throws `LISPING_E_VALUE` for an
+   * Returns an encoded row as a line without its line break.
+   *
+   * @throws `LISPING_E_VALUE` for an
    * invalid row.
    */
   toText(row: unknown): string {

@@ -221,7 +221,7 @@ test('a reduce task merges only its surplus segments on disk', () => {
     ).spilled;
   expect(spilled(128)).toBe(0);
   const framing = 10; // the header, the flag, and the padding of `spillCodec`
-  // One block header.
+  // The header of the block counts once.
   expect(spilled(130)).toBe(framing + 3 * (totalLength(segment!.runs) - framing));
 });
 

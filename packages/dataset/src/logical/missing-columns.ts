@@ -119,10 +119,10 @@ const KEEPS_SHAPE: readonly Node['kind'][] = [
 /**
  * Returns the shape of a node's rows, given those of its parents.
  *
- * A shape that omits a column would fail a correct program, whereas `UNKNOWN` only misses a typo.
- * So a case lists columns only if the plan alone decides them. Where a function of the user builds
- * the row, as in `map`, the shape is unknown. The same holds for a new kind of node, until it gets
- * a case here.
+ * A shape that omits a column would make `check` reject a correct program, whereas `UNKNOWN` only
+ * misses a typo. So a case lists columns only if the plan alone decides them. Where a function of
+ * the user builds the row, as in `map`, the shape is unknown. The same holds for a new kind of
+ * node, until it gets a case here.
  */
 function shapeOf(node: Node, parents: readonly Shape[]): Shape {
   const [parent = UNKNOWN, other = UNKNOWN] = parents;

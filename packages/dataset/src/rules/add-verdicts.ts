@@ -4,9 +4,9 @@
 // can remove a row before it (ADR 87). Consecutive calls of `expect()` and `expectCount()` share
 // one verdict, and so one pass.
 //
-// Sharing would be wrong if the first call had another consumer, because its rule would then be
-// tested and counted twice. It would also be wrong for `expectUnique()`, whose pass groups the rows
-// by a key. A preview gets no verdicts, since it must not read all rows.
+// Sharing would be wrong if the first call had another consumer, because its expectation would then
+// be tested and counted twice. It would also be wrong for `expectUnique()`, whose pass groups the
+// rows by a key. A preview gets no verdicts, since it must not read all rows.
 import { toleratesFailures } from '../logical/program-operators.ts';
 import type { Expectation, RowExpectation } from '../logical/expressions.ts';
 import type { ExpectNode, Node, Plan } from '../logical/nodes.ts';

@@ -5,15 +5,15 @@
 //
 //   orders.semiJoin(changes, 'id', 'id').map(fileOfRow).distinct()
 //
-// The rule copies the path, so every other use of the table, or of a dataset on the path, still
-// sees all rows.
-//
 // The path is the chain of operators from the read to the write. Each passes on unchanged the rows
 // that it does not touch.
 //
+// The rule copies the path, so every other use of the table, or of a dataset on the path, still
+// sees all rows.
+//
 // The rule would be wrong if the path had an operator such as `map`, which may change any row: the
-// rows in the kept files would miss that change. `findPath` finds no path in that case, and the
-// update rewrites every file.
+// rows in the kept files would miss that change. `findPath` finds no path in that case, so the
+// driver requests no search, and the update rewrites every file.
 import { assert } from '@lisping/core';
 import type { JoinNode, Node, Plan, SearchAction } from '../logical/nodes.ts';
 import { nodesOf } from '../logical/traverse.ts';

@@ -3,8 +3,9 @@
 // A limit breaks ties by the bytes of the rows. That suits a "top 3", but of two changes in one
 // second it may keep the older.
 //
-// The warning would be wrong for a limit whose rows do not become the changes, such as one in the
-// table of a lookup, or before an aggregate. The rule does not follow those parents.
+// The warning would be wrong for a limit whose rows do not become the changes that `merge` applies,
+// such as one in the table of a lookup, or before an aggregate. The rule does not follow those
+// parents.
 import type { Node, Plan } from '../logical/nodes.ts';
 import { isSemiOrAntiJoin } from '../logical/properties.ts';
 import { nodesOf, parentsOf, transformUp } from '../logical/traverse.ts';

@@ -97,7 +97,7 @@ export function inputsOf(input: Input | undefined): InputArgument[] {
     return new Encoder().sourcesOf('input', input);
   // `{ lines: [...] }` is a file, unless the program has an input called `lines`. The program's
   // inputs are not known yet, so encode both meanings, and let `chooseReading` select one later.
-  // Each property is a string or an array.
+  // The cast is safe: each property is a string or an array.
   const byName = { ...input } as Readonly<Record<string, InputData>>;
   const named = readByName(byName);
   try {

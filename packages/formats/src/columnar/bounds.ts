@@ -48,7 +48,7 @@ export function convertBounds(
   const physical = bits === 32 ? Int32Array.from(ends, Number) : BigInt64Array.from(ends);
   const values = vectorValues(element, type, physical);
   if (values === null) return null;
-  // A vector holds the page form.
+  // The cast is safe: a vector holds the page form.
   const [min, max] = Array.from(values, (end) => type.pageForm?.fromPage(end as never) ?? end);
   return { min, max, mayBeNull };
 }

@@ -24,7 +24,9 @@ export interface Rows {
    */
   readonly vector: Vector | null;
   /**
-   * Returns a value as the file has it. @throws `LISPING_E_RECORD` for a time that is out of range.
+   * Returns a value as the file has it.
+   *
+   * @throws `LISPING_E_RECORD` for a time that is out of range.
    */
   storedValueAt(this: void, row: number): unknown;
 }

@@ -92,7 +92,9 @@ export type OpenReader<R> = (
 ) => LineReader;
 
 /**
- * Returns null without a schema. @throws `LISPING_E_FORMAT` for an unknown option or an invalid
+ * Returns null without a schema.
+ *
+ * @throws `LISPING_E_FORMAT` for an unknown option or an invalid
  * schema.
  */
 export function checkJsonOptions(

@@ -137,7 +137,7 @@ function lookUp(
   return (at) => {
     const index = indexes[at]!;
     if (index < 0) return null;
-    // It is made for these values.
+    // The cast is safe: `convert` was made for these values.
     return convert === undefined ? values[index] : convert(values[index] as never);
   };
 }

@@ -15,7 +15,9 @@ export interface UnknownOption {
 }
 
 /**
- * Returns true for `unknown: 'fail'`. @throws `LISPING_E_FORMAT` if the option is invalid, or lacks
+ * Returns true for `unknown: 'fail'`.
+ *
+ * @throws `LISPING_E_FORMAT` if the option is invalid, or lacks
  * a schema.
  */
 export function refusesUnknown(

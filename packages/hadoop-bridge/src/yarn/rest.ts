@@ -93,7 +93,7 @@ async function exchange(
   outgoing.end(text);
   const response = await responded;
   const chunks: Buffer[] = [];
-  // No encoding was set.
+  // The cast is safe: no encoding was set.
   for await (const chunk of response as AsyncIterable<Buffer>) chunks.push(chunk);
   return {
     status: response.statusCode ?? 0,

@@ -267,7 +267,7 @@ export class Load {
     if (dropped === undefined) return;
     const message = `The output does not fit the table: the program writes nothing in place of ${dropped.ref.location}`;
     throw new LispingError('LISPING_E_TABLE_MISMATCH', message, {
-      hint: 'Give the members of outputs() the names of the directories. To delete that file and arrange the rows anew, also pass `--overwrite-schema`.',
+      hint: 'Give the members of outputs() the names of the directories. To delete that file and rearrange the rows, also pass `--overwrite-schema`.',
     });
   }
 

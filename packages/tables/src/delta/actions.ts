@@ -202,7 +202,9 @@ const CHECKPOINT_COLUMNS = [
 ];
 
 /**
- * Reads a commit, or a file of a checkpoint. @throws `LISPING_E_TABLE_FORMAT` or
+ * Reads a commit, or a file of a checkpoint.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT` or
  * `LISPING_E_INPUT_MISSING`.
  */
 export async function readActions(

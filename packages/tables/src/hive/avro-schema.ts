@@ -40,7 +40,9 @@ const SCALARS: ReadonlyMap<string, string> = new Map([
 type Type = Pick<TableColumn, 'type' | 'children'>;
 
 /**
- * Returns null unless an Avro schema defines the table's columns. @throws `LISPING_E_TABLE_FORMAT`
+ * Returns null unless an Avro schema defines the table's columns.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT`
  * if it is invalid.
  */
 export async function readAvroColumns(

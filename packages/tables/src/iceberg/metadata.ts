@@ -164,7 +164,9 @@ const MetadataJson = v.object({
 });
 
 /**
- * Reads a metadata file, which may be compressed. @throws `LISPING_E_TABLE_FORMAT` or
+ * Reads a metadata file, which may be compressed.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT` or
  * `LISPING_E_INPUT_MISSING`.
  */
 export async function readMetadata(

@@ -30,7 +30,9 @@ export class MetadataBudget {
   }
 
   /**
-   * Counts a value that was decoded from `file`. @throws `LISPING_E_TABLE_FORMAT` above the limit.
+   * Counts a value that was decoded from `file`.
+   *
+   * @throws `LISPING_E_TABLE_FORMAT` above the limit.
    */
   charge(value: unknown, file: string): void {
     this.#bytes += estimateBytes(value);

@@ -28,7 +28,9 @@ const OFFSETS_CONTAINERS_MIN = 4;
 export const FRAME_BYTES = 8;
 
 /**
- * Returns the vector within its frame. @throws `LISPING_E_TABLE_FORMAT` if the length or the
+ * Returns the vector within its frame.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT` if the length or the
  * checksum is wrong.
  */
 export function unframe(framed: Buffer, file: string): Buffer {

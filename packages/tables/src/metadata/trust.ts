@@ -32,8 +32,9 @@ export interface ClientSettings {
 }
 
 /**
- * Takes a table's name, and a location that its catalog gives for it. @throws
- * `LISPING_E_TABLE_FORMAT`
+ * Takes a table's name, and a location that its catalog gives for it.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT`
  */
 export type LocationCheck = (name: string, url: string) => void;
 

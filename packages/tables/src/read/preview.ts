@@ -59,7 +59,9 @@ export async function previewTable(
 export type Row = Preview['rows'][number];
 
 /**
- * Returns the schema of all columns that Lisping can read. @throws `LISPING_E_TABLE_FORMAT` if
+ * Returns the schema of all columns that Lisping can read.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT` if
  * there are none.
  */
 export function declareReadable({ columns, root }: Table): Schema {

@@ -170,7 +170,7 @@ function assertInMembers(partitions: readonly string[], members: readonly string
   if (stray === undefined) return;
   const message = `Cannot use --overwrite-partitions ${shellQuote(stray)}: the program writes no such table`;
   throw new LispingError('LISPING_E_USAGE', message, {
-    hint: `Write it as MEMBER/COLUMN=VALUE. The members are: ${members.join(', ')}.`,
+    hint: `Write it as MEMBER/COLUMN=VALUE. The members of outputs() are: ${members.join(', ')}.`,
   });
 }
 

@@ -50,7 +50,7 @@ export interface SubmitOptions extends SettingOptions, ClusterOptions, Overwrite
   /**
    * Whether to continue a run that has failed or lost its client, if it has the same program,
    * options and input. `true` also continues a program whose top level reads the clock, with the
-   * earlier time. `false` always starts anew. [default: continue, unless the program reads the
+   * earlier time. `false` always starts over. [default: continue, unless the program reads the
    * clock]
    */
   readonly resume?: boolean | undefined;

@@ -60,7 +60,7 @@ export async function openRun(
   const workspace = obstacle === null ? await Workspace.find(context, earlier) : null;
   if (workspace === null) {
     context.onNote(
-      `Starting anew in place of an earlier run of this command: ${obstacle ?? 'its files were deleted'}`,
+      `Starting over in place of an earlier run of this command: ${obstacle ?? 'its files were deleted'}`,
     );
     return await replaceRun(context, earlier, start);
   }

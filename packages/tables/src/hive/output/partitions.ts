@@ -58,7 +58,9 @@ export class LoadedPartitions {
   }
 
   /**
-   * Checks the partitions that the flags replace, whichever rows the run writes. @throws As
+   * Checks the partitions that the flags replace, whichever rows the run writes.
+   *
+   * @throws As
    * `planRegistration`.
    */
   async assertReplaceable(): Promise<void> {
