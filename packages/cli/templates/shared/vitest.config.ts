@@ -12,6 +12,10 @@ export default defineConfig({
     // vitest cannot see that a test depends on a program which it names by its path. So in watch
     // mode, a change to any source file reruns all tests. The second pattern is for a project
     // within a hidden directory, which `**` does not enter.
-    forceRerunTriggers: [...configDefaults.forceRerunTriggers, `**/${SOURCES}`, `**/.*/**/${SOURCES}`],
+    forceRerunTriggers: [
+      ...configDefaults.forceRerunTriggers,
+      `**/${SOURCES}`,
+      `**/.*/**/${SOURCES}`,
+    ],
   },
 });

@@ -64,7 +64,9 @@ test('a misspelled column fails, also if the compiler is skipped', async () => {
       where: { file: 'misspelled.ts', line: 4 },
     },
   });
-  expect(parseJson(await check('misspelled.ts', '--no-types'))).toMatchObject({ error: { code: 'LISPING_E_MISSING_COLUMN' } });
+  expect(parseJson(await check('misspelled.ts', '--no-types'))).toMatchObject({
+    error: { code: 'LISPING_E_MISSING_COLUMN' },
+  });
 });
 
 test('the error about a key that may be undefined says so', async () => {
