@@ -356,6 +356,23 @@ describe('a job that fails', () => {
     expect(cluster.hdfs.list('/out')).toEqual(['theirs']);
   });
 
+  test('keeps its finished pass if another job has written its output meanwhile', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.onRunning = async (application) => {
+      cluster.hdfs.write('/out/part-00000', 'theirs');
+      await cluster.finish(application);
+    };
+    await expect(cluster.submit(WORD_COUNT).result).rejects.toMatchObject({
+      code: 'LISPING_E_OUTPUT_EXISTS',
+    });
+    expect(cluster.hdfs.texts('/out')).toEqual({ 'part-00000': 'theirs' });
+    cluster.hdfs.delete('/out');
+    await cluster.submit(WORD_COUNT).result;
+    expect(cluster.applications).toHaveLength(1);
+    expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
+    expect(cluster.remains()).toEqual(['out']);
+  });
+
   test('commits nothing if its directory has a part too many', async () => {
     const cluster = await StubCluster.start(INPUT);
     cluster.onRunning = async (application) => {

@@ -43,8 +43,11 @@ describe('on a real cluster', () => {
       const chunks: Uint8Array[] = [];
       for await (const chunk of hdfs.open(`${root}/out/part-00000`)) chunks.push(chunk);
       expect(Buffer.concat(chunks).toString()).toBe(`${names[first]}\ta line\n`);
-      // No hidden files remain either.
+      // If the refused run had not yet begun its commit, it keeps its finished pass, and its hint
+      // names that directory. Nothing else remains.
+      const kept = /--recursive (\S+)/.exec(refused.stdout)?.slice(1) ?? [];
       expect((await hdfs.list(root)).map(({ path }) => path)).toEqual([
+        ...kept,
         `${root}/in`,
         `${root}/out`,
       ]);

@@ -3,13 +3,14 @@
 // class path lacks the nodes' configuration, although tasks need to resolve a nameservice.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import {
   containerFlags,
   hadoopCluster,
   NAMESERVICE,
   STARTING_MS,
+  streamingJar,
   type HadoopCluster,
 } from '@lisping/test-support/hadoop';
 import {
@@ -22,7 +23,7 @@ import { configurationWith, HOSTILE_DEFAULTS } from '../support/client-configura
 import { jobFile } from '../support/jobs.ts';
 import { createSandbox } from '../support/lisping.ts';
 
-const ARCHIVED_JARS = /hadoop-(mapreduce-client-app|streaming)-/;
+const MASTER_JAR = /hadoop-mapreduce-client-app-/;
 
 describe('on a real cluster', () => {
   let cluster: HadoopCluster;
@@ -39,12 +40,14 @@ describe('on a real cluster', () => {
     try {
       const { library } = cluster;
       const jars = readdirSync(library).filter((name) => name.endsWith('.jar'));
-      const packed = jars.filter((name) => ARCHIVED_JARS.test(name));
-      expect(packed).toHaveLength(2);
+      const packed = jars.filter((name) => MASTER_JAR.test(name));
+      expect(packed).toHaveLength(1);
       for (const jar of jars.filter((name) => !packed.includes(name))) {
         symlinkSync(join(library, jar), sandbox.file(`nodes/${jar}`));
       }
-      execFileSync('tar', ['-czhf', sandbox.file('framework.tgz'), '-C', library, ...packed]);
+      const archived = [...packed.map((name) => join(library, name)), streamingJar(library)];
+      const entries = archived.flatMap((path) => ['-C', dirname(path), basename(path)]);
+      execFileSync('tar', ['-czhf', sandbox.file('framework.tgz'), ...entries]);
       const archive = `${fixture.directory}/framework.tgz`;
       await fixture.hdfs.create(archive, readFileSync(sandbox.file('framework.tgz')));
       // The cluster's own flags put all jars on the class path, for the sake of its class data
