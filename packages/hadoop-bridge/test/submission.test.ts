@@ -405,7 +405,8 @@ describe('through the hadoop command', () => {
     writeFileSync(join(directory, 'hadoop'), command, { mode: 0o755 });
     vi.stubEnv('HADOOP_STREAMING_JAR', 'streaming.jar');
     onTestFinished(() => void vi.unstubAllEnvs());
-    const options = { via: 'cli', inputs, properties, environment: { PATH: directory } } as const;
+    const environment = { PATH: directory, HADOOP_STREAMING_JAR: 'streaming.jar' };
+    const options = { via: 'cli', inputs, properties, environment } as const;
     await expect(cluster.submit(COPY, options).result).rejects.toThrow('could not submit');
     return readFileSync(file, 'utf8');
   }

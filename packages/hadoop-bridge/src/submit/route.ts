@@ -153,6 +153,7 @@ async function httpRoute(
     configurationOfNameNode(options),
   ]);
   const known = await routeBase(
+    'http',
     options,
     resolveJobConfiguration(remote, options),
     resourceManager.service.url,
@@ -182,7 +183,7 @@ async function commandRoute(
   const warning = mismatchWarning(local ?? remote, await configurationOfNameNode(options), options);
   // The command submits to the ResourceManager of the client's files.
   const ofJob = resolveJobConfiguration(remote, { ...options, resourceManager: null });
-  const known = await routeBase(options, ofJob, url, reason);
+  const known = await routeBase('cli', options, ofJob, url, reason);
   return {
     ...known,
     warning,
@@ -262,6 +263,7 @@ async function configurationAt(url: string, options: RouteRequest): Promise<Conf
 }
 
 async function routeBase(
+  via: Via,
   { nameNodes: given, user, hdfs, environment }: RouteOptions,
   ofJob: JobConfiguration,
   url: string | null,
@@ -283,11 +285,13 @@ async function routeBase(
     parseCommaList(url ?? '').some((each) => principalAt(each) !== null);
   const ofMaster = Object.entries(masterMemory(configuration, Infinity).properties);
   const daemonUrl = url ?? resourceManagerUrls(configuration)[0] ?? nameNode;
+  // The `hadoop` command opens the Streaming jar itself, so that route need not read it.
+  const jarEnvironment = via === 'http' ? environment : {};
   return {
     ...ofJob,
     reason,
     user: hasKerberos ? await resolveUser({ ...hdfs, nameNodes, user }) : user,
-    cluster: readClusterConfig(new Map([...configuration, ...ofMaster]), daemonUrl, environment),
+    cluster: readClusterConfig(new Map([...configuration, ...ofMaster]), daemonUrl, jarEnvironment),
     nameNodes,
   };
 }
