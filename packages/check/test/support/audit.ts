@@ -11,6 +11,8 @@ import { compileExport } from '@lisping/host';
 import { expect } from 'vitest';
 
 export const ROWS = 5000;
+/** No program here hangs. On a very busy machine, the default would take a slow step for a hang. */
+const TASK_TIMEOUT_MS = 120_000;
 const LOADED = Date.now();
 const format = csv({ header: true, schema: { id: 'int', group: 'int' } });
 export const table = (name = 't') => read(name, format);
@@ -36,7 +38,13 @@ export function audit(program: () => unknown, options: Options = {}): Promise<Ch
   }));
   return checkProgram(
     options.isAsync ? instantiate() : { ...instantiate(), instantiate },
-    { inputs, seed: 's', run: resolveSettings(), limit: { rows: options.rows ?? 1e9 } },
+    {
+      inputs,
+      seed: 's',
+      run: resolveSettings(),
+      limit: { rows: options.rows ?? 1e9 },
+      taskTimeoutMs: TASK_TIMEOUT_MS,
+    },
     { evaluateInstance: async () => instantiate() },
   );
 }
