@@ -2,6 +2,7 @@
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
 import { expect, test } from 'vitest';
+import { variations } from '@lisping/test-support/cases';
 import { WORD_COUNT } from '../support/jobs.ts';
 import { useSandbox } from '../support/lisping.ts';
 
@@ -27,14 +28,13 @@ test.each([
   });
 });
 
-test.each([{ output: 'file:///out' }, { input: ['in,FILE:/in'] }, { input: { a: 'file:///in' } }])(
-  'does not take the URL in %j for a path in HDFS',
-  async (options) => {
-    await expect(submit(file, { ...valid, ...options })).rejects.toThrow(
-      'cannot use a file:// URL',
-    );
-  },
-);
+test.each([
+  { output: 'file:///out' },
+  // Inputs are checked only after the job file has been evaluated, which is slow.
+  ...variations([{ input: ['in,FILE:/in'] }, { input: { a: 'file:///in' } }]),
+])('does not take the URL in %j for a path in HDFS', async (options) => {
+  await expect(submit(file, { ...valid, ...options })).rejects.toThrow('cannot use a file:// URL');
+});
 
 test('rejects a job object', async () => {
   const result = submit(job({ map() {} }) as never, valid);
