@@ -1,5 +1,5 @@
-// Finds the columns for which a filter may be given a stand-in: an object that stands for many
-// values (ADR 102).
+// Finds the columns for which a filter may be given a symbolic value: an object that stands for
+// many values, as in symbolic execution (ADR 102).
 //
 // An object notices `>=`, which converts it to a primitive, and the reading of a property. It does
 // not notice `=== 'a'`, but behaves there like every value except 'a', so the filter is also tried
@@ -17,13 +17,13 @@ const ORDERINGS = ['<', '<=', '>', '>='];
 const ARITHMETIC = ['+', '-', '*', '/', '%', '**'];
 const STRICT_EQUALITIES = ['===', '!=='];
 const LOOSE_EQUALITIES = ['==', '!='];
-const STAND_IN_METHODS = ['slice', 'startsWith'];
+const SYMBOLIC_METHODS = ['slice', 'startsWith'];
 const FALSY = [null, false, 0, 0n, Number.NaN, ''].flatMap((value) => toConstant(value) ?? []);
 
 /**
- * What a filter does with a value. A `comparison` is any use that a stand-in and the `constants`
- * cover together. An `outer variable` is tested with `===`, and declared outside the parsed text.
- * The whole script may show that it is a `captured constant`.
+ * What a filter does with a value. A `comparison` is any use that a symbolic value and the
+ * `constants` cover together. An `outer variable` is tested with `===`, and declared outside the
+ * parsed text. The whole script may show that it is a `captured constant`.
  */
 type Effect =
   | { readonly kind: 'comparison'; readonly constants: readonly Constant[] }
@@ -124,14 +124,14 @@ function classifyUse(value: Node, filter: Filter): Effect {
 }
 
 /**
- * A stand-in aborts the filter at any property but its own methods. Those are right only if they
- * are called on it.
+ * Classifies an access such as `row.at.slice`. A symbolic value aborts the filter at any property
+ * but its own methods, and those give the right result only if they are called on that value.
  */
 function classifyMember(member: MemberExpression, { parents }: Filter): Effect {
   const name = nameOf(member);
   const parent = parents.get(member);
   const isCalled = parent?.type === 'CallExpression' && parent.callee === member;
-  if (name === undefined || (STAND_IN_METHODS.includes(name) && !isCalled))
+  if (name === undefined || (SYMBOLIC_METHODS.includes(name) && !isCalled))
     return { kind: 'other' };
   return { kind: 'comparison', constants: member.optional ? [{ type: 'nullish' }] : [] };
 }

@@ -84,8 +84,8 @@ export class Probe {
   }
 
   /**
-   * Returns a stand-in for an unknown value between `min` and `max`. The caller repeats the probe
-   * for every combination of choices.
+   * Returns a symbolic value that stands for any value between `min` and `max`. The caller repeats
+   * the probe for every combination of choices.
    *
    * If a comparison such as `value > 25` has some outcome within the range, it also has that
    * outcome at one end. So each comparison gets the end that `choices` selects: for 10 to 20, both
@@ -116,14 +116,14 @@ export class Probe {
         return !isOutside && (choices.next() || (min.startsWith(prefix) && max.startsWith(prefix)));
       });
     }
-    return this.standIn(column, methods);
+    return this.symbolicValue(column, methods);
   }
 
   /**
-   * Returns a stand-in for any value of a column. Every access, except to one of `methods`, aborts
-   * the filter.
+   * Returns a symbolic value: a proxy that stands for any value of a column. Every access, except
+   * to one of `methods`, aborts the filter.
    */
-  standIn(column: string, methods?: ReadonlyMap<PropertyKey, unknown>): object {
+  symbolicValue(column: string, methods?: ReadonlyMap<PropertyKey, unknown>): object {
     const refuse = (): never => this.#refuse({ cause: 'column', column });
     return new Proxy(
       {},

@@ -3,8 +3,8 @@
 //
 // The filter is called with every case that it can tell apart. Take
 // `({ id, shop }) => id === 5 && shop === 'a'`, and ids from 10 to 20. `id` has one case, a
-// stand-in for its range, since 5 lies outside. `shop` has two: 'a', and a stand-in for all other
-// values. Both calls return false, so no row can pass.
+// symbolic value that stands for the whole range, since 5 lies outside. `shop` has two: 'a', and a
+// symbolic value for all other shops. Both calls return false, so no row can pass.
 import type { ColumnRange, ComparedColumn, Constant } from '@lisping/core';
 import type { LeadingFilter } from '../logical/nodes.ts';
 import { Choices } from './choices.ts';
@@ -66,7 +66,7 @@ export function probeRanges(
   return 'rejects';
 }
 
-/** Returns values and a stand-in that together behave like every value that a column may have. */
+/** Returns concrete and symbolic values that together behave like every value of a column. */
 function listCases(
   { column, constants, isInArithmetic }: ComparedColumn,
   { ranges }: KnownValues,
@@ -75,7 +75,7 @@ function listCases(
 ): unknown[] {
   const values = constants.flatMap(listEqualValues);
   const range = ranges.get(column);
-  if (range === undefined || isInArithmetic) return [...values, probe.standIn(column)];
+  if (range === undefined || isInArithmetic) return [...values, probe.symbolicValue(column)];
   const nulls = range.mayBeNull ? [null] : [];
   if (range.min === range.max) return [...nulls, range.min];
   const inRange = values.filter((value) => isWithin(value, range));
