@@ -107,6 +107,21 @@ export function locationLogReadTime(
   return Math.ceil((ENTRIES_PER_MAP * maps) / timing.pageSize) * 2 * maxLatency(config);
 }
 
+/**
+ * The time that a reduce spends on the round trips of its fetches, given the longest one-way
+ * `latency`. The reduce asks a few replicas at a time, and each replica for one page of segments at
+ * a time. For example, 1,000 maps on as many replicas take 200 round trips with 5 fetches in
+ * flight.
+ */
+export function fetchRoundTripTime(
+  { maps, replicas }: { readonly maps: number; readonly replicas: number },
+  { fetchesInFlight, pageSize }: Timing,
+  latency: Microseconds,
+): Microseconds {
+  const sources = Math.min(maps, replicas);
+  return (Math.ceil(sources / fetchesInFlight) + Math.floor(maps / pageSize)) * 2 * latency;
+}
+
 /** The time that the jobs are allowed after healing, given the makespan of the remaining work. */
 export function convergenceBound(
   timing: Timing,

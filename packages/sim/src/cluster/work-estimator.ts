@@ -6,8 +6,10 @@ import { replicaNode } from './nodes.ts';
 import {
   convergenceBound,
   extraTransferBound,
+  fetchRoundTripTime,
   locationLogReadTime,
   makespanBound,
+  maxLatency,
   partitionedBound,
   sourcesAtRisk,
   type RemainingWork,
@@ -52,10 +54,12 @@ export class WorkEstimator {
     const { config, timing } = this.context;
     const { map, reduce } = config;
     const maps = this.mostMaps();
+    const size = { maps, replicas: this.cluster.hosts.length };
+    const roundTrips = fetchRoundTripTime(size, timing, maxLatency(config));
     const transfers = {
       map: extraTransferBound(config, 0),
       // `partitionedBound` adds the transfers of one reduce, since each reduce makes progress.
-      reduce: isPartitioned(config) ? 0 : extraTransferBound(config, maps),
+      reduce: roundTrips + (isPartitioned(config) ? 0 : extraTransferBound(config, maps)),
     };
     const durations = (kind: 'map' | 'reduce'): Microseconds[] =>
       tasks

@@ -3,6 +3,7 @@
  * progress within the recovery delay: user code runs, an entry is journaled, or the store changes.
  */
 import type { Epoch, JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
+import { fetchRoundTripTime } from '../../cluster/deadline.ts';
 import { replicaNode } from '../../cluster/nodes.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Interest } from '../../cluster/protocol.ts';
@@ -32,9 +33,11 @@ export class DeadlockChecker extends BaseChecker {
     super(context);
     this.journal = journal;
     this.history = history;
-    // A reduce pages through the locations and then the segments, one round trip per page.
-    const pages = Math.ceil(context.maps / context.timing.pageSize);
-    this.stallLimit = context.recovery + 2 * pages * 2 * context.latency;
+    // A reduce shows no progress while it reads the locations, at one round trip per page, and then
+    // fetches the segments.
+    const { maps, timing, latency, recovery } = context;
+    const readingLocations = Math.ceil(maps / timing.pageSize) * 2 * latency;
+    this.stallLimit = recovery + readingLocations + fetchRoundTripTime(context, timing, latency);
   }
 
   /** `at` lies in the future if a fault has delayed work until then. */
