@@ -1,6 +1,7 @@
 // The public API of @lisping/sim-engine.
 export { describeJobTime, type JobTime } from './job-time.ts';
 export {
+  type FiguresSoFar,
   type Recording,
   type ShrunkReply,
   type SimHeader,

@@ -1,7 +1,7 @@
 // Says how much the faults have slowed a program. Its passes run one after the other, so their
 // times add up.
 import { formatCount } from '@lisping/core';
-import type { SimulationResult } from '@lisping/sim';
+import type { Figures, SimulationResult } from '@lisping/sim';
 
 /** The simulated time from the start of a program to its success, over all its passes. */
 export interface JobTime {
@@ -16,7 +16,7 @@ export interface JobTime {
 }
 
 /** Returns null if a pass has no times, since it has never succeeded. */
-export function sumJobTimes(results: readonly SimulationResult[]): JobTime | null {
+export function sumJobTimes(results: readonly Figures[]): JobTime | null {
   const passes = results.flatMap(({ jobTimes }) => jobTimes ?? []);
   const last = passes.at(-1);
   if (last === undefined || passes.length < results.length) return null;

@@ -17,7 +17,14 @@ import type {
   SourceRef,
   Warning,
 } from '@lisping/core';
-import type { Fault, Knobs, SimulationResult, TimelineLine, TaskProgress } from '@lisping/sim';
+import type {
+  Fault,
+  Knobs,
+  Latency,
+  SimulationResult,
+  TimelineLine,
+  TaskProgress,
+} from '@lisping/sim';
 import type { EncodedRun } from '@lisping/report';
 import type { JobTime } from './job-time.ts';
 import type { SimSubject } from './subject.ts';
@@ -36,6 +43,8 @@ export interface SimRequest {
   readonly settings: RunSettings;
   readonly replicas: number;
   readonly failRate: number;
+  /** Null for the default network, or for the one that the swarm draws. */
+  readonly latency: Latency | null;
   readonly caller?: Caller | undefined;
   /** The warnings from before the simulation. */
   readonly warnings: readonly Warning[];
@@ -78,7 +87,8 @@ export type SimProgress =
   | { readonly kind: 'started'; readonly title: SimHeader }
   /** One of several passes begins. All schedules run one pass before any runs the next. */
   | { readonly kind: 'pass'; readonly pass: PassRef; readonly total: number }
-  | { readonly kind: 'schedules'; readonly done: number }
+  /** `done` counts the schedules of the current pass. */
+  | { readonly kind: 'schedules'; readonly done: number; readonly figures: FiguresSoFar }
   /** Task counts of the current schedule. They are sent only when it runs for a long time. */
   | ({ readonly kind: 'tasks' } & TaskProgress)
   /** A long fault-free run has ended, and the sequential run follows. */
@@ -102,6 +112,15 @@ export type WorkerProgress =
   /** The complete reply before minimization, which stands if the worker dies. */
   | { readonly kind: 'verdict'; readonly reply: SimReply };
 
+/** The figures of an unfinished simulation, summed over the passes that have begun. */
+export interface FiguresSoFar extends Pick<
+  SimReply,
+  'faults' | 'ineffectiveFaults' | 'endedAttempts' | 'tasks' | 'jobTime'
+> {
+  /** Whether a schedule has failed. With `keepGoing`, the simulation continues after that. */
+  readonly hasFailed: boolean;
+}
+
 /** Describes the run before it starts. */
 export interface SimHeader {
   readonly job: string;
@@ -109,6 +128,8 @@ export interface SimHeader {
   readonly seed: string;
   readonly replicas: number;
   readonly failRate: number;
+  /** The latency that the user has chosen. Null for the default network, and with the swarm. */
+  readonly latency: Latency | null;
   readonly faults: number | 'swarm' | null;
   /** One per pass of a pipeline. */
   readonly passes: readonly { readonly job: string; readonly reduces: number }[];

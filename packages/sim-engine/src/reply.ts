@@ -26,6 +26,7 @@ export function titleOf(
     seed: request.seed,
     replicas: request.replicas,
     failRate: request.failRate,
+    latency: request.latency,
     faults: titleFaults(faults),
     passes: reducesOf(program.passes, settings.reduces).map((count, pass) => ({
       job: passAt(compiled, pass).name,

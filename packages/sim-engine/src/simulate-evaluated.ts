@@ -5,6 +5,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { errorCode, isLispingError, rejectWarnings, type LispingError } from '@lisping/core';
 import type { FileSystems } from '@lisping/io';
 import { processExitError, watchForAsyncWork } from '@lisping/runtime';
+import { networkWithLatency } from '@lisping/sim';
 import { faultsOf, NO_FAULTS, type SimFaults } from './faults.ts';
 import { Recorder } from './files/recorder.ts';
 import { SLOTS } from './files/recording.ts';
@@ -78,11 +79,11 @@ async function runSimulation(
   { ports, progress, settled }: Thread,
   directory: () => string,
 ): Promise<SimReply> {
-  const { replicas, seed, schedules, keepGoing, memo } = request;
+  const { replicas, latency, seed, schedules, keepGoing, memo } = request;
   const asTest = replayOf(request.subject)?.asTest;
   const late = watchForAsyncWork();
   const recorder = new Recorder(request);
-  const { onPass, onSchedule, onTasks, onProperties } = progressReporters(progress);
+  const { onPass, onSchedule, onTasks, onProperties } = progressReporters(progress, schedules);
   const propertyCheck = await preparePropertyCheck(request, prepared, onProperties);
   const { taskTimeoutMs } = propertyCheck;
   const began = performance.now();
@@ -91,6 +92,7 @@ async function runSimulation(
     shared: {
       replicas,
       slots: SLOTS,
+      ...(latency !== null && { cluster: { network: networkWithLatency(latency) } }),
       seed,
       schedules,
       keepGoing,

@@ -1,6 +1,6 @@
 // Sums the results of the passes of a simulation.
 import type { AnyJob } from '@lisping/core';
-import type { Check, SimulationResult, TaskTotals } from '@lisping/sim';
+import type { Check, Figures, SimulationResult, TaskTotals } from '@lisping/sim';
 import type { PassesResult } from './engine.ts';
 import { contentHash } from './files/content-hash.ts';
 
@@ -15,18 +15,27 @@ export function sumResults({ passes, last, schedule }: PassesResult): Simulation
     schedules: hasStopped ? schedule + 1 : last.options.schedules,
     events: sum(results, 'events'),
     simulatedMicroseconds: sum(results, 'simulatedMicroseconds'),
-    faults: sumCounts(results.map(({ faults }) => faults)),
-    ineffectiveFaults: sum(results, 'ineffectiveFaults'),
-    endedAttempts: sum(results, 'endedAttempts'),
+    ...sumFaultsAndTasks(results),
     forcedRestarts: sum(results, 'forcedRestarts'),
     cancelled: sum(results, 'cancelled'),
     failedJobs: sum(results, 'failedJobs'),
-    tasks: {
-      map: sumTasks(results.map(({ tasks }) => tasks.map)),
-      reduce: sumTasks(results.map(({ tasks }) => tasks.reduce)),
-    },
     traceHash: combineHashes(results.map(({ traceHash }) => traceHash)),
     checks: combineChecks(passes.map(({ options, result }) => [options.job, result.checks])),
+  };
+}
+
+/** Sums the faults of several passes, what they did, and the tasks. */
+export function sumFaultsAndTasks(
+  passes: readonly Figures[],
+): Pick<Figures, 'faults' | 'ineffectiveFaults' | 'endedAttempts' | 'tasks'> {
+  return {
+    faults: sumCounts(passes.map(({ faults }) => faults)),
+    ineffectiveFaults: sum(passes, 'ineffectiveFaults'),
+    endedAttempts: sum(passes, 'endedAttempts'),
+    tasks: {
+      map: sumTasks(passes.map(({ tasks }) => tasks.map)),
+      reduce: sumTasks(passes.map(({ tasks }) => tasks.reduce)),
+    },
   };
 }
 

@@ -17,6 +17,8 @@ declare module 'vitest' {
      * Asserts that `simulate()` passes for a job file, a job, a pipeline or a dataset. Without
      * `faults` or `failRate`, it runs 20 schedules of the swarm on 5 replicas. The first makes a
      * task run again, so `schedules: 1` is enough in a property that generates the `seed`.
+     * The swarm draws its own latency, so with the option `latency`, a `failRate` of 0.5 replaces
+     * it.
      *
      * If it passes, it prints each warning once, unless `allow` has its code.
      *
@@ -41,12 +43,6 @@ interface MatcherResult {
   message(): string;
 }
 
-/**
- * The defaults of `toSurviveFaults`, since `simulate()` injects no faults by default. A schedule is
- * one simulated run, and `swarm` gives each a random mix of faults.
- */
-const DEFAULT_FAULTS = { faults: 'swarm', schedules: 20, replicas: 5 } as const;
-
 const MESSAGE_FORMAT: Output = { ...PLAIN, width: 100 };
 const REPLAY_ID_LENGTH_MAX = 2_000;
 
@@ -54,17 +50,27 @@ async function toSurviveFaults(
   job: Parameters<typeof simulateJob>[0],
   options: SimulateOptions = {},
 ): Promise<MatcherResult> {
-  const hasFaults = options.faults !== undefined || options.failRate !== undefined;
-  const { result, reply } = await simulateJob(
-    job,
-    hasFaults ? options : { ...DEFAULT_FAULTS, ...options, faults: DEFAULT_FAULTS.faults },
-    { reportedOutput: 'none' },
-  );
+  const { result, reply } = await simulateJob(job, withDefaultFaults(options), {
+    reportedOutput: 'none',
+  });
   return matcherResult(
     { program: job, claim: 'survive faults', allowed: options.allow ?? [] },
     result,
     () => formatSimFailure(reply, result.error ?? null, MESSAGE_FORMAT) + formatReplayId(result),
   );
+}
+
+/**
+ * Adds the defaults of `toSurviveFaults`, since `simulate()` injects no faults by default. A
+ * schedule is one simulated run, and `swarm` gives each a random mix of faults. The swarm also
+ * draws the latency, so a test that sets one gets crashes instead.
+ */
+function withDefaultFaults(options: SimulateOptions): SimulateOptions {
+  if (options.faults !== undefined || options.failRate !== undefined) return options;
+  const sized = { schedules: 20, replicas: 5, ...options };
+  return options.latency === undefined
+    ? { ...sized, faults: 'swarm' }
+    : { ...sized, failRate: 0.5 };
 }
 
 /**

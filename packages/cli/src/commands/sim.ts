@@ -18,8 +18,12 @@ Exit codes: 0 passed, 1 the program failed, an invariant was violated or the res
 
   static override examples = [
     {
-      description: 'Run the built-in word count while 10% of the replicas crash',
+      description: 'Run the built-in word count, where each replica has a 10% chance to crash',
       command: 'lisping sim --replicas 50 --fail-rate 0.1',
+    },
+    {
+      description: 'Add latency to the network, and plot the job times of 20 schedules',
+      command: 'lisping sim --fail-rate 0.1 --latency 20ms..80ms --schedules 20 --report sim.html',
     },
     {
       description: 'Test your program under faults of every kind',
@@ -59,6 +63,13 @@ function rejectConflicts(passed: readonly string[], flags: Omit<SimFlags, 'json'
       '--faults',
       passed.find((name) => name === '--fail-rate'),
       'Both choose the faults to inject. Remove one of the two.',
+    );
+  }
+  if (flags.faults === 'swarm') {
+    reject(
+      '--faults swarm',
+      passed.find((name) => name === '--latency'),
+      'The swarm draws its own latency for each schedule. Remove --latency, or replace --faults swarm by --fail-rate 0.1.',
     );
   }
 }

@@ -97,4 +97,17 @@ describe('Ctrl-C', () => {
     });
     expect(sandbox.listFiles()).toEqual(before);
   });
+
+  it('prints the figures of the schedules that have finished', async () => {
+    const args = ['--replicas=4', '--fail-rate=1', '--schedules=1000000', '--seed=a'];
+    const { process: child, result } = sandbox.start('sim', ...args);
+    child.stderr?.on('data', (chunk: Buffer) => {
+      if (!child.killed && /Schedules [1-9]/.test(chunk.toString())) child.kill('SIGINT');
+    });
+    const { code, stdout } = await result;
+    expect(code).toBe(130);
+    expect(stdout).toMatch(
+      /Schedules .* of 1,000,000\n.*crashes.*\n.*Job time [^]* without faults/,
+    );
+  });
 });

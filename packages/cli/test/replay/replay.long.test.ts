@@ -81,6 +81,18 @@ describe('lisping replay', () => {
     expect(again['replay']).toBe(run['replay']);
   });
 
+  it('keeps the latency in the header, the command, the ID, the test and the report', async () => {
+    const args = [...JOB_ARGS, '--fail-rate', '0.5', '--latency', '20ms..80ms', '--seed', 's'];
+    const { stdout } = await sandbox.lisping('sim', ...args);
+    expect(stdout).toMatch(/latency 20ms\.\.80ms[^]*Rerun with: .* --latency 20ms\.\.80ms /);
+    const run = await sim(...args);
+    const again = await replay(run['replay'], 'wc.ts', '--as-test=a.test.ts', '--report=a.html');
+    expect(comparableFields(again)).toEqual(comparableFields(run));
+    expect(again['latency']).toEqual({ minMicroseconds: 20_000, maxMicroseconds: 80_000 });
+    expect(readFileSync(sandbox.file('a.test.ts'), 'utf8')).toContain("latency: '20ms..80ms'");
+    expect(readFileSync(sandbox.file('a.html'), 'utf8')).toContain('latency 20ms..80ms');
+  });
+
   it('reproduces the minimized failure of a map-only job', async () => {
     const throwing = `map(line) { if (line === 'b') throw new Error('no'); }, reduce() {},`;
     writeFileSync(sandbox.file('throws.ts'), jobFile(throwing));

@@ -2,6 +2,7 @@
 import { describePass, plural, publicCounters, type PassOutline } from '@lisping/core';
 import { encodeRun, type ReportRun } from '@lisping/report';
 import {
+  formatLatency,
   simulate,
   type ShrinkResult,
   type SimulationOptions,
@@ -9,7 +10,7 @@ import {
   type TraceEvent,
 } from '@lisping/sim';
 import { describeJobTime } from '../job-time.ts';
-import type { Recording, SimReply, SimRequest } from '../messages.ts';
+import type { Recording, SimHeader, SimReply, SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { replayCommand } from '../replay/command.ts';
 import { printableReplayId } from '../replay/id.ts';
@@ -65,7 +66,7 @@ export class RunCollector {
       role: 'minimal',
       title: shrunk.minimal ? 'Minimal failing schedule' : 'Smaller failing schedule',
       command: this.#command(replay),
-      facts: factsOf({ seed, replicas }, [events], null),
+      facts: factsOf({ seed, replicas, latency: this.#request.latency }, [events], null),
       slots: options.slots,
       events,
       timeline: shrunk.timeline,
@@ -157,7 +158,7 @@ function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 
 }
 
 function factsOf(
-  { seed, replicas }: { readonly seed: string; readonly replicas: number },
+  { seed, replicas, latency }: Pick<SimHeader, 'seed' | 'replicas' | 'latency'>,
   passes: readonly (readonly TraceEvent[])[],
   jobTime: readonly string[] | null,
 ): string[] {
@@ -165,6 +166,7 @@ function factsOf(
   return [
     `seed ${seed}`,
     plural(replicas, 'replica'),
+    ...(latency === null ? [] : [`latency ${formatLatency(latency)}`]),
     jobTime === null
       ? `${(microseconds / 1e6).toFixed(1)} s simulated`
       : `job ${jobTime.join(', ')}`,

@@ -1,7 +1,7 @@
 // Records a finished simulation for its replay id, and compares a replay with its record.
 import { LispingError } from '@lisping/core';
 import { identifyingChanges } from '@lisping/driver';
-import type { SimulationResult } from '@lisping/sim';
+import { formatLatency, type SimulationResult } from '@lisping/sim';
 import type { SimFaults } from '../faults.ts';
 import { contentHash } from '../files/content-hash.ts';
 import type { SimInput } from '../read-input.ts';
@@ -33,6 +33,7 @@ export function recordOf(
         : prepared.inputs.map(inputRecord),
     ...(request.pass === undefined ? {} : { pass: request.pass }),
     replicas: request.replicas,
+    ...(request.latency !== null && { latency: formatLatency(request.latency) }),
     ...identifyingChanges(request.settings),
     ...(Object.keys(prepared.sideFiles).length > 0 && {
       files: Object.fromEntries(

@@ -51,6 +51,8 @@ export interface ReplayRecord extends Partial<IdentifyingSettings> {
   /** The only pipeline pass to run, counted from 0. All passes run if it is absent. */
   readonly pass?: number | undefined;
   readonly replicas: number;
+  /** In the syntax of `--latency`. */
+  readonly latency?: string | undefined;
   /** The side files, by name. Absent if there are none. */
   readonly files?: Readonly<Record<string, HashedFile>> | undefined;
   /** Present if the job file has read the clock or drawn a random number while it was evaluated. */
@@ -144,6 +146,7 @@ const Packed = v.object({
   tables: v.optional(v.array(v.custom<readonly TableColumn[]>(isTableColumns))),
   pass: v.optional(NonNegative),
   replicas: v.pipe(Positive, v.maxValue(100_000)),
+  latency: v.optional(v.string()),
   ...SETTINGS,
   files: v.optional(v.record(v.string(), File)),
   loading: v.exactOptional(v.object({ time: NonNegative, seed: v.string() })),

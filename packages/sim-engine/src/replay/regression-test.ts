@@ -1,7 +1,7 @@
 // Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the
 // verdict and not a trace hash, so it stays meaningful after the protocol or the job changes.
 import { reducesOf } from '@lisping/driver';
-import type { SimulationResult } from '@lisping/sim';
+import { formatLatency, type SimulationResult } from '@lisping/sim';
 import { staysInFile } from '../read-input.ts';
 import { inputsAlone } from '../single-pass.ts';
 import type { PreparedSimulation } from '../prepare.ts';
@@ -58,6 +58,7 @@ export function regressionTest(
     options: {
       pass: pass ?? request.pass,
       replicas: request.replicas,
+      latency: request.latency === null ? undefined : formatLatency(request.latency),
       faults: hasFaults ? faults : [],
       allowFatalFaults: (hasFaults && typeof last.faults === 'function') || undefined,
       knobs: hasFaults ? knobs : undefined,

@@ -15,6 +15,7 @@ import { parseFaults } from '../cluster/faults/parse.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { TaskProgress } from '../trace/progress.ts';
 import type { TraceEvent } from '../trace/tracer.ts';
+import type { Figures } from './result.ts';
 
 /**
  * Describes a simulation: the job, its input, the cluster and the faults to inject. Equal options
@@ -91,13 +92,22 @@ export interface SimulationOptions {
   readonly observe?: (schedule: number) => readonly Observer[];
   /** Called if the job emits from a timer or promise after its function has returned. */
   readonly onLate?: (error: LispingError) => void;
-  /**
-   * Called after each schedule with its number from 1, whether any schedule has failed, and whether
-   * the job has written its output in this one. Return false to stop.
-   */
-  readonly onSchedule?: (done: number, hasFailed: boolean, hasOutput: boolean) => boolean;
+  /** Called after each schedule. Return false to stop. */
+  readonly onSchedule?: (progress: ScheduleProgress) => boolean;
   /** Called as the tasks of a schedule complete, including those of the fault-free run. */
   readonly onTasks?: (progress: TaskProgress) => void;
+}
+
+/** The state of a simulation after one of its schedules. */
+export interface ScheduleProgress {
+  /** The number of the schedule, from 1. */
+  readonly done: number;
+  /** Whether this schedule or an earlier one has failed. */
+  readonly hasFailed: boolean;
+  /** Whether the job has written its output in this schedule. */
+  readonly hasOutput: boolean;
+  /** Computes the figures of the schedules so far. */
+  readonly figures: () => Figures;
 }
 
 /** Throws a `LispingError` if a number is out of range or the fault list is invalid. */

@@ -61,8 +61,17 @@ interface JobTimes {
   readonly faultFree: Microseconds;
 }
 
+/** The statistics of the schedules that have run. */
+export interface Figures extends Totals {
+  /**
+   * Present with the option `timesJob`, if no schedule has failed, and the job has succeeded both
+   * in a schedule and without faults.
+   */
+  readonly jobTimes?: JobTimes | undefined;
+}
+
 /** The verdict and statistics of a simulation. */
-export interface SimulationResult extends Totals {
+export interface SimulationResult extends Figures {
   /**
    * `failed`: an invariant was violated, or the job failed for a reason that no fault explains.
    * `no-convergence`: the job did not finish before its deadline, although the faults had healed.
@@ -72,11 +81,6 @@ export interface SimulationResult extends Totals {
    * The simulated duration of the job without faults. Pass it as an option to skip measuring it.
    */
   readonly makespan: Microseconds;
-  /**
-   * Present with the option `timesJob`, if the job has succeeded in a schedule, and does so without
-   * faults.
-   */
-  readonly jobTimes?: JobTimes | undefined;
   /** The checks of the first failing schedule, or of the last schedule if all passed. */
   readonly checks: readonly Check[];
   /** The output of the last schedule in which the job succeeded. Empty if it never did. */

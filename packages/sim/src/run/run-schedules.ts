@@ -55,16 +55,24 @@ interface ScheduleRunner<Run extends ScheduleRun> {
   runSchedule(schedule: number): Run;
 }
 
-type LoopOptions = Pick<SimulationOptions, 'schedules' | 'skipped' | 'keepGoing' | 'onSchedule'>;
+interface LoopOptions extends Pick<SimulationOptions, 'schedules' | 'skipped' | 'keepGoing'> {
+  /** Called after each schedule, with its number from 1. Return false to stop. */
+  readonly onSchedule?: (done: number, hasOutput: boolean, tally: Tally) => boolean;
+}
 
-interface LoopResult<Run> {
+/** What the loop has counted in the schedules so far. */
+export interface Tally {
   readonly totals: ScheduleTotals;
+  /** When the job succeeded, by the index of each schedule in which it did. */
+  readonly successTimes: ReadonlyMap<number, Microseconds>;
+  readonly hasFailed: boolean;
+}
+
+interface LoopResult<Run> extends Tally {
   /** The first failing schedule, or the last one if all passed. */
   readonly reported: Run & { readonly schedule: number };
   /** The last schedule in which the job succeeded. */
   readonly succeeded: Run | null;
-  /** When the job succeeded, by the index of each schedule in which it did. */
-  readonly successTimes: ReadonlyMap<number, Microseconds>;
   readonly memo: SimulationResult['memo'];
 }
 
@@ -104,13 +112,15 @@ export function runSchedules<Run extends ScheduleRun>(
     }
     if (!hasFailed) reported = visited;
     hasFailed ||= visited.summary.verdict !== 'passed';
-    const shouldContinue = onSchedule?.(schedule + 1, hasFailed, hasOutput) ?? true;
+    const shouldContinue =
+      onSchedule?.(schedule + 1, hasOutput, { totals, successTimes, hasFailed }) ?? true;
     if (!shouldContinue || (hasFailed && !keepGoing)) break;
   }
   if (reported === null) throw new LispingError('LISPING_E_USAGE', 'schedules must be at least 1');
   return {
     totals,
     successTimes,
+    hasFailed,
     memo,
     reported: { ...fullRun(runner, reported), schedule: reported.schedule },
     succeeded: succeeded === null ? null : fullRun(runner, succeeded),

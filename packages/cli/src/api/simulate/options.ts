@@ -2,7 +2,7 @@
 import type { ErrorReport } from '@lisping/core';
 import type { PassSummary, SettingOptions } from '@lisping/driver';
 import type { Fault, Knobs } from '@lisping/sim';
-import type { SimReply } from '@lisping/sim-engine';
+import type { SimHeader, SimReply } from '@lisping/sim-engine';
 import type { TestOptions } from '../test-options.ts';
 
 /** The job that `lisping sim` runs without a job file. It has a default input. */
@@ -17,6 +17,12 @@ export interface SimulateOptions extends SettingOptions, TestOptions<SimulatePro
   readonly replicas?: number | undefined;
   /** The probability, from 0 to 1, that a replica crashes during the job. [default: 0] */
   readonly failRate?: number | undefined;
+  /**
+   * The one-way latency of every link, such as `'50ms'` or `'0.2s'`, up to 498 ms. With a range
+   * such as `'20ms..80ms'`, each message draws its own. It cannot be used with the swarm, which
+   * draws a latency for each schedule. [default: `'0.3ms..1.5ms'`]
+   */
+  readonly latency?: string | undefined;
   /** Instead of `failRate`: a list, or `swarm` for a random mix of all kinds in each schedule. */
   readonly faults?: 'swarm' | readonly Fault[] | undefined;
   /**
@@ -96,6 +102,8 @@ export interface SimulateResult extends Pick<
   readonly seed: string;
   /** The number of replicas. */
   readonly replicas: number;
+  /** The range that the option `latency` has set, or null without that option. */
+  readonly latency: SimHeader['latency'];
   /** The real time that the simulation took. */
   readonly wallMilliseconds: number;
   /**

@@ -59,6 +59,7 @@ export function simResult(
     job: reply.title.job,
     seed: reply.title.seed,
     replicas: reply.title.replicas,
+    latency: reply.title.latency,
     verdict: reply.verdict,
     schedules: reply.schedules,
     jobTime: reply.jobTime,

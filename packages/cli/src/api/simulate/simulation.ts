@@ -14,6 +14,7 @@ import {
   type Part,
 } from '@lisping/io';
 import { processWarnings } from '@lisping/runtime';
+import { parseLatency } from '@lisping/sim';
 import {
   simulateInThread,
   simulateInWorker,
@@ -168,6 +169,7 @@ function requestOf(
     settings: options.settings,
     replicas: options.replicas ?? 50,
     failRate: options.failRate ?? 0,
+    latency: options.latency === undefined ? null : parseLatency(options.latency),
     faults: faultsOf(options),
     knobs: options.knobs,
     seed: String(options.seed ?? defaultSeed()),

@@ -53,6 +53,7 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
       settings,
       replicas: flags.replicas,
       failRate: flags['fail-rate'],
+      latency: flags.latency,
       ...(faults !== 'none' && (faults === 'swarm' ? { faults } : { faultsFile: faults })),
       seed,
       schedules,
@@ -101,7 +102,7 @@ export function replayCall(
   const subject: SimSubject = { kind: 'replay', program, record, anyway, env, files, asTest };
   const { trace, report } = validateTraceFiles(flags);
   const rerunCommand = replayCommandLine(id, file, flags);
-  const { generator, replicas, seed, memo, sample, pass } = record;
+  const { generator, replicas, latency, seed, memo, sample, pass } = record;
   const recordedFiles = Object.entries(record.files ?? {}).map(
     ([name, { path }]) => [name, path] as const,
   );
@@ -119,6 +120,7 @@ export function replayCall(
       settings,
       replicas,
       failRate: generator.kind === 'fail-rate' ? generator.rate : 0,
+      latency,
       seed,
       memo,
       sample,
@@ -163,6 +165,7 @@ function simCommandLine(
   return commandLine('sim', job, flags, [
     ...flagWords('replicas', replicas),
     ...flagWords('fail-rate', flags['fail-rate'] === 0 ? undefined : flags['fail-rate']),
+    ...flagWords('latency', flags.latency),
     ...flagWords('faults', faults === 'none' ? undefined : faults),
     ...flagWords('schedules', schedules === 1 ? undefined : schedules),
     ...(['no-memo', 'check-determinism'] as const).flatMap((flag) => flagWords(flag, flags[flag])),

@@ -50,7 +50,8 @@ function propertyNotes({ checked }: SimReply): string[] {
   return notes;
 }
 
-function weakFaultNotes({ title, passes, isSplittable, endedAttempts }: SimReply): string[] {
+function weakFaultNotes(reply: SimReply): string[] {
+  const { title, passes, isSplittable, endedAttempts } = reply;
   const notes: string[] = [];
   // The driver has already made the splits of a dataset as small as it can.
   if (isSplittable && title.kind === 'job' && passes[0]?.maps === 1) {
@@ -59,15 +60,26 @@ function weakFaultNotes({ title, passes, isSplittable, endedAttempts }: SimReply
     );
   }
   if (title.failRate === 0 && (title.faults ?? 0) === 0) {
-    notes.push('No faults were injected. Try --faults swarm.');
+    // The swarm cannot be combined with --latency.
+    const flags = title.latency === null ? '--faults swarm' : '--fail-rate 0.5';
+    notes.push(`No faults were injected. Try ${flags}.`);
   } else if (title.failRate > 0 && endedAttempts === 0) {
-    const hasOneTask = title.kind === 'dataset' && passes.length === 1 && passes[0]?.maps === 1;
-    const remedy = hasOneTask
-      ? 'a smaller --split-bytes'
-      : 'more --schedules, or a higher --fail-rate';
-    notes.push(`No crash hit a running attempt. Try ${remedy}.`);
+    notes.push(missedCrashesNote(reply));
   }
   return notes;
+}
+
+/**
+ * Explains why no crash has ended an attempt. For a small program, it suggests a cluster whose two
+ * slots per replica the tasks fill, and enough schedules that even a single replica will crash.
+ */
+function missedCrashesNote({ title, passes, schedules }: SimReply): string {
+  const tasks = Math.max(1, ...passes.flatMap(({ maps, reduces }) => [maps, reduces]));
+  if (2 * tasks >= title.replicas)
+    return 'No crash hit a running attempt. Try more --schedules, or a higher --fail-rate.';
+  const cause = `most of the ${formatCount(title.replicas)} replicas were idle: the program needs at most ${plural(tasks, 'task')} at a time`;
+  const flags = `--replicas ${Math.ceil(tasks / 2)} --fail-rate 0.5 --schedules ${Math.max(10, schedules)}`;
+  return `No crash hit a running attempt, because ${cause}. Try ${flags}.`;
 }
 
 function percent(share: number): string {

@@ -4,7 +4,7 @@ import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { PLAIN, type Output } from '../terminal/output.ts';
 import type { Invocation } from './invocation.ts';
-import { formatSimSummary, type SummaryOptions } from './summary.ts';
+import { formatFinishedSchedules, formatSimSummary, type SummaryOptions } from './summary.ts';
 
 const TERMINAL: Output = { ...PLAIN, isTerminal: true };
 
@@ -23,6 +23,7 @@ const PASSED: SimReply = {
     seed: 's',
     replicas: 50,
     failRate: 0.1,
+    latency: null,
     faults: null,
     passes: [{ job: 'word-count', reduces: 16 }],
   },
@@ -66,19 +67,20 @@ const PASSED: SimReply = {
   isSplittable: true,
 };
 
+const INVOCATION: Invocation = {
+  subject: { kind: 'built-in' },
+  settings: resolveSettings(),
+  schedules: 1,
+  allChecks: false,
+  rerunCommand: 'lisping sim --seed s',
+};
+
 function summarize(
   reply: Partial<SimReply>,
   overrides: Partial<Invocation> = {},
   error: SummaryOptions['error'] = null,
 ): string {
-  const invocation: Invocation = {
-    subject: { kind: 'built-in' },
-    settings: resolveSettings(),
-    schedules: 1,
-    allChecks: false,
-    rerunCommand: 'lisping sim --seed s',
-    ...overrides,
-  };
+  const invocation = { ...INVOCATION, ...overrides };
   const options = { wallMilliseconds: 2000, error, invocation };
   return formatSimSummary({ ...PASSED, ...reply }, options, TERMINAL);
 }
@@ -164,4 +166,32 @@ test('notes when a passing run tested little', () => {
   expect(maxWidth(text)).toBeLessThanOrEqual(80);
   // --split-bytes has no effect on a format that reads whole files.
   expect(summarize({ ...oneSplit, isSplittable: false })).not.toContain('--split-bytes');
+});
+
+test('blames idle replicas only if the tasks leave most of them without work', () => {
+  const noteFor = (maps: number): string =>
+    summarize({ endedAttempts: 0, passes: [{ ...PASS, maps, reduces: 1 }] }).replaceAll(
+      /\s+/g,
+      ' ',
+    );
+  expect(noteFor(8)).toMatch(/replicas were idle.*--replicas 4 --fail-rate 0.5 --schedules 10/);
+  expect(noteFor(25)).toContain('Try more --schedules');
+});
+
+test('does not suggest the swarm, which refuses a latency, to a run that has one', () => {
+  const latency = { minMicroseconds: 1, maxMicroseconds: 1 };
+  const text = summarize({ title: { ...PASSED.title, failRate: 0, latency } });
+  expect(text).toContain('No faults were injected. Try --fail-rate');
+});
+
+test('the figures after Ctrl-C say which passes they cover, and that a schedule has failed', () => {
+  const invocation = { ...INVOCATION, schedules: 1_000 };
+  const finished = { ...PASSED, schedules: 23, pass: undefined, hasFailed: false };
+  const text = formatFinishedSchedules(finished, invocation, PLAIN);
+  expect(text).toMatch(/23 of 1,000\n.*6 crashes.*\n.*Job time/);
+  expect(text).not.toContain('Note');
+  const later = { ...finished, pass: 'Pass 2 of 3', hasFailed: true };
+  expect(formatFinishedSchedules(later, invocation, { ...PLAIN, width: 200 })).toMatch(
+    /end with pass 2 of 3[^]*A schedule has failed/,
+  );
 });
