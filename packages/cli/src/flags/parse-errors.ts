@@ -60,9 +60,12 @@ export function unknownCommandError(id: string, commandIds: readonly string[]): 
   const inTopic = second !== undefined && subcommands.length > 0;
   const [prefix, name] = inTopic ? [`${first} `, second] : ['', first];
   const names = inTopic ? subcommands : [...new Set(commandIds.map((c) => c.split(':')[0] ?? c))];
+  // A command may be the abbreviation of the given word, as `sim` is of `simulate`.
+  const abbreviation = names.find((other) => other !== name && name.startsWith(other));
+  const advice = didYouMean(name, names) || suggest(abbreviation);
   return usageError(
     `Unknown command "${prefix}${name}"`,
-    `${didYouMean(name, names)}Commands: ${names.join(', ')}. See \`lisping ${prefix}--help\`.`,
+    `${advice}Commands: ${names.join(', ')}. See \`lisping ${prefix}--help\`.`,
   );
 }
 
@@ -86,7 +89,11 @@ function didYouMean(name: string, known: readonly string[]): string {
     name,
     known.filter((other) => other !== name),
   );
-  return nearest === undefined ? '' : `Did you mean "${nearest}"? `;
+  return suggest(nearest);
+}
+
+function suggest(name: string | undefined): string {
+  return name === undefined ? '' : `Did you mean "${name}"? `;
 }
 
 function helpHint({ name }: CommandSyntax): string {

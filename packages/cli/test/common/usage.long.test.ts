@@ -45,6 +45,7 @@ const CASES: readonly (readonly [args: string, message: RegExp, hint?: RegExp])[
   ['run --input a --output b', /Missing required argument PROGRAM/],
   ['replay', /Missing required argument ID/],
   ['smi job.ts', /Unknown command "smi"/, /Did you mean "sim"\?/],
+  ['simulate job.ts', /Unknown command "simulate"/, /Did you mean "sim"\?/],
   ['help rnu', /Unknown command "rnu"/, /Did you mean "run"\?/],
   ['hdfs lss /', /Unknown command "hdfs lss"/, /Did you mean "ls"\?/],
   ['hdfs --recursive rm x', /Missing subcommand after "lisping hdfs"/, /cat, get, ls/],
