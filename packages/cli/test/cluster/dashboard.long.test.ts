@@ -34,6 +34,7 @@ describe('the page', { tags: 'needs-chromium' }, () => {
     );
     expect(await page.innerText('#jobs')).toContain('Retrying map task 7');
     expect(await page.innerText('#counters')).toMatch(/bots\s+18,204/);
+    expect(await page.innerText('#counters')).not.toContain('lisping.rows.');
 
     await page.click('text=word-count');
     await page.evaluate(`document.querySelector('#tasks > div').scrollTop = 100`);
@@ -41,6 +42,16 @@ describe('the page', { tags: 'needs-chromium' }, () => {
     await page.waitForSelector('#replicas li:nth-child(50)');
     expect(await page.innerText('#counters')).toMatch(/words\s+7/);
     expect(await page.evaluate(`document.querySelector('#tasks > div').scrollTop`)).toBe(100);
+  });
+
+  test('lists a lost replica as a failure, although no attempt has failed', async () => {
+    const server = await serveCluster({ ...busyCluster(17), failures: [] });
+    const page = await open(server.url);
+    expect(await page.locator('#failures li').allInnerTexts()).toEqual([
+      'Replica 10.0.0.27:7071\nLost, last heartbeat 51s ago',
+    ]);
+    server.snapshot = { ...server.snapshot, status: { ...busyCluster(16), failures: [] } };
+    await page.getByText('No failed tasks.').waitFor();
   });
 
   test('shows a banner while the primary or its own server is unreachable', async () => {

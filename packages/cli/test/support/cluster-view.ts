@@ -54,6 +54,7 @@ export function busyCluster(
   };
   const counters = {
     bots: 18_204,
+    'lisping.rows.2.out': 41_261_909,
     'lisping.map_input_records': 41_280_113,
     'lisping.map_output_records': 41_261_909,
   };

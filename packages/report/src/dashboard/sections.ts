@@ -11,6 +11,8 @@ import type {
 import { h, type Child } from '../page/dom.ts';
 
 const MAX_SLOTS_DRAWN = 32;
+/** These counters name a dataset's operators by position, which means nothing to a reader. */
+const ROW_COUNTER_PREFIX = 'lisping.rows.';
 
 /** Returns the whole page. It shows the counters of `selectedJob`, or else of the first job. */
 export function renderPage(
@@ -123,6 +125,7 @@ function jobs(status: ClusterView, selected: JobView | undefined): Node {
 function counters(job: JobView | undefined): Node {
   const isBuiltIn = (name: string): number => Number(name.startsWith('lisping.'));
   const rows = Object.entries(job?.counters ?? {})
+    .filter(([name]) => !name.startsWith(ROW_COUNTER_PREFIX))
     .sort(([a], [b]) => isBuiltIn(a) - isBuiltIn(b) || a.localeCompare(b))
     .map(([name, value]) => [name, formatCount(value)]);
   const content = table(['Counter', 'Value'], rows, 'No counters.');
@@ -150,8 +153,7 @@ function replicaCard(replica: ReplicaView, running: readonly AttemptView[]): Nod
     const attempt = running[slot];
     return attempt === undefined ? h('i') : bar(attempt.kind, attempt.progress, attempt.id);
   });
-  const age = replica.heartbeatAgeMilliseconds;
-  const heartbeat = age === null ? 'no heartbeat yet' : `last heartbeat ${duration(age)} ago`;
+  const heartbeat = describeHeartbeat(replica);
   let detail = `${replica.running}/${slots} slots · ${plural(mapOutputs, 'map output')}`;
   if (state === 'suspect' || state === 'lost') detail = heartbeat;
   if (state === 'newer-epoch') detail = 'predates a restore of the primary; restart it';
@@ -180,8 +182,19 @@ function attempts(status: ClusterView): Node {
   return section('tasks', 'Running tasks', content, status.omitted.attempts);
 }
 
+/** Lists the replicas that are lost, and then the attempts that have failed. */
 function failures(status: ClusterView): Node {
-  const items = status.failures.map(({ attempt, job, replica, error }) => {
+  const lostReplicas = status.replicas
+    .filter(({ state }) => state === 'lost')
+    .map((replica) =>
+      h(
+        'li',
+        {},
+        h('div', {}, `Replica ${replica.address}`),
+        h('div', { class: 'bad' }, `Lost, ${describeHeartbeat(replica)}`),
+      ),
+    );
+  const failedAttempts = status.failures.map(({ attempt, job, replica, error }) => {
     const place = ` of ${jobName(status, job)} on ${replicaName(status, replica)}`;
     return h(
       'li',
@@ -190,8 +203,13 @@ function failures(status: ClusterView): Node {
       h('div', { class: 'bad' }, describeError(error)),
     );
   });
-  const content = items.length === 0 ? h('p', {}, 'No failures.') : h('ul', {}, ...items);
+  const items = [...lostReplicas, ...failedAttempts];
+  const content = items.length === 0 ? h('p', {}, 'No failed tasks.') : h('ul', {}, ...items);
   return section('failures', 'Recent failures', content, status.omitted.failures);
+}
+
+function describeHeartbeat({ heartbeatAgeMilliseconds: age }: ReplicaView): string {
+  return age === null ? 'no heartbeat yet' : `last heartbeat ${duration(age)} ago`;
 }
 
 function describeError({ code, exhausted, where, record }: ErrorView): string {
