@@ -19,6 +19,9 @@ const sandbox = useSandbox({
   'in/3': 'a b c d\n',
   'count.ts': WORD_COUNT,
   'hangs.ts': jobFile(`map() { ${BLOCK}); },`),
+  'hangs-once.ts': jobFile(
+    `map(line, emit, context) { if (context.task === 0 && context.attempt === 0) ${BLOCK}); },`,
+  ),
   'flaky.ts': jobFile(
     `map(line, emit, context) { if (context.attempt === 0) throw new Error('once'); ${BLOCK}, 1500); },`,
   ),
@@ -80,6 +83,19 @@ test.each([
     message: expect.stringContaining(message),
   });
   expect(existsSync(sandbox.file(attached.output))).toBe(false);
+});
+
+test('a run that has lost a replica succeeds, and names the replica', async () => {
+  const cluster = await start({ replicas: 0, primary: { flags: ['--lease', '1'] } });
+  const run = startRun(cluster, 'hangs-once.ts', '--json');
+  const replica = await cluster.addReplica({ flags: ['--log-level', 'debug'] });
+  await logged(replica, 'attempt-started');
+  await replica.kill();
+  await logged(cluster.primary, 'replica-lost');
+  await cluster.addReplica();
+  const result = await run.result;
+  expect(result.code).toBe(0);
+  expect(parseJson(result)['lostReplicas']).toContain(replica.address);
 });
 
 test('replicas that cannot reach each other are reported, and fail the job', async () => {

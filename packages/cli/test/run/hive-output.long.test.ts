@@ -27,7 +27,7 @@ test('the same command completes a first load and an update', async () => {
       evaluationConditions: () => expect.unreachable(),
       tableVersions: async () => ({}),
       connect: () => expect.unreachable(),
-      release: vi.fn(async () => undefined),
+      release: vi.fn(async () => ({})),
       abandon: async (error: unknown) => error,
     };
     expect(await execute(jobFile, options, cluster)).toMatchObject({

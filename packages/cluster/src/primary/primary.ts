@@ -32,6 +32,7 @@ import { clusterLogsRoute } from './logs-route.ts';
 import { OutputStore } from './output-store.ts';
 import { planJob } from './plan.ts';
 import { probeRoute } from './probe.ts';
+import { failedReplicasRoute, ReplicaLosses } from './replica-losses.ts';
 import { sweep, type Stores } from './retention.ts';
 import { primaryRoutes, type RunStores } from './routes.ts';
 import { VersionStore } from './version-store.ts';
@@ -139,6 +140,7 @@ async function serve(
       for (const entry of effect.entries) {
         logEntry(log, entry);
         attempts.journaled(entry);
+        losses.journaled(entry, performance.now());
       }
     }
     if (machine.epoch === 0) setImmediate(() => machine.epoch > 0 && onOpened());
@@ -147,6 +149,7 @@ async function serve(
   const machineOptions = { self: PRIMARY, timing: timingOf(options) };
   const machine = createPrimary(machineOptions);
   const attempts = new AttemptLog(machine);
+  const losses = new ReplicaLosses(() => machine.scoreboard());
   const running = (): readonly JobSpec[] | null => (machine.epoch === 0 ? null : machine.jobs());
   const runner = new MachineRunner(machine, {
     role: 'primary',
@@ -177,6 +180,7 @@ async function serve(
   const routes = [
     ...primaryRoutes(stores, runStores, attempts, running),
     probeRoute(secret, log),
+    failedReplicasRoute(losses),
     clusterLogsRoute(secret, () => machine.scoreboard()),
   ];
   const { listen } = options;

@@ -52,6 +52,14 @@ export interface AttemptPage {
   readonly more: boolean;
 }
 
+/** The addresses of the replicas that have stopped responding. */
+export interface FailedReplicas {
+  /** The replicas that the primary declared lost within the requested period. */
+  readonly lost: readonly string[];
+  /** The replicas that are suspect now. */
+  readonly suspect: readonly string[];
+}
+
 /** The header that carries an {@link Upload} as JSON. */
 export const UPLOAD_HEADER = 'lisping-upload';
 
@@ -82,6 +90,11 @@ const statusSchema = v.picklist([
   'full',
   'unknown',
 ]);
+
+const failedReplicasSchema: v.GenericSchema<unknown, FailedReplicas> = v.object({
+  lost: v.array(v.string()),
+  suspect: v.array(v.string()),
+});
 
 const event = { at: v.number(), node: v.string() };
 const attemptPageSchema: v.GenericSchema<unknown, AttemptPage> = v.object({
@@ -219,6 +232,12 @@ export class PrimaryApi {
   readAttempts(job: string, from: number, signal?: AbortSignal): Promise<AttemptPage> {
     const request = { method: 'GET', path: `/jobs/${job}/attempt-log/${from}`, signal };
     return this.#http.json(this.#endpoint, request, attemptPageSchema);
+  }
+
+  /** Lists the replicas that have failed within the last `milliseconds`. */
+  listFailedReplicas(milliseconds: number, signal?: AbortSignal): Promise<FailedReplicas> {
+    const request = { method: 'GET', path: `/failed-replicas/${Math.ceil(milliseconds)}`, signal };
+    return this.#http.json(this.#endpoint, request, failedReplicasSchema);
   }
 
   /**

@@ -37,6 +37,22 @@ export interface ClusterRun {
   readonly targets: Readonly<Record<string, TableTarget>> | undefined;
 }
 
+/** The part of a result that only a run with `on` has. */
+export interface ClusterSummary {
+  /** The id of the job on the cluster, for a run with `on`. */
+  readonly jobId?: string | undefined;
+  /**
+   * The addresses of the replicas that the primary declared lost during a run with `on`, even if
+   * they have returned since. Absent if there are none.
+   */
+  readonly lostReplicas?: readonly string[];
+  /**
+   * The addresses of the other replicas that were not responding when the run ended. Speculative
+   * attempts can finish a job before a crashed replica is declared lost. Absent if there are none.
+   */
+  readonly suspectReplicas?: readonly string[];
+}
+
 /** A run's use of a cluster. It ends with one call of `release` or `abandon`. */
 export interface ClusterSession {
   /**
@@ -56,10 +72,10 @@ export interface ClusterSession {
    */
   connect(context: EngineContext): Promise<(run: ClusterRun) => Engine>;
   /**
-   * Deletes the cluster's copy of the output, which has been delivered. Returns the job id, if a
-   * pass has run.
+   * Deletes the cluster's copy of the output, which has been delivered. Returns what the
+   * cluster adds to the run's result.
    */
-  release(): Promise<string | undefined>;
+  release(): Promise<ClusterSummary>;
   /** Cleans up after the run has failed with `error`, and returns the error to report. */
   abandon(error: unknown): Promise<unknown>;
 }
