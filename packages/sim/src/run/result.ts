@@ -118,7 +118,10 @@ export interface SimulationResult extends Figures {
     readonly knobs: Knobs;
     /** The hash of this schedule alone. */
     readonly traceHash: string;
-    /** Empty if the schedule passed and the `trace` option was not given. */
+    /**
+     * The key events, without the gap that `failing.timeline` may have. Empty if the schedule
+     * passed and the `trace` option was not given.
+     */
     readonly timeline: readonly TimelineLine[];
     /** Present if the `trace` option was given. */
     readonly committed?: CommittedTotals;

@@ -64,7 +64,7 @@ test('merges simultaneous events of one node into one line', () => {
   expect(texts(timeline.lines([]))).toEqual(['0.000007 successor: opens epoch 2, steps down']);
 });
 
-test('replaces the middle of a long timeline with a gap marker', () => {
+test('replaces the middle of a long timeline with a gap marker, unless it is to be whole', () => {
   const timeline = new Timeline();
   for (let incarnation = 2; incarnation < 102; incarnation++) {
     timeline.processStarted(incarnation, nodeId(10), incarnation);
@@ -73,6 +73,7 @@ test('replaces the middle of a long timeline with a gap marker', () => {
   expect(lines).toHaveLength(12);
   expect(lines[4]).toMatchObject({ node: '…', text: '89 events omitted' });
   expect(lines.at(-1)).toMatchObject({ at: 101, node: 'replica-6', text: 'restarts' });
+  expect(timeline.lines([], 'whole').map(({ text }) => text)).toEqual(Array(100).fill('restarts'));
 });
 
 test('names the job if there are several', () => {

@@ -259,8 +259,11 @@ export class Timeline implements Observer {
     return `${this.describeJob(job)} ${status === 'cancelled' ? 'was canceled' : status}`;
   }
 
-  /** Returns the lines that are relevant to the failed checks, and a line for each such check. */
-  lines(checks: readonly CheckResult[]): TimelineLine[] {
+  /**
+   * Returns the lines that are relevant to the failed checks, and a line for each such check. A
+   * `short` timeline fits a terminal, and may have a gap in the middle. A `whole` one has no gap.
+   */
+  lines(checks: readonly CheckResult[], length: 'short' | 'whole' = 'short'): TimelineLine[] {
     const failed = checks.filter(({ ok }) => !ok);
     const details = failed.map(({ detail }) => detail ?? '');
     const subjects = subjectsIn([...details, this.jobError].join(' ').toLowerCase());
@@ -281,7 +284,9 @@ export class Timeline implements Observer {
       isViolation: true,
       title,
     }));
-    return [...mergeSimultaneous(shorten(relevant)), ...violations].sort(
+    const kept = dropVerbose(relevant);
+    const shown = length === 'short' ? cutMiddle(kept) : kept;
+    return [...mergeSimultaneous(shown), ...violations].sort(
       (a, b) => a.at - b.at || Number(a.isViolation) - Number(b.isViolation),
     );
   }
@@ -299,8 +304,8 @@ function subjectsIn(detail: string): Set<string> {
   return subjects;
 }
 
-/** Drops the most verbose entries. If that is not enough, replaces the middle by a gap marker. */
-function shorten(entries: readonly Entry[]): readonly Entry[] {
+/** Drops the most verbose entries of a timeline that is too long. */
+function dropVerbose(entries: readonly Entry[]): readonly Entry[] {
   let kept = entries;
   for (const level of [EXECUTION, REQUEST]) {
     if (kept.length <= MAX_LINES) return kept;
@@ -308,15 +313,20 @@ function shorten(entries: readonly Entry[]): readonly Entry[] {
     // Keep this level if too little would remain without it.
     if (rest.length >= MAX_LINES / 2) kept = rest;
   }
-  if (kept.length <= MAX_LINES) return kept;
+  return kept;
+}
+
+/** Replaces the middle of a timeline that is too long by a gap marker. */
+function cutMiddle(entries: readonly Entry[]): readonly Entry[] {
+  if (entries.length <= MAX_LINES) return entries;
   const tail = (2 * MAX_LINES) / 3 - 1;
   const head = MAX_LINES / 3;
-  const middle = kept.slice(head, -tail);
+  const middle = entries.slice(head, -tail);
   const causes = middle.filter(({ isCause }) => isCause).slice(-MAX_CAUSES);
   const omitted = middle.length - causes.length;
-  if (omitted === 0) return kept;
-  const gap = { ...omittedLines(kept[head]?.at ?? 0, omitted), subject: null, verbosity: 0 };
-  return [...kept.slice(0, head), gap, ...causes, ...kept.slice(-tail)];
+  if (omitted === 0) return entries;
+  const gap = { ...omittedLines(entries[head]?.at ?? 0, omitted), subject: null, verbosity: 0 };
+  return [...entries.slice(0, head), gap, ...causes, ...entries.slice(-tail)];
 }
 
 /** Joins consecutive entries of one node at one time into a single line. */

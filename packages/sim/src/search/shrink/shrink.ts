@@ -221,7 +221,7 @@ function runDetails(
     events: outcome.events,
     checks,
     error,
-    timeline: simulation.replayForTimeline(run),
+    timeline: simulation.replayForTimeline(run).lines(run.checks),
     traceHash: combinedHash([outcome.hash]),
   };
 }
