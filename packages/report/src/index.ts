@@ -12,5 +12,6 @@ export type {
   Report,
   ReportedOperators,
   ReportedProblem,
+  ScheduleTimes,
 } from './format/report.ts';
 export { renderDashboard, renderReport, REPORT_SIGNATURE } from './write/html.ts';

@@ -15,20 +15,34 @@ export interface JobTime {
   readonly faultFreeMicroseconds: number;
 }
 
-/** Returns null if a pass has no times, since it has never succeeded. */
-export function sumJobTimes(results: readonly Figures[]): JobTime | null {
+/**
+ * Adds up the times of the passes, for each schedule that has succeeded. Returns null if a pass has
+ * no times, since it has never succeeded.
+ */
+export function programTimes(
+  results: readonly Figures[],
+): NonNullable<Figures['jobTimes']> | null {
   const passes = results.flatMap(({ jobTimes }) => jobTimes ?? []);
   const last = passes.at(-1);
   if (last === undefined || passes.length < results.length) return null;
   // A schedule reaches the last pass only if it has succeeded in all earlier ones.
-  const times = [...last.bySchedule.keys()].map((schedule) =>
+  const times = [...last.bySchedule.keys()].map((schedule): [number, number] => [
+    schedule,
     sum(passes.map(({ bySchedule }) => bySchedule.get(schedule) ?? 0)),
-  );
+  ]);
+  return { bySchedule: new Map(times), faultFree: sum(passes.map(({ faultFree }) => faultFree)) };
+}
+
+/** Summarizes the {@link programTimes}. Returns null if there are none. */
+export function sumJobTimes(results: readonly Figures[]): JobTime | null {
+  const program = programTimes(results);
+  if (program === null) return null;
+  const times = [...program.bySchedule.values()];
   return {
     schedules: times.length,
     meanMicroseconds: Math.round(sum(times) / times.length),
     slowestMicroseconds: times.reduce((a, b) => Math.max(a, b)),
-    faultFreeMicroseconds: sum(passes.map(({ faultFree }) => faultFree)),
+    faultFreeMicroseconds: program.faultFree,
   };
 }
 

@@ -25,7 +25,7 @@ import type {
   TimelineLine,
   TaskProgress,
 } from '@lisping/sim';
-import type { EncodedRun } from '@lisping/report';
+import type { EncodedRun, ScheduleTimes } from '@lisping/report';
 import type { JobTime } from './job-time.ts';
 import type { SimSubject } from './subject.ts';
 
@@ -261,6 +261,8 @@ export interface Recording {
   /** Short facts about the original schedule, such as `seed 7`. */
   readonly facts: readonly string[];
   readonly runs: readonly EncodedRun[];
+  /** Present if several schedules ran, and the reply has a `jobTime`. */
+  readonly scheduleTimes: ScheduleTimes | undefined;
   /** All passes of the program, including those that did not run. */
   readonly outlines: readonly PassOutline[];
   /** The passes as they ran in the reported schedule. Their times are simulated. */

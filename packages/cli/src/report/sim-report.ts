@@ -10,13 +10,14 @@ import { statusOf } from '../render/sim/checks.ts';
 import { failedProperty, reproduceCommands, simFailure } from '../render/sim/failure.ts';
 import type { Invocation } from '../render/sim/invocation.ts';
 import { lispingVersion } from '../version.ts';
+import { simHeadline } from './headline.ts';
 import { passGraph } from './pass-graph.ts';
 import { reportedProblem, reportedWarning } from './problem.ts';
 
 /** Returns the HTML. */
 export function simulationReport(
   reply: SimReply,
-  { replayCommands, facts, runs, outlines, steps, inputs }: Recording,
+  { replayCommands, facts, runs, scheduleTimes, outlines, steps, inputs }: Recording,
   invocation: Invocation,
 ): string {
   const { title, verdict, checks, properties, warnings } = reply;
@@ -33,6 +34,8 @@ export function simulationReport(
     facts,
     failure:
       verdict === 'passed' ? null : { ...reportedFailure(reply, invocation, inputs), commands },
+    headline: verdict === 'passed' ? simHeadline(reply) : undefined,
+    scheduleTimes,
     warnings: [
       ...properties
         .filter(({ status }) => status === 'warning')

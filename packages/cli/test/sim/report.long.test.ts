@@ -106,6 +106,46 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     await press(page, '2', '3', '1', 't', 't', '?', 'Escape', '+', '-', '0', 'f', 'F', 'n', 'b');
   });
 
+  test('opens on what the faults cost and on the first fault, and lists every key event', async () => {
+    const page = await open('passed.html');
+    expect(await page.innerText('.headline')).toMatch(/^\d+ crashes ended .* without faults\.$/);
+    expect(await page.textContent('.description')).toContain('crash');
+    await press(page, '3');
+    const events = await page.locator('.summary .events').first().locator('tr').allInnerTexts();
+    expect(events.length).toBeGreaterThan(12);
+    expect(events.join()).not.toContain('omitted');
+    expect(await page.locator('.job-times').count()).toBe(0);
+  });
+
+  test('plots the job time of every schedule, and marks the one that is drawn', async () => {
+    const flags = '--replicas 3 --faults swarm --schedules 4 --seed 3 --report plot.html --json';
+    const { jobTime } = JSON.parse((await sim(`dataset.ts --input tables ${flags}`)).stdout);
+    const page = await open('plot.html', '#v=summary');
+    const seconds = (microseconds: number): string => `${(microseconds / 1e6).toFixed(1)} s`;
+    const titles = await page.locator('.schedule title').allTextContents();
+    const timed = titles.filter((title) => !title.endsWith('no output'));
+    expect(titles).toHaveLength(4);
+    expect(timed).toHaveLength(jobTime.schedules);
+    expect(timed.length).toBeLessThan(4);
+    expect(timed.at(-1)).toContain(`: ${seconds(jobTime.slowestMicroseconds)}`);
+    expect(await page.innerText('.job-times .legend')).toContain(
+      `without faults: ${seconds(jobTime.faultFreeMicroseconds)}`,
+    );
+
+    const top = async (selector: string): Promise<number> =>
+      Number.parseFloat((await page.locator(selector).last().getAttribute('y2')) ?? '');
+    const slowest = 100 - (await top('.schedule .stem'));
+    expect(slowest / (100 - (await top('line.fault-free')))).toBeCloseTo(
+      jobTime.slowestMicroseconds / jobTime.faultFreeMicroseconds,
+    );
+    const drawn = /schedule (\d+) /.exec(await page.innerText('header .facts'))?.[1];
+    const marked = page.locator('.schedule', { hasText: `Schedule ${drawn}:` }).locator('svg');
+    expect(await page.getAttribute('circle.drawn', 'cx')).toBe(await marked.getAttribute('x'));
+    await page.setViewportSize({ width: 360, height: 800 });
+    await painted(page);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+  });
+
   test('steps through the events with the arrow keys', async () => {
     const { at, node } = JSON.parse(traceLines()[4000] ?? '');
     const page = await open('passed.html', '#e=3999&i=1');
@@ -197,7 +237,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
   });
 
   test('searches the trace and steps through the matches', async () => {
-    const page = await open('passed.html');
+    const page = await open('passed.html', '#e=0');
     const matches = traceLines().flatMap((line, i) => (/map-7(?!\d)/.test(line) ? [i] : []));
     const search = async (query: string): Promise<void> => {
       await press(page, '/');

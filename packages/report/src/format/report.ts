@@ -19,6 +19,10 @@ export interface Report {
   readonly facts: readonly string[];
   /** Why the run did not pass. The report opens on it. */
   readonly failure: ReportedProblem | null;
+  /** One sentence on what the faults did and cost. Present for a simulation that has passed. */
+  readonly headline?: string | undefined;
+  /** Present if several schedules ran without a violation, and the job has succeeded in one. */
+  readonly scheduleTimes?: ScheduleTimes | undefined;
   readonly warnings: readonly ReportedProblem[];
   /** The checks of all passes, as the terminal counts them. */
   readonly checks: readonly ReportedCheck[];
@@ -32,6 +36,20 @@ export interface Report {
   readonly operators?: readonly ReportedOperators[];
   /** One run per pipeline pass, followed by the minimized schedule if there is one. */
   readonly runs: readonly EncodedRun[];
+}
+
+/** How long the job took in each schedule of a simulation, over all its passes. */
+export interface ScheduleTimes {
+  /** By the index of the schedule. Null if the job was canceled or has failed. */
+  readonly times: readonly (number | null)[];
+  /** The time with the seed of the first schedule, and no faults. */
+  readonly faultFree: number;
+  /** The index of the schedule that the timeline draws. */
+  readonly drawn: number;
+  /** The number of schedules in which a fault has canceled the job. */
+  readonly canceled: number;
+  /** The number of schedules in which the job has failed, as it must under their faults. */
+  readonly failed: number;
 }
 
 /** The operators that one pass has run. */

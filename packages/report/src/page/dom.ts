@@ -14,6 +14,18 @@ export function h<Name extends keyof HTMLElementTagNameMap>(
   return element;
 }
 
+/** Creates an SVG element: `svg('circle', { r: 3 })`. */
+export function svg(
+  name: keyof SVGElementTagNameMap,
+  attributes: Readonly<Record<string, string | number>> = {},
+  ...children: readonly Child[]
+): SVGElement {
+  const element = document.createElementNS('http://www.w3.org/2000/svg', name);
+  for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, String(value));
+  element.append(...children);
+  return element;
+}
+
 export function button(label: string, title: string, onClick: () => void): HTMLButtonElement {
   const element = h('button', { type: 'button', title }, label);
   element.addEventListener('click', onClick);

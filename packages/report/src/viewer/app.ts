@@ -131,7 +131,9 @@ export class App {
         ...(picker === null ? [] : [picker]),
         h('label', { class: 'search' }, this.#input, this.#found),
       ),
-      this.#banner,
+      this.#report.headline === undefined
+        ? this.#banner
+        : h('p', { class: 'headline' }, this.#report.headline),
       this.#graph.element,
       this.#main,
       this.#side,

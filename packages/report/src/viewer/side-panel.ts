@@ -32,7 +32,8 @@ export function recordPanel(run: Run, record: number, events: PanelEvents): HTML
     h(
       'p',
       { class: 'description' },
-      h('b', {}, nodeName(run, run.node[record])),
+      // A fault belongs to no node, and its description names its target.
+      event === 'fault' ? '' : h('b', {}, nodeName(run, run.node[record])),
       ` ${describeRecord(run, record)}`,
     ),
   ];

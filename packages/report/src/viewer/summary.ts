@@ -1,8 +1,9 @@
-/** The summary tab: the checks, the key events and the faults. */
+/** The summary tab: the job times of the schedules, the checks, the key events and the faults. */
 import { h } from '../page/dom.ts';
 import type { Report, ReportedCheck, ReportedLine } from '../format/report.ts';
 import type { Run } from './model.ts';
 import { formatTime } from './describe.ts';
+import { jobTimesSection } from './job-times.ts';
 
 export interface SummaryEvents {
   /**
@@ -16,6 +17,7 @@ export function summaryView(report: Report, run: Run, events: SummaryEvents): HT
   return h(
     'div',
     { class: 'summary' },
+    report.scheduleTimes === undefined ? '' : jobTimesSection(report.scheduleTimes),
     h('div', { class: 'column' }, checksSection(report)),
     h(
       'div',

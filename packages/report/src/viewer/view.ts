@@ -145,12 +145,23 @@ function hasEndedAttempt({ bars }: Run): boolean {
   return bars.outcome.some((_, bar) => ['lost', 'failed'].includes(outcomeOf(bars, bar)));
 }
 
+/**
+ * Returns the first event of a simulation that is worth reading: its first fault, or else the first
+ * assignment of a task. Returns null for a real run, which has neither.
+ */
+function openingRecord({ shape, shapes }: Run): number | null {
+  const fault = shape.findIndex((index) => shapes[index]?.[0] === 'fault');
+  if (fault >= 0) return fault;
+  const assignment = shape.findIndex((index) => shapes[index]?.[1] === 'assign');
+  return assignment < 0 ? null : assignment;
+}
+
 /** Returns the initial view: the whole run, with the failure selected if there is one. */
 export function firstView(run: Run): View {
   const primary = Math.max(1, run.nodes.indexOf('primary'));
   const failure = failureRecord(run);
   const replicas = run.nodes.length - run.firstWorker;
-  const record = failure ?? run.ofNode[primary]?.[0] ?? 0;
+  const record = failure ?? openingRecord(run) ?? run.ofNode[primary]?.[0] ?? 0;
   const own = run.node[record] ?? 0;
   return {
     run: 0,

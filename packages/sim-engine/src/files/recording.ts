@@ -1,6 +1,6 @@
 // Collects the runs that the page of `--report` draws.
 import { describePass, plural, publicCounters, type PassOutline } from '@lisping/core';
-import { encodeRun, type ReportRun } from '@lisping/report';
+import { encodeRun, type ReportRun, type ScheduleTimes } from '@lisping/report';
 import {
   formatLatency,
   simulate,
@@ -9,7 +9,7 @@ import {
   type SimulationResult,
   type TraceEvent,
 } from '@lisping/sim';
-import { describeJobTime } from '../job-time.ts';
+import { describeJobTime, programTimes } from '../job-time.ts';
 import type { Recording, SimHeader, SimReply, SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { replayCommand } from '../replay/command.ts';
@@ -69,7 +69,7 @@ export class RunCollector {
       facts: factsOf({ seed, replicas, latency: this.#request.latency }, [events], null),
       slots: options.slots,
       events,
-      timeline: shrunk.timeline,
+      timeline: result.resolved.timeline,
       ...totalsOf(result),
     };
   }
@@ -108,6 +108,7 @@ export class RunCollector {
         ...scheduleFact(this.#request, reply, run),
       ],
       runs: runs.map(encodeRun),
+      scheduleTimes: scheduleTimes(reply, run),
       outlines,
       steps: reply.passes.map((pass, step) => ({
         ...pass,
@@ -171,6 +172,20 @@ function factsOf(
       ? `${(microseconds / 1e6).toFixed(1)} s simulated`
       : `job ${jobTime.join(', ')}`,
   ];
+}
+
+/** Returns the data for the plot of job times. A single schedule has no plot. */
+function scheduleTimes(reply: SimReply, run: PassesResult): ScheduleTimes | undefined {
+  const program = programTimes(run.passes.map(({ result }) => result));
+  if (program === null || reply.schedules === 1) return undefined;
+  const { bySchedule, faultFree } = program;
+  return {
+    times: Array.from({ length: reply.schedules }, (_, index) => bySchedule.get(index) ?? null),
+    faultFree,
+    drawn: run.schedule,
+    canceled: reply.cancelled,
+    failed: reply.failedJobs,
+  };
 }
 
 /** Says which schedule the report shows, if several ran. */

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { simHeadline } from './headline.ts';
+
+const jobTime = {
+  schedules: 1,
+  meanMicroseconds: 37e6,
+  slowestMicroseconds: 37e6,
+  faultFreeMicroseconds: 25e6,
+};
+const CRASHED = {
+  schedules: 1,
+  faults: { crash: 5 },
+  endedAttempts: 8,
+  cancelled: 0,
+  failedJobs: 0,
+  jobTime,
+};
+const COST = 'or 1.48× its 25.0 s without faults';
+
+test.each([
+  [{}, `5 crashes ended 8 running attempts, and the job took 37.0 s, ${COST}.`],
+  [
+    { schedules: 20, endedAttempts: 0 },
+    `5 crashes in 20 schedules ended no running attempt, and the job took 37.0 s on average, ${COST}.`,
+  ],
+  [
+    { schedules: 20, faults: { crash: 5, cancel: 6 }, cancelled: 6, failedJobs: 3 },
+    `11 faults in 20 schedules ended 8 running attempts, and the job succeeded in 11 of the schedules, where it took 37.0 s on average, ${COST}.`,
+  ],
+  [
+    { schedules: 2, failedJobs: 2, jobTime: null },
+    '5 crashes in 2 schedules ended 8 running attempts, and the job succeeded in none of the schedules.',
+  ],
+  [
+    { faults: { cancel: 1 }, endedAttempts: 0, cancelled: 1, jobTime: null },
+    '1 fault ended no running attempt, and the job was canceled.',
+  ],
+  [
+    { failedJobs: 1, jobTime: null },
+    '5 crashes ended 8 running attempts, and the job failed, as expected.',
+  ],
+  [{ faults: {}, endedAttempts: 0 }, 'No fault was injected, and the job took 37.0 s.'],
+])('says what the faults did and cost: %j', (change, sentence) => {
+  expect(simHeadline({ ...CRASHED, ...change })).toBe(sentence);
+});

@@ -1,0 +1,48 @@
+// The sentence on which the report of a passed simulation opens: what the faults did and cost.
+import { formatCount, plural } from '@lisping/core';
+import type { SimReply } from '@lisping/sim-engine';
+
+type Figures = Pick<
+  SimReply,
+  'schedules' | 'faults' | 'endedAttempts' | 'cancelled' | 'failedJobs' | 'jobTime'
+>;
+
+/**
+ * Returns a sentence such as `5 crashes ended 8 running attempts, and the job took 37.0 s, or 1.48×
+ * its 25.0 s without faults.`
+ */
+export function simHeadline(figures: Figures): string {
+  const { schedules, faults } = figures;
+  const count = Object.values(faults).reduce((a, b) => a + b, 0);
+  const scope = schedules === 1 ? '' : ` in ${plural(schedules, 'schedule')}`;
+  if (count === 0) return `No fault was injected${scope}, and the job ${describeEnd(figures)}.`;
+
+  const { endedAttempts, jobTime } = figures;
+  const injected =
+    faults['crash'] === count ? plural(count, 'crash', 'crashes') : plural(count, 'fault');
+  const ended =
+    endedAttempts === 0 ? 'no running attempt' : plural(endedAttempts, 'running attempt');
+  const story = `${injected}${scope} ended ${ended}, and the job ${describeEnd(figures)}`;
+  if (jobTime === null) return `${story}.`;
+  const { meanMicroseconds, faultFreeMicroseconds } = jobTime;
+  const ratio = (meanMicroseconds / faultFreeMicroseconds).toFixed(2);
+  return `${story}, or ${ratio}× its ${seconds(faultFreeMicroseconds)} without faults.`;
+}
+
+/** Returns the words after `the job`, such as `took 37.0 s on average`. */
+function describeEnd({ schedules, cancelled, failedJobs, jobTime }: Figures): string {
+  const succeeded = schedules - cancelled - failedJobs;
+  if (schedules === 1) {
+    if (cancelled > 0) return 'was canceled';
+    if (failedJobs > 0) return 'failed, as expected';
+    return jobTime === null ? 'succeeded' : `took ${seconds(jobTime.meanMicroseconds)}`;
+  }
+  const successes = `succeeded in ${succeeded === 0 ? 'none' : formatCount(succeeded)} of the schedules`;
+  if (jobTime === null) return successes;
+  const took = `took ${seconds(jobTime.meanMicroseconds)} on average`;
+  return succeeded === schedules ? took : `${successes}, where it ${took}`;
+}
+
+function seconds(microseconds: number): string {
+  return `${(microseconds / 1e6).toFixed(1)} s`;
+}
