@@ -5,7 +5,7 @@ import { shorten, warningKindOf } from '@lisping/core';
 import type { AttemptSummary, JobSummary, ScoreboardEntry } from '../cluster-status.ts';
 import { incarnation, type JobId, type Microseconds, type NodeId } from '../ids.ts';
 import { jsonBytes, shortenError } from '../limits.ts';
-import { NO_PROGRESS, type TaskCounters, type TaskError } from '../plan.ts';
+import { NO_PROGRESS, SHUFFLE_SHARE, type TaskCounters, type TaskError } from '../plan.ts';
 import { mayBeForgotten, progressOf, sumCounters } from './apply.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
 import { hasNewerEpoch, waitReason } from './wait-reason.ts';
@@ -98,10 +98,12 @@ function scoreboardState(replica: ReplicaRecord): ScoreboardEntry['state'] {
   if (replica.isDraining) return 'draining';
   if (replica.status !== 'member') return replica.status;
   let state: ScoreboardEntry['state'] = 'idle';
-  for (const { task, ended } of replica.live) {
+  for (const { task, ended, progress } of replica.live) {
     if (ended) continue;
     if (task.kind === 'map') return 'mapping';
-    state = task.job.mapsAvailable < task.job.maps.length ? 'shuffling' : 'reducing';
+    // Only the reduce's own progress tells its phase. It may still be fetching although every map
+    // output is available, and it goes on reducing if an output that it has fetched is lost.
+    state = progress < SHUFFLE_SHARE ? 'shuffling' : 'reducing';
   }
   return state;
 }

@@ -1,5 +1,6 @@
 // What the primary tells clients about replicas, failures, ended jobs and the reason for a wait.
 import { expect, test } from 'vitest';
+import { SHUFFLE_SHARE } from '../../src/plan.ts';
 import { attempt, ERROR, FAILED, NODES } from '../support/fixtures.ts';
 import { PrimaryDriver } from '../support/primary-driver.ts';
 
@@ -18,12 +19,29 @@ test('the scoreboard shows what a replica does, and counts its attempts and outp
   });
   expect(attempts[0]).toMatchObject({ replica: NODES.B, runningTime: 7 });
   driver.finish('B', 'map-1/3.0');
+  driver.progress.set('reduce-0/3.0', SHUFFLE_SHARE);
+  driver.heartbeat('A');
   expect([driver.stateOf('A'), driver.stateOf('B')]).toEqual(['reducing', 'idle']);
   driver.heartbeat('A', { running: [], ended: [attempt('reduce-0/3.0')] });
   driver.heartbeat('B', { draining: true });
   expect([driver.stateOf('A'), driver.stateOf('B')]).toEqual(['idle', 'draining']);
   driver.restart();
   expect(driver.status().replicas[0]).toMatchObject({ endpoint: 'A:1', lastHeartbeatAge: null });
+});
+
+test("the scoreboard takes a reduce's phase from its progress, not from the map outputs", () => {
+  const driver = new PrimaryDriver({ A: 1, B: 1 });
+  driver.submit('a', 2, 1);
+  driver.finish('A', 'map-0/3.0');
+  driver.finish('B', 'map-1/3.0');
+  driver.progress.set('reduce-0/3.0', SHUFFLE_SHARE / 2);
+  driver.heartbeat('A');
+  expect(driver.stateOf('A')).toBe('shuffling');
+  driver.progress.set('reduce-0/3.0', 0.5);
+  driver.heartbeat('A');
+  // Replica B returns without its map output.
+  expect(driver.rejoin('B')).toContain('assign map-1/3.1 to B');
+  expect(driver.stateOf('A')).toBe('reducing');
 });
 
 test('the status lists the 20 latest failures and ended jobs, newest first', () => {

@@ -110,11 +110,14 @@ function fillBar({ context, palette }: Scene, bar: Bar): void {
 
 /** Draws an attempt whose work was wasted. */
 function outlineBar({ context, palette }: Scene, bar: Bar): void {
-  const { x, y, width, height, right, isReduce, outcome } = bar;
+  const { x, y, width, height, middle, right, isReduce, outcome } = bar;
   const color = isReduce ? palette.reduce : palette.map;
-  context.fillStyle = outcome === 'failed' ? palette.fault : color;
+  const shuffleWidth = Math.min(width, middle - x);
   context.globalAlpha = 0.22;
-  context.fillRect(x, y, width, height);
+  context.fillStyle = palette.shuffle;
+  context.fillRect(x, y, shuffleWidth, height);
+  context.fillStyle = outcome === 'failed' ? palette.fault : color;
+  context.fillRect(x + shuffleWidth, y, width - shuffleWidth, height);
   context.globalAlpha = 1;
   context.strokeStyle = outcome === 'superseded' ? color : palette.fault;
   context.lineWidth = 1;
