@@ -56,7 +56,11 @@ export function passGraph(
       index < (stopped ?? Infinity) &&
       own.every(({ role }) => role === 'trial' || role === 'merge');
     if (isBroadcast) {
-      const facts = [['broadcast', ...describeMove(index, passOperators)].join(', ')];
+      const move = describeMove(index, passOperators);
+      // Collecting the small side takes time. Beside "runs in pass 2", which only a real run knows,
+      // that time would be mistaken for the time of the join.
+      const times = own.length > 0 && move.length === 0 ? [time] : [];
+      const facts = [['broadcast', ...move].join(', '), ...times];
       return { ...node, facts, status: own.length > 0 ? 'ran' : 'skipped' };
     }
     if (own.length === 0) return { ...node, facts: ['not run'], status: 'skipped' };

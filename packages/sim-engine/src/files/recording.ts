@@ -66,7 +66,11 @@ export class RunCollector {
       role: 'minimal',
       title: shrunk.minimal ? 'Minimal failing schedule' : 'Smaller failing schedule',
       command: this.#command(replay),
-      facts: factsOf({ seed, replicas, latency: this.#request.latency }, [events], null),
+      facts: factsOf(
+        { seed, replicas, latency: this.#request.latency },
+        passTime(result, events),
+        null,
+      ),
       slots: options.slots,
       events,
       timeline: result.resolved.timeline,
@@ -76,6 +80,8 @@ export class RunCollector {
 
   finish(reply: SimReply, run: PassesResult, outlines: readonly PassOutline[]): Recording {
     const results = run.passes.map(({ reported }) => reported);
+    const times = results.map((result, step) => passTime(result, this.#passes[step] ?? []));
+    const time = times.reduce((sum, each) => sum + each, 0);
     const shown = shownSteps(reply, results);
     const runs = results
       .map((result, pass): ReportRun => ({
@@ -100,12 +106,8 @@ export class RunCollector {
         minimal: this.#command(reply.shrunk?.replay ?? reply.replay),
       },
       facts: [
-        ...factsOf(
-          reply.title,
-          this.#passes,
-          reply.jobTime && describeJobTime(reply.jobTime, reply),
-        ),
-        ...scheduleFact(this.#request, reply, run),
+        ...factsOf(reply.title, time, reply.jobTime && describeJobTime(reply.jobTime, reply)),
+        ...scheduleFact(this.#request, reply, run, time),
       ],
       runs: runs.map(encodeRun),
       scheduleTimes: scheduleTimes(reply, run),
@@ -113,7 +115,7 @@ export class RunCollector {
       steps: reply.passes.map((pass, step) => ({
         ...pass,
         counters: totalsOf(results[step]!).counters,
-        wallMilliseconds: (this.#passes[step]?.at(-1)?.at ?? 0) / 1000,
+        wallMilliseconds: (times[step] ?? 0) / 1000,
       })),
       inputs: hasProblem && !isEmbedded ? run.passes.flatMap(({ options }) => options.inputs) : [],
     };
@@ -158,19 +160,29 @@ function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 
   };
 }
 
+/**
+ * Returns how long a pass has taken, in microseconds. Its trace is longer, because the simulation
+ * goes on until the faults have healed and the cluster has cleaned up. Only a pass whose job has
+ * never ended counts until the end of its trace.
+ */
+function passTime({ resolved }: SimulationResult, events: readonly TraceEvent[]): number {
+  return resolved.completedAt ?? events.at(-1)?.at ?? 0;
+}
+
+function seconds(microseconds: number): string {
+  return `${(microseconds / 1e6).toFixed(1)} s`;
+}
+
 function factsOf(
   { seed, replicas, latency }: Pick<SimHeader, 'seed' | 'replicas' | 'latency'>,
-  passes: readonly (readonly TraceEvent[])[],
+  microseconds: number,
   jobTime: readonly string[] | null,
 ): string[] {
-  const microseconds = passes.reduce((sum, events) => sum + (events.at(-1)?.at ?? 0), 0);
   return [
     `seed ${seed}`,
     plural(replicas, 'replica'),
     ...(latency === null ? [] : [`latency ${formatLatency(latency)}`]),
-    jobTime === null
-      ? `${(microseconds / 1e6).toFixed(1)} s simulated`
-      : `job ${jobTime.join(', ')}`,
+    jobTime === null ? `${seconds(microseconds)} simulated` : `job ${jobTime.join(', ')}`,
   ];
 }
 
@@ -188,8 +200,13 @@ function scheduleTimes(reply: SimReply, run: PassesResult): ScheduleTimes | unde
   };
 }
 
-/** Says which schedule the report shows, if several ran. */
-function scheduleFact(request: SimRequest, { schedules }: SimReply, run: PassesResult): string[] {
+/** Says which schedule the report shows and how long it has taken, if several ran. */
+function scheduleFact(
+  request: SimRequest,
+  { schedules }: SimReply,
+  run: PassesResult,
+  microseconds: number,
+): string[] {
   if (request.schedules === 1) return [];
-  return [`schedule ${run.schedule + 1} (${schedules} run)`];
+  return [`schedule ${run.schedule + 1} (${schedules} run) took ${seconds(microseconds)}`];
 }

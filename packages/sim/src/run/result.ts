@@ -118,6 +118,8 @@ export interface SimulationResult extends Figures {
     readonly knobs: Knobs;
     /** The hash of this schedule alone. */
     readonly traceHash: string;
+    /** When the client learned how the job had ended. Undefined if it never did. */
+    readonly completedAt?: Microseconds | undefined;
     /**
      * The key events, without the gap that `failing.timeline` may have. Empty if the schedule
      * passed and the `trace` option was not given.
