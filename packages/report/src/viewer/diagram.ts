@@ -43,6 +43,8 @@ export interface DiagramEvents {
   onSpan(from: number, to: number): void;
 }
 
+/** The size that `fit` assumes, since the diagram is not yet on the page. */
+const FIT_WIDTH = 600;
 const FIT_HEIGHT = 400;
 /** Pixels reserved below the lanes for marker labels. */
 const MARKER_LABEL_HEIGHT = 20;
@@ -83,7 +85,7 @@ export class Diagram {
 
   /** Sizes the diagram to its lanes, for a page whose layout does not give the diagram a height. */
   fit(): void {
-    const { height } = layOut(this.#run, FIT_HEIGHT, false);
+    const { height } = layOut(this.#run, FIT_WIDTH, FIT_HEIGHT, false);
     this.element.style.height = `${height + MARKER_LABEL_HEIGHT}px`;
   }
 
@@ -103,7 +105,7 @@ export class Diagram {
     if (clientWidth === 0 || this.#state === null) return;
     this.#width = clientWidth;
     this.#height = clientHeight;
-    this.#layout = layOut(this.#run, clientHeight, this.#state.isTall);
+    this.#layout = layOut(this.#run, clientWidth, clientHeight, this.#state.isTall);
     const ratio = Math.min(window.devicePixelRatio, 3);
     this.#canvas.width = Math.round(clientWidth * ratio);
     this.#canvas.height = Math.round(clientHeight * ratio);
@@ -256,14 +258,13 @@ export class Diagram {
     if (state === null || layout === null || x < GUTTER) return null;
     const at = y + this.#scroller.scrollTop;
     const span = this.#span(state);
-    const row = layout.faults.find(
-      ({ fault, top, height }) =>
-        top <= at &&
-        at < top + height &&
-        xOf(span, fault.at) - 3 <= x &&
-        x <= Math.max(xOf(span, fault.until ?? fault.at), xOf(span, fault.at) + 120),
+    const row = layout.faultRows.find(({ top, height }) => top <= at && at < top + height);
+    // Where faults overlap, a label belongs to the one that has started last.
+    const fault = row?.faults.findLast(
+      ({ at: from, until }) =>
+        xOf(span, from) - 3 <= x && x <= Math.max(xOf(span, until ?? from), xOf(span, from) + 120),
     );
-    return row?.fault ?? null;
+    return fault ?? null;
   }
 
   #showTip(x: number, y: number): void {

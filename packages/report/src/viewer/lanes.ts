@@ -28,15 +28,15 @@ export interface Lane {
   readonly isShaded: boolean;
 }
 
-/** A fault drawn in one of the rows above the lanes. */
+/** One of the rows above the lanes. Its faults are in time order. */
 interface FaultRow {
-  readonly fault: ReportedFault;
+  readonly faults: readonly ReportedFault[];
   readonly top: number;
   readonly height: number;
 }
 
 export interface Layout {
-  readonly faults: readonly FaultRow[];
+  readonly faultRows: readonly FaultRow[];
   readonly lanes: readonly Lane[];
   /** The lane of each node. Node 0 stands for the simulator, and has none. */
   readonly laneOf: readonly (Lane | undefined)[];
@@ -59,9 +59,11 @@ export function laneOrder(run: Run): number[] {
 }
 
 /** Fits the lanes into `height` pixels, unless that would make them too thin to read. */
-export function layOut(run: Run, height: number, isTall: boolean): Layout {
-  const faults = packFaults(run);
-  const faultsEnd = AXIS + faults.rows * FAULT_ROW + (faults.rows > 0 ? 6 : 0);
+export function layOut(run: Run, width: number, height: number, isTall: boolean): Layout {
+  const faultRows = packFaults(run.faults, { from: 0, to: run.end, width }).map(
+    (faults, row): FaultRow => ({ faults, top: AXIS + 3 + row * FAULT_ROW, height: FAULT_ROW - 3 }),
+  );
+  const faultsEnd = AXIS + faultRows.length * FAULT_ROW + (faultRows.length > 0 ? 6 : 0);
   const replicas = run.nodes.filter(isReplica).length;
   const others = run.nodes.length - 1 - replicas;
   const room = (height - faultsEnd - others * NODE_LANE - 8) / Math.max(1, replicas);
@@ -86,36 +88,32 @@ export function layOut(run: Run, height: number, isTall: boolean): Layout {
   }
   const laneOf: (Lane | undefined)[] = [];
   for (const each of lanes) laneOf[each.node] = each;
-  return { faults: faults.placed, lanes, laneOf, height: top + 8 };
+  return { faultRows, lanes, laneOf, height: top + 8 };
 }
 
-/**
- * The most rows of faults. A fault that fits in none of them is put in the last row, where it
- * overlaps others.
- */
+/** The most rows of faults. The last row takes every fault that fits in no other. */
 const ROWS_MAX = 6;
-
-/** The approximate width of the whole run in characters, used to estimate label widths. */
-const COLUMNS = 150;
-
-function labelLength(fault: ReportedFault): number {
-  return fault.text.length + 4;
-}
+/** The approximate width of a character in a fault's label. */
+const CHARACTER_WIDTH = 5.5;
 
 /**
- * Puts each fault in the first row where it overlaps neither an earlier fault nor that fault's
- * label.
+ * Puts each fault in the first row where neither the fault nor its label overlaps an earlier one.
+ * `span` is the whole run, so that a fault stays in its row when the user zooms.
  */
-function packFaults(run: Run): { placed: FaultRow[]; rows: number } {
+export function packFaults(faults: readonly ReportedFault[], span: Span): ReportedFault[][] {
+  const rows: ReportedFault[][] = [];
   const ends: number[] = [];
-  const perColumn = run.end / COLUMNS;
-  const placed = run.faults.map((fault): FaultRow => {
-    let row = ends.findIndex((end) => end <= fault.at);
-    if (row < 0) row = ends.length < ROWS_MAX ? ends.length : ROWS_MAX - 1;
-    ends[row] = Math.max(fault.until ?? fault.at, fault.at + labelLength(fault) * perColumn);
-    return { fault, top: AXIS + 3 + row * FAULT_ROW, height: FAULT_ROW - 3 };
-  });
-  return { placed, rows: ends.length };
+  for (const fault of faults) {
+    const x = xOf(span, fault.at);
+    const labelWidth = (fault.text.length + 4) * CHARACTER_WIDTH;
+    // Near the right edge, the label is drawn to the left of its fault.
+    const start = x + labelWidth > span.width ? x - labelWidth : x;
+    const free = ends.findIndex((end) => end <= start);
+    const row = free >= 0 ? free : Math.min(ends.length, ROWS_MAX - 1);
+    ends[row] = Math.max(ends[row] ?? 0, xOf(span, fault.until ?? fault.at), x + labelWidth);
+    (rows[row] ??= []).push(fault);
+  }
+  return rows;
 }
 
 /** The visible time range, and the canvas width in pixels. */

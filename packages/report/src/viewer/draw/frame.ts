@@ -3,6 +3,7 @@
  * each node, the injected faults and the vertical markers.
  */
 import type { ReportedFault } from '../../format/report.ts';
+import { placeLabels, type Label } from '../fault-labels.ts';
 import { AXIS, GUTTER, ticks, xOf, type Lane, type Layout, type Span } from '../lanes.ts';
 import { nodeName, type Run } from '../model.ts';
 import { isWithin, statusAt, type Interval, type NodeStatus, type Spans } from '../spans.ts';
@@ -145,27 +146,29 @@ export function drawFaults(scene: Scene): void {
   const { context, layout, span, palette, top } = scene;
   context.font = SMALL;
   context.textBaseline = 'middle';
-  const labelEnds = new Map<number, number>();
-  for (const { fault, top: rowTop, height } of layout.faults) {
+  const measure = (text: string): number => context.measureText(text).width;
+  for (const { faults, top: rowTop, height } of layout.faultRows) {
     const y = rowTop - top;
     if (y + height < AXIS || y > scene.height) continue;
-    const [x, width] = extent(span, { from: fault.at, to: fault.until ?? fault.at });
-    if (xOf(span, fault.until ?? fault.at) < GUTTER || x > span.width) continue;
+    const labels: Label[] = [];
+    // The bands form one path, so that they do not darken where they overlap.
+    const bands = new Path2D();
+    for (const fault of faults) {
+      const [x, width] = extent(span, { from: fault.at, to: fault.until ?? fault.at });
+      if (xOf(span, fault.until ?? fault.at) < GUTTER || x > span.width) continue;
+      bands.rect(x, y, Math.max(3, width), height);
+      labels.push({ x, text: `${symbolOf(fault)}${fault.text}` });
+    }
     context.fillStyle = palette.faultBackground;
-    context.fillRect(x, y, Math.max(3, width), height);
+    context.fill(bands);
     context.fillStyle = palette.fault;
-    context.fillRect(x, y, 2, height);
-    const text = `${symbolOf(fault)}${fault.text}`;
-    const length = context.measureText(text).width;
-    // A label that would overflow on the right goes to the left of the fault.
-    const isCut = x + 6 + length > span.width;
-    const left = isCut ? Math.max(GUTTER + 4, x - 6 - length) : x + 6;
-    if (left < (labelEnds.get(rowTop) ?? 0)) continue; // It would overlap; zooming in reveals it.
-    labelEnds.set(rowTop, left + 6 + length);
+    for (const { x } of labels) context.fillRect(x, y, 2, height);
     context.fillStyle = palette.text;
-    context.fillText(text, left, y + height / 2 + 0.5);
+    for (const { x, text } of placeLabels(labels, { left: GUTTER, right: span.width }, measure)) {
+      context.fillText(text, x, y + height / 2 + 0.5);
+    }
   }
-  for (const { fault } of layout.faults) if (fault.link !== null) drawLink(scene, fault);
+  for (const fault of scene.run.faults) if (fault.link !== null) drawLink(scene, fault);
 }
 
 /** Draws a link fault as dashed lines along the lanes of both ends. */
