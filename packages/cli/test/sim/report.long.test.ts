@@ -300,6 +300,26 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     expect(await cornerPixel(page)).toBe('255,255,255');
   });
 
+  test('shows the whole command in the header, except for the end of a replay id', async () => {
+    const seed = 'long-'.repeat(12);
+    await sim(`count.ts --input in --replicas 2 --faults swarm --seed ${seed} --report long.html`);
+    const clipped = `[...document.querySelectorAll('header .command, header .command *')]
+      .filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.textContent)`;
+    const page = await open('long.html');
+    for (const width of [390, 1440]) {
+      await page.setViewportSize({ width, height: 800 });
+      expect(await page.evaluate(clipped)).toEqual([]);
+    }
+    const top = async (selector: string): Promise<number> =>
+      (await page.locator(selector).boundingBox())?.y ?? NaN;
+    expect(await top('header .buttons')).toBeLessThan(await top('header .command'));
+
+    const replay = await open('hostile.html', '#v=timeline');
+    expect(await replay.evaluate(clipped)).toEqual([expect.stringMatching(/^r1\.\S+$/)]);
+    // The button copies this text.
+    expect(await replay.innerText('header .command')).toMatch(/^lisping replay r1\.\S+ throws.ts$/);
+  });
+
   test('explains a failure on its first screen, as the terminal does', async () => {
     const page = await open('failed.html');
     await page.setViewportSize({ width: 1280, height: 720 });

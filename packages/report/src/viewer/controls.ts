@@ -17,24 +17,25 @@ const VERDICTS = {
 export function header(report: Report, onHelp: () => void, onTheme: () => void): HTMLElement {
   const { verdict, job, warnings, command, runs } = report;
   const label = runs[0]?.role === 'real' ? 'command' : 'reproduce';
+  const title = h(
+    'div',
+    { class: 'title' },
+    h('span', { class: `verdict ${verdict}` }, VERDICTS[verdict]),
+    warnings.length === 0
+      ? ''
+      : h('span', { class: 'verdict warning' }, plural(warnings.length, 'warning')),
+    h('h1', {}, job),
+    h('span', { class: 'facts' }),
+  );
+  const reproduce = h(
+    'div',
+    { class: 'reproduce' },
+    ...(command === '' ? [] : [h('span', { class: 'faint' }, label), ...copyableCommand('')]),
+  );
   return h(
     'header',
     {},
-    h(
-      'div',
-      { class: 'title' },
-      h('span', { class: `verdict ${verdict}` }, VERDICTS[verdict]),
-      warnings.length === 0
-        ? ''
-        : h('span', { class: 'verdict warning' }, plural(warnings.length, 'warning')),
-      h('h1', {}, job),
-      h('span', { class: 'facts' }),
-    ),
-    h(
-      'div',
-      { class: 'reproduce' },
-      ...(command === '' ? [] : [h('span', { class: 'faint' }, label), ...copyableCommand('')]),
-    ),
+    h('div', { class: 'about' }, title, reproduce),
     h(
       'div',
       { class: 'buttons' },
@@ -42,6 +43,21 @@ export function header(report: Report, onHelp: () => void, onTheme: () => void):
       button('?', 'Keyboard and help (?)', onHelp),
     ),
   );
+}
+
+/** A longer word of a command is a replay id, which is only meant to be copied. */
+const READABLE_WORD_MAX = 120;
+
+/**
+ * Returns a command that wraps between its words. A browser would otherwise break lines after the
+ * hyphens of a flag. The style sheet shows only the start of a replay id.
+ */
+export function wrappedCommand(command: string): HTMLElement {
+  const words = command.split(/( )/).map((word) => {
+    if (word === ' ') return word;
+    return h('span', word.length > READABLE_WORD_MAX ? { class: 'abridged' } : {}, word);
+  });
+  return h('span', { class: 'wrapped' }, ...words);
 }
 
 /** Returns a command and the button that copies it. */
@@ -60,15 +76,13 @@ export function copyableCommand(command: Child): HTMLElement[] {
 
 /** Updates the header for the selected run, or for the whole report if `run` is `null`. */
 export function updateHeader(report: Report, run: Run | null): void {
-  const texts = {
-    'header .facts': (run?.facts ?? report.facts).join(' · '),
-    'header .command': run?.command ?? report.command,
-  };
-  for (const [selector, text] of Object.entries(texts)) {
-    const element = document.querySelector(selector);
-    // Rewriting identical text would clear the user's selection.
-    if (element !== null && element.textContent !== text) element.textContent = text;
-  }
+  const facts = document.querySelector('header .facts');
+  const factsText = (run?.facts ?? report.facts).join(' · ');
+  const command = document.querySelector('header .command');
+  const commandText = run?.command ?? report.command;
+  // Rewriting identical text would clear the user's selection.
+  if (facts?.textContent !== factsText) facts?.replaceChildren(factsText);
+  if (command?.textContent !== commandText) command?.replaceChildren(wrappedCommand(commandText));
 }
 
 const NAMES: Readonly<Record<Tab, string>> = {

@@ -9,7 +9,7 @@ import type {
   ReportedSchedule,
 } from '../format/report.ts';
 import { button, h, term, type Child } from '../page/dom.ts';
-import { copyableCommand } from './controls.ts';
+import { copyableCommand, wrappedCommand } from './controls.ts';
 import type { Run } from './model.ts';
 import { keyEventsSection, type SummaryEvents } from './summary.ts';
 import { failureRecord } from './view.ts';
@@ -132,9 +132,7 @@ function markDifference(lines: readonly string[]): Child[][] {
 function commandsSection(commands: readonly LabeledText[]): HTMLElement {
   const rows = commands.flatMap(([label, command]) => {
     if (command.length > READABLE_COMMAND_MAX) return term(label, ...copyableCommand(command));
-    // A browser would otherwise break lines after the hyphens of a flag.
-    const words = command.split(/( )/).map((word) => (word === ' ' ? word : h('span', {}, word)));
-    return term(label, ...copyableCommand(h('span', { class: 'wrapped' }, ...words)));
+    return term(label, ...copyableCommand(wrappedCommand(command)));
   });
   return section('Reproduce', '', h('dl', { class: 'commands' }, ...rows));
 }
