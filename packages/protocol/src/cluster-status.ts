@@ -34,7 +34,7 @@ export interface ScoreboardEntry {
    */
   readonly state: (typeof REPLICA_STATES)[number];
   readonly slots: number;
-  /** The number of live attempts on the replica. */
+  /** The number of attempts that occupy a slot of the replica. */
   readonly running: number;
   /** The number of map outputs on the replica. */
   readonly mapOutputs: number;

@@ -88,7 +88,7 @@ export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEn
     endpoint: replica.endpoint,
     state: hasNewerEpoch(state, now, replica) ? 'newer-epoch' : scoreboardState(replica),
     slots: replica.slots,
-    running: replica.live.length,
+    running: replica.live.filter(({ ended }) => !ended).length,
     mapOutputs: replica.outputs.reduce((sum, { attempts }) => sum + attempts.length, 0),
     lastHeartbeatAge: replica.incarnation === 0 ? null : now - replica.lastHeardAt,
   }));

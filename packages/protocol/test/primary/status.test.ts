@@ -25,6 +25,7 @@ test('the scoreboard shows what a replica does, and counts its attempts and outp
   driver.heartbeat('A', { running: [], ended: [attempt('reduce-0/3.0')] });
   driver.heartbeat('B', { draining: true });
   expect([driver.stateOf('A'), driver.stateOf('B')]).toEqual(['idle', 'draining']);
+  expect(driver.status().replicas[0]).toMatchObject({ running: 0 });
   driver.restart();
   expect(driver.status().replicas[0]).toMatchObject({ endpoint: 'A:1', lastHeartbeatAge: null });
 });
