@@ -30,21 +30,25 @@ let last: number;
 
 beforeAll(() => {
   ({ events, result } = tracedRun({ replicas: 6, faults }));
-  encoded = encodeRun({
+  encoded = encode(events);
+  run = decodeRun(JSON.parse(JSON.stringify(encoded)));
+  last = run.count - 1;
+});
+
+function encode(traced: readonly TraceEvent[]): ReturnType<typeof encodeRun> {
+  return encodeRun({
     role: 'original',
     title: 'a run',
     pass: 0,
     command: null,
     facts: null,
     slots: 2,
-    events,
+    events: traced,
     timeline: result.resolved.timeline,
     counters: result.counters,
     partitions: [],
   });
-  run = decodeRun(JSON.parse(JSON.stringify(encoded)));
-  last = run.count - 1;
-});
+}
 
 const nodeOf = (name: string): number => run.nodes.indexOf(name);
 
@@ -270,4 +274,12 @@ describe('search', () => {
     expect(search(run, 'no-such-thing').matches).toHaveLength(0);
     expect(search(run, '  ')).toEqual({ matches: null, record: null });
   });
+});
+
+test.each([
+  ['cut', true],
+  ['in-flight', false],
+])('a trace ends with a message whose fate is %s: drawn as lost is %s', (fate, isDrawn) => {
+  const sent = events.findIndex((event) => event.event === 'sent' && event.fate === fate);
+  expect(decodeRun(encode(events.slice(0, sent + 1))).arrows.includes(sent)).toBe(isDrawn);
 });

@@ -33,7 +33,7 @@ test.each([
   ],
   [
     { faults: { cancel: 1 }, endedAttempts: 0, cancelled: 1, jobTime: null },
-    '1 fault ended no running attempt, and the job was canceled.',
+    '1 fault was injected, and the job was canceled.',
   ],
   [
     { failedJobs: 1, jobTime: null },

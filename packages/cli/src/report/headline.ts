@@ -18,11 +18,13 @@ export function simHeadline(figures: Figures): string {
   if (count === 0) return `No fault was injected${scope}, and the job ${describeEnd(figures)}.`;
 
   const { endedAttempts, jobTime } = figures;
-  const injected =
-    faults['crash'] === count ? plural(count, 'crash', 'crashes') : plural(count, 'fault');
-  const ended =
-    endedAttempts === 0 ? 'no running attempt' : plural(endedAttempts, 'running attempt');
-  const story = `${injected}${scope} ended ${ended}, and the job ${describeEnd(figures)}`;
+  const areCrashes = faults['crash'] === count;
+  const injected = areCrashes ? plural(count, 'crash', 'crashes') : plural(count, 'fault');
+  let effect = `${scope} ended ${plural(endedAttempts, 'running attempt')}`;
+  // A fault such as a partition costs time, and has attempts killed, although it ends none itself.
+  if (endedAttempts === 0 && areCrashes) effect = `${scope} ended no running attempt`;
+  else if (endedAttempts === 0) effect = ` ${count === 1 ? 'was' : 'were'} injected${scope}`;
+  const story = `${injected}${effect}, and the job ${describeEnd(figures)}`;
   if (jobTime === null) return `${story}.`;
   const { meanMicroseconds, faultFreeMicroseconds } = jobTime;
   const ratio = (meanMicroseconds / faultFreeMicroseconds).toFixed(2);

@@ -42,7 +42,7 @@ export interface Report {
 export interface ScheduleTimes {
   /** By the index of the schedule. Null if the job was canceled or has failed. */
   readonly times: readonly (number | null)[];
-  /** The time with the seed of the first schedule, and no faults. */
+  /** The mean time of the first 20 schedules, when they run without their faults. */
   readonly faultFree: number;
   /** The index of the schedule that the timeline draws. */
   readonly drawn: number;

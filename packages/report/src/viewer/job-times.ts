@@ -19,7 +19,7 @@ const COLUMN_PIXELS_MAX = 200;
 /** The vertical position of the crosses, which is above the time axis. */
 const NO_OUTPUT_Y = '-9%';
 const BELOW_THE_LINE =
-  'A schedule can lie below the line, because each has its own seed, which decides how long the tasks take.';
+  'The line is a mean. A schedule can lie below it, because each has its own seed, which decides how long the tasks take.';
 
 /** A schedule, and its place in the plot. */
 interface Point {

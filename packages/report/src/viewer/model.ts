@@ -177,12 +177,15 @@ function byNode({ count, node, peer, shape, shapes, nodes }: Columns): Uint32Arr
 
 function arrowsOf({ count, at, shape, shapes, link }: Columns): Pick<Run, 'arrows' | 'longArrows'> {
   const isSent = shapes.map(([event]) => event === 'sent');
+  const isDropped = shapes.map(([, , fate]) => fate === 'lost' || fate === 'cut');
   const arrows: number[] = [];
   const longArrows: number[] = [];
   for (let i = 0; i < count; i++) {
     if (isSent[shape[i] ?? 0] !== true) continue;
-    arrows.push(i);
     const end = link[i] ?? -1;
+    // A message that is still in flight when the trace ends must not be drawn as lost.
+    if (end < 0 && isDropped[shape[i] ?? 0] !== true) continue;
+    arrows.push(i);
     if (end >= 0 && (at[end] ?? 0) - (at[i] ?? 0) > LONG) longArrows.push(i);
   }
   return { arrows: Uint32Array.from(arrows), longArrows: Uint32Array.from(longArrows) };

@@ -14,6 +14,8 @@ const WIDTH_MAX = 300;
  * instead.
  */
 const ZOOM_MIN = 0.45;
+/** The factor for a graph that scrolls anyway, as on a phone. */
+const ZOOM_SCROLLING = 0.8;
 const PADDING = 26;
 const HEIGHT = { data: 26, title: 30, line: 16 };
 /** The space between the name and the rows of an operator, as in `pass-graph.css`. */
@@ -63,7 +65,10 @@ export class PassGraph {
     this.element.append(sheet);
     new ResizeObserver(([entry]) => {
       const fitting = (entry?.contentRect.width ?? sheetWidth) / sheetWidth;
-      sheet.style.zoom = String(Math.min(1, Math.max(ZOOM_MIN, fitting)));
+      sheet.style.zoom = String(fitting < ZOOM_MIN ? ZOOM_SCROLLING : Math.min(1, fitting));
+      sheet
+        .querySelector('[aria-pressed=true]')
+        ?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
     }).observe(this.element);
   }
 
