@@ -11,7 +11,9 @@ export interface JobTime {
   readonly meanMicroseconds: number;
   /** The longest of them. */
   readonly slowestMicroseconds: number;
-  /** The time of one schedule with the same seed, and without faults. */
+  /**
+   * The mean time of the first 20 schedules, or of all if there are fewer, without their faults.
+   */
   readonly faultFreeMicroseconds: number;
 }
 
@@ -19,9 +21,7 @@ export interface JobTime {
  * Adds up the times of the passes, for each schedule that has succeeded. Returns null if a pass has
  * no times, since it has never succeeded.
  */
-export function programTimes(
-  results: readonly Figures[],
-): NonNullable<Figures['jobTimes']> | null {
+export function programTimes(results: readonly Figures[]): NonNullable<Figures['jobTimes']> | null {
   const passes = results.flatMap(({ jobTimes }) => jobTimes ?? []);
   const last = passes.at(-1);
   if (last === undefined || passes.length < results.length) return null;
@@ -30,7 +30,8 @@ export function programTimes(
     schedule,
     sum(passes.map(({ bySchedule }) => bySchedule.get(schedule) ?? 0)),
   ]);
-  return { bySchedule: new Map(times), faultFree: sum(passes.map(({ faultFree }) => faultFree)) };
+  const faultFree = Math.round(sum(passes.map((pass) => pass.faultFree)));
+  return { bySchedule: new Map(times), faultFree };
 }
 
 /** Summarizes the {@link programTimes}. Returns null if there are none. */

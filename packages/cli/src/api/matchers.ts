@@ -129,7 +129,8 @@ function matcherResult(
 export const matchers = {
   /**
    * Asserts that `simulate()` passes. Without `faults` or `failRate`, it runs 20 schedules of the
-   * swarm on 5 replicas. The message of a failure has the seed and the counterexample.
+   * swarm on 5 replicas. With `latency`, it injects only crashes instead, at a `failRate` of 0.5.
+   * The message of a failure has the seed and the counterexample.
    */
   toSurviveFaults,
   /**

@@ -10,8 +10,8 @@ async function timeOf(program: typeof onePass | typeof twoPasses, options: Simul
   return (await simulate(program, { ...BASE, ...options })).jobTime ?? expect.unreachable();
 }
 
-test('the baseline is the same seed without faults, over all passes', async () => {
-  const plain = await timeOf(twoPasses, {});
+test('the baseline is the mean of the same seeds without faults, over all passes', async () => {
+  const plain = await timeOf(twoPasses, { schedules: 5 });
   const crashing = await timeOf(twoPasses, { failRate: 1, schedules: 5 });
   expect(crashing).toMatchObject({ schedules: 5, faultFreeMicroseconds: plain.meanMicroseconds });
   expect(crashing.slowestMicroseconds).toBeGreaterThan(crashing.meanMicroseconds);

@@ -43,7 +43,7 @@ export function parseLatency(text: string): Latency {
   if (Math.max(minMicroseconds, maxMicroseconds) > LATENCY_MAX) {
     throw usageError(
       `A latency of ${text} is too high, since a fetch of map output has a timeout of ${fetchTimeout / SECOND} s for its round trip`,
-      `The largest latency that works is ${formatTime(LATENCY_MAX)}. To slow the network down further for a while, list a "delay" fault.`,
+      `The largest latency that works is ${formatTime(LATENCY_MAX)}. To slow the network down further for a while, inject a "delay" fault, as the guide "Injecting faults" shows.`,
     );
   }
   if (minMicroseconds > maxMicroseconds) {

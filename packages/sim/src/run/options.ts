@@ -80,7 +80,8 @@ export interface SimulationOptions {
    */
   readonly makespan?: Microseconds;
   /**
-   * Adds `jobTimes` to the result, which may cost one more run, without faults. [default: false]
+   * Adds `jobTimes` to the result, which may cost up to 20 more runs, without faults. [default:
+   * false]
    */
   readonly timesJob?: boolean;
   /**

@@ -57,7 +57,7 @@ interface Totals {
 interface JobTimes {
   /** By the index of each schedule in which the job has succeeded. */
   readonly bySchedule: ReadonlyMap<number, Microseconds>;
-  /** With the seed of the first schedule, and no faults. */
+  /** The mean time of the first 20 schedules, when they run without their faults. */
   readonly faultFree: Microseconds;
 }
 

@@ -44,8 +44,8 @@ export interface SubjectOptions
   /** The directory to write the output to. */
   readonly output?: string | undefined;
   /**
-   * `none` if the caller uses neither the output's hash nor the job's time, each of which may cost
-   * one more schedule. [default: `summary`]
+   * `none` if the caller uses neither the output's hash nor the job's time, each of which costs
+   * extra runs. [default: `summary`]
    */
   readonly reportedOutput?: 'none' | 'summary' | undefined;
   readonly compress?: 'gzip' | undefined;

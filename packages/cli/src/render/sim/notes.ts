@@ -75,7 +75,8 @@ function weakFaultNotes(reply: SimReply): string[] {
  */
 function missedCrashesNote({ title, passes, schedules }: SimReply): string {
   const tasks = Math.max(1, ...passes.flatMap(({ maps, reduces }) => [maps, reduces]));
-  if (2 * tasks >= title.replicas)
+  // The primary spreads tasks over the replicas, so each task keeps at most one replica busy.
+  if (tasks >= title.replicas / 2)
     return 'No crash hit a running attempt. Try more --schedules, or a higher --fail-rate.';
   const cause = `most of the ${formatCount(title.replicas)} replicas were idle: the program needs at most ${plural(tasks, 'task')} at a time`;
   const flags = `--replicas ${Math.ceil(tasks / 2)} --fail-rate 0.5 --schedules ${Math.max(10, schedules)}`;

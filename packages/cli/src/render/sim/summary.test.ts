@@ -192,6 +192,6 @@ test('the figures after Ctrl-C say which passes they cover, and that a schedule 
   expect(text).not.toContain('Note');
   const later = { ...finished, pass: 'Pass 2 of 3', hasFailed: true };
   expect(formatFinishedSchedules(later, invocation, { ...PLAIN, width: 200 })).toMatch(
-    /end with pass 2 of 3[^]*A schedule has failed/,
+    /Time so far[^]*end with pass 2 of 3[^]*A schedule has failed/,
   );
 });
