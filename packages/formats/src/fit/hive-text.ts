@@ -11,7 +11,7 @@ import type { Misfit } from './misfit.ts';
 const HIVE_DELIMITER = '\x01';
 const HIVE_FILE_NAME = /(^|\/)\d{6}_\d+(_copy_\d+)?(\.\w+)?$/;
 const DAY = /^\d{4}-\d\d-\d\d$/;
-const HIVE_TIME = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d+)?$/;
+const HIVE_TIME = /^\d{4}-\d\d-\d\d \d\d?:\d\d:\d\d(\.\d+)?$/;
 /** How many records are read to find a time that is not null. */
 const SAMPLE_RECORDS = 100;
 

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { DAY_MS } from './time-text.ts';
-import { DATETIME, DAY, TIMESTAMP } from './times.ts';
+import { DATE, DATETIME, DAY, TIMESTAMP } from './times.ts';
 
 const numRuns = caseCount(2000);
 
@@ -47,4 +47,14 @@ test.each([
     expect(String(type.parquet.store(text, 'time'))).toBe(String(expected));
   });
   fc.assert(property, { numRuns });
+});
+
+test.each([
+  { type: DATETIME, text: '2020-02-04 4:30:21', value: '2020-02-04T04:30:21.000000' },
+  { type: DATETIME, text: '2020-02-04 0:05', value: '2020-02-04T00:05:00.000000' },
+  { type: TIMESTAMP, text: '2020-02-04 4:30:21.5+05:30', value: '2020-02-03T23:00:21.500000Z' },
+  { type: DATE, text: '2020-02-04 9:30:21.25Z', value: new Date('2020-02-04T09:30:21.250Z') },
+  { type: DATETIME, text: '2020-02-04T4:30:21', value: undefined },
+])('an hour may have one digit only after a space: $text', ({ type, text, value }) => {
+  expect(type.fromText(text)).toEqual(value);
 });
