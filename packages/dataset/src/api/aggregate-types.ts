@@ -69,15 +69,16 @@ type QuantileRemedy =
  *
  * @typeParam Empty - `null` if there may be no rows.
  * @example
- * sales.groupBy('shop').aggregate((a) => ({ total: a.sum('amount'), best: a.first(3, desc('amount')) }));
+ * sales.groupBy('shop').aggregate((a) => ({ total: a.sum('amount'), best: a.first(3,
+ * desc('amount')) }));
  */
 export interface Aggregators<T, Empty> {
   /**
    * The number of rows, or of those for which `where` is true.
    *
    * @example
-   * fromRows([5, 8, 15]).aggregate((a) => ({ all: a.count(), large: a.count((amount) => amount > 10) }));
-   * // => { all: 3, large: 1 }
+   * fromRows([5, 8, 15]).aggregate((a) => ({ all: a.count(), large: a.count((amount) => amount >
+   * 10) })); // => { all: 3, large: 1 }
    */
   count(where?: (row: T) => boolean): Aggregator<number>;
   /**
@@ -90,8 +91,8 @@ export interface Aggregators<T, Empty> {
    * no values.
    *
    * @example
-   * fromRows([{ x: decimal('0.1') }, { x: decimal('0.2') }]).aggregate((a) => ({ total: a.sum('x', decimal(0)) }));
-   * // => { total: decimal('0.3') }
+   * fromRows([{ x: decimal('0.1') }, { x: decimal('0.2') }]).aggregate((a) => ({ total: a.sum('x',
+   * decimal(0)) })); // => { total: decimal('0.3') }
    */
   sum<V extends Value<T, Numeric | null>, Zero extends Decimal & TypeOf<T, V> = never>(
     value: V,
@@ -135,11 +136,12 @@ export interface Aggregators<T, Empty> {
   stddev<V extends Value<T, Numeric | null>>(value: V): Aggregator<number | null>;
   /**
    * The values as an array, sorted as keys are, with duplicates. Those of one group must fit in
-   * memory, or the run fails with `LISPING_E_GROUP_MEMORY`. For whole rows, use `first`.
+   * memory, or the run fails with `LISPING_E_GROUP_MEMORY`. An object has no order, so collect a
+   * list of its fields. For whole rows, use `first`.
    *
    * @example
-   * fromRows([{ x: 8 }, { x: 5 }, { x: null }, { x: 5 }]).aggregate((a) => ({ all: a.collect('x') }));
-   * // => { all: [5, 5, 8] }
+   * fromRows([{ x: 8 }, { x: 5 }, { x: null }, { x: 5 }]).aggregate((a) => ({ all: a.collect('x')
+   * })); // => { all: [5, 5, 8] }
    */
   collect<V extends Value<T, OrderedKey>>(value: V): Aggregator<NonNullable<TypeOf<T, V>>[]>;
   /**
@@ -163,8 +165,8 @@ export interface Aggregators<T, Empty> {
    * memory, or the run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
-   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ n: a.countDistinct('x') }));
-   * // => { n: 2 }
+   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ n:
+   * a.countDistinct('x') })); // => { n: 2 }
    */
   countDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
   /**
@@ -182,8 +184,8 @@ export interface Aggregators<T, Empty> {
    * of one group must fit in memory, or the run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
-   * fromRows([{ x: 1 }, { x: 2 }, { x: 3 }, { x: 90 }]).aggregate((a) => ({ median: a.quantile('x', 0.5) }));
-   * // => { median: 2.5 }
+   * fromRows([{ x: 1 }, { x: 2 }, { x: 3 }, { x: 90 }]).aggregate((a) => ({ median: a.quantile('x',
+   * 0.5) })); // => { median: 2.5 }
    */
   quantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
@@ -194,8 +196,8 @@ export interface Aggregators<T, Empty> {
    * is within 0.8% of the true one. The smallest and the largest value are exact.
    *
    * @example
-   * fromRows([{ x: 1 }, { x: 50 }, { x: 90 }]).aggregate((a) => ({ median: a.approxQuantile('x', 0.5) }));
-   * // => { median: 50.25 }
+   * fromRows([{ x: 1 }, { x: 50 }, { x: 90 }]).aggregate((a) => ({ median: a.approxQuantile('x',
+   * 0.5) })); // => { median: 50.25 }
    */
   approxQuantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
