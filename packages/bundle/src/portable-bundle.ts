@@ -4,7 +4,13 @@
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseJson, type Warning } from '@lisping/core';
-import { decodeSourceName, INLINE_MAP_PREFIX, LIBRARY_PREFIX, LISPING_PREFIX } from '@lisping/host';
+import {
+  decodeSourceName,
+  INLINE_MAP_PREFIX,
+  isLibraryFile,
+  LIBRARY_PREFIX,
+  LISPING_PREFIX,
+} from '@lisping/host';
 import { buildModule, virtualModule, type ModuleOptions } from './build-module.ts';
 import { toAsyncFactory } from './evaluate/job-module.ts';
 import { sourceWarnings } from './invalid-sources.ts';
@@ -127,7 +133,7 @@ function toPortableMap(text: string, directory: string): string {
 function toPortableName(path: string, directory: string): string {
   const toPosix = (name: string): string => name.split(sep).join('/');
   const library = path.lastIndexOf(`${sep}${LIBRARY_PREFIX}`);
-  if (library >= 0) return toPosix(path.slice(library + 1));
+  if (isLibraryFile(path, directory)) return toPosix(path.slice(library + 1));
   const isLisping = path.startsWith(PACKAGES_ROOT) && !path.startsWith(directory + sep);
   return isLisping
     ? LISPING_PREFIX + toPosix(path.slice(PACKAGES_ROOT.length))

@@ -1,5 +1,6 @@
 // The operations on strings that core and its hosts share. The report's pages import this file
 // alone, as `@lisping/core/strings`, which keeps the rest of core out of their bundles.
+import type { SourceRef } from './errors/lisping-error.ts';
 
 /** Orders strings by UTF-16 code units. Unlike `localeCompare`, it is the same on every machine. */
 export function compareStrings(a: string, b: string): number {
@@ -43,4 +44,11 @@ export function parseJson(text: unknown): unknown {
   } catch {
     return undefined;
   }
+}
+
+/** Formats a location, as in `job.ts:7:40 (in node_modules/weights/index.js:2:37)`. */
+export function describeSource({ file, line, column, library }: SourceRef): string {
+  const position = `${file}:${line}:${column}`;
+  if (library === undefined || library.file === file) return position;
+  return `${position} (in ${describeSource(library)})`;
 }

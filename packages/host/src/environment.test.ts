@@ -27,13 +27,15 @@ test('a locale that Node lacks falls back to the replaced default', () => {
 });
 
 test.each([
-  ['TERM', 'node_modules/colors/index.js', false],
-  ['TERM', 'job.ts', true],
-  ['STAGE', 'node_modules/config/index.js', true],
-])('a read of %s in %s is a warning: %s', (name, file, isWarning) => {
+  ['TERM', 'a package', false],
+  ['TERM', 'the job', true],
+  ['STAGE', 'a package', true],
+])('a read of %s in %s is a warning: %s', (name, reader, isWarning) => {
+  const library = { file: 'node_modules/colors/index.js', line: 1, column: 1 };
+  const where = { file: 'job.ts', line: 1, column: 1, ...(reader === 'a package' && { library }) };
   const host = { env: { [name]: 'a' } };
   const reportReads = enterVariables(host, jobEnvironment({}, host.env));
   expect(host.env[name]).toBe('a');
   const counters = new CounterSet().snapshot();
-  expect(reportReads(counters, () => ({ file, line: 1 })) !== counters).toBe(isWarning);
+  expect(reportReads(counters, () => where) !== counters).toBe(isWarning);
 });

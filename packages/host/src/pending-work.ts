@@ -4,6 +4,7 @@ import { createHook, executionAsyncId } from 'node:async_hooks';
 import type { Module } from 'node:module';
 import { LispingError } from '@lisping/core';
 import { printSynchronously } from './printing.ts';
+import { captureStack } from './stack.ts';
 
 /**
  * The resources that a job can start. Message ports are excluded, since printing activates them. So
@@ -68,7 +69,6 @@ function pendingWorkError(pending: number): LispingError | null {
 const CALLBACK = /^(Timeout|Immediate|FSREQ|GETADDRINFOREQ|TCPCONNECT|PROCESSWRAP)/;
 /** Node's streams start to read in these ticks. Others belong to printing and the like. */
 const STREAM_TICK = /^(constructNT|resume_|emitReadable_)$/;
-const STACK_FRAMES = 30;
 
 const SYNCHRONOUS_HINT =
   "The job would start before the data has arrived. Read it synchronously, as in `readFileSync(context.file('names'), 'utf8')` in mapSetup() or reduceSetup(). If a logger started the work, let it print directly to the console, without a file, a timer or a worker thread.";
@@ -125,13 +125,13 @@ export function watchCallbacks(subject: string, withPromises: boolean): () => Li
   const started = new Map<number, { origin: Error; resource: Resource; hasRun: boolean }>();
   const hook = createHook({
     init(id, type, trigger, resource: Resource) {
-      if (type === 'Immediate' && announcesMessage(here())) return;
+      if (type === 'Immediate' && announcesMessage(captureStack())) return;
       const current = executionAsyncId();
       const isChained = type === 'Microtask' || (type === 'PROMISE' && trigger !== current);
       const isStream = type === 'TickObject' && STREAM_TICK.test(resource.callback?.name ?? '');
       if (CALLBACK.test(type) || isStream || (withPromises && isChained))
         started.set(id, {
-          origin: started.get(current)?.origin ?? here(),
+          origin: started.get(current)?.origin ?? captureStack('The work was started here'),
           resource,
           hasRun: false,
         });
@@ -157,14 +157,6 @@ export function watchCallbacks(subject: string, withPromises: boolean): () => Li
           new LispingError('LISPING_E_ASYNC', message, { cause, hint: SYNCHRONOUS_HINT }),
       );
   };
-}
-
-function here(): Error {
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = STACK_FRAMES;
-  const origin = new Error('The work was started here');
-  Error.stackTraceLimit = limit;
-  return origin;
 }
 
 /**

@@ -5,6 +5,7 @@
 // of portable bundles: the self-contained modules in which a job is shipped to other machines.
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
+import { join, normalize, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { causesOf, type SourceRef } from '@lisping/core';
 
@@ -21,18 +22,53 @@ export interface MappedBundle {
   readonly url: string;
   /** The source map, as JSON. */
   readonly sourceMap: string;
-  /** Turns an entry of the map's `sources` into the path to report, or undefined to skip it. */
-  readonly displayPath: (source: string) => string | undefined;
+  /** Describes an entry of the map's `sources`, or returns undefined to skip it. */
+  readonly describe: (source: string) => Pick<Frame, 'file' | 'isLibrary'> | undefined;
+}
+
+/** A stack frame in the user's own code or in an installed package. */
+export interface Frame extends Omit<SourceRef, 'library'> {
+  readonly isLibrary: boolean;
+}
+
+/** Matches the directory of the innermost installed package in a path. */
+const PACKAGE_DIRECTORY = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+[\\/]/;
+
+/**
+ * Returns true if the file `path` belongs to an installed package. The package that contains the
+ * directory `project` does not count, because it is the user's own. Both paths are absolute.
+ */
+export function isLibraryFile(path: string, project: string): boolean {
+  const [directory] = PACKAGE_DIRECTORY.exec(normalize(path)) ?? [];
+  return directory !== undefined && !join(project, sep).startsWith(directory);
+}
+
+/**
+ * Returns the first of `frames` that is in the user's own code, or else the first of all. If the
+ * first of all is in a package, it is also the result's `library`.
+ */
+export function locateFrames(frames: Iterable<Frame>): SourceRef | undefined {
+  let library: SourceRef['library'];
+  for (const { isLibrary, ...position } of frames) {
+    if (!isLibrary) return { ...position, ...(library && { library }) };
+    library ??= position;
+  }
+  return library && { ...library, library };
 }
 
 const parsed = new WeakMap<MappedBundle, SourceMap>();
 
 /**
- * Finds the innermost stack frame of `error`, or of its causes, that is in the user's source.
+ * Finds the innermost stack frame of `error`, or of its causes, that is in the user's source. See
+ * {@link locateFrames} for an error inside a package.
  *
- * @returns A 1-based line and column, or undefined if no frame maps to the user's source.
+ * @returns A 1-based line and column, or undefined if no frame is in the bundle.
  */
 export function findSourceLocation(error: unknown, bundle: MappedBundle): SourceRef | undefined {
+  return locateFrames(mappedFrames(error, bundle));
+}
+
+function* mappedFrames(error: unknown, bundle: MappedBundle): Generator<Frame> {
   // Start with the root cause: it is the user's own error, which the engine has wrapped.
   for (const { stack = '' } of causesOf(error).reverse()) {
     for (const [line, column] of stackPositions(stack, bundle.url)) {
@@ -43,16 +79,17 @@ export function findSourceLocation(error: unknown, bundle: MappedBundle): Source
       // An unmapped position yields an empty object.
       const entry: Partial<SourceMapping> = map.findEntry(line - 1, column - 1);
       const { originalSource, originalLine = 0, originalColumn = 0 } = entry;
-      const file = originalSource === undefined ? undefined : bundle.displayPath(originalSource);
-      if (file !== undefined) return { file, line: originalLine + 1, column: originalColumn + 1 };
+      const source = originalSource === undefined ? undefined : bundle.describe(originalSource);
+      if (source !== undefined)
+        yield { ...source, line: originalLine + 1, column: originalColumn + 1 };
     }
   }
-  return undefined;
 }
 
 /**
- * Like {@link findSourceLocation}, for the portable bundle at the file URL `url`. Skips frames in
- * Lisping and in libraries. The returned path is relative to the job file's directory.
+ * Like {@link findSourceLocation}, for the portable bundle at the file URL `url`. The returned path
+ * is relative to the job file's directory. A package's path is not, so the result is undefined if
+ * no frame is in the user's own code.
  *
  * @param code The text of the bundle, if its file no longer exists.
  */
@@ -64,12 +101,15 @@ export function findPortableSourceLocation(
   const start = code.lastIndexOf(INLINE_MAP_PREFIX);
   if (start < 0) return undefined;
   const encoded = code.slice(start + INLINE_MAP_PREFIX.length, code.indexOf('\n', start));
-  return findSourceLocation(error, {
+  const where = findSourceLocation(error, {
     url,
     sourceMap: Buffer.from(encoded, 'base64').toString(),
-    displayPath: (source) =>
-      source.startsWith(LISPING_PREFIX) || source.startsWith(LIBRARY_PREFIX) ? undefined : source,
+    describe: (file) =>
+      file.startsWith(LISPING_PREFIX)
+        ? undefined
+        : { file, isLibrary: file.startsWith(LIBRARY_PREFIX) },
   });
+  return where?.file.startsWith(LIBRARY_PREFIX) ? undefined : where;
 }
 
 /**

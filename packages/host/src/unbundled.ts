@@ -140,8 +140,9 @@ function takeWarnings(
       return [warningOf(kind, kind === 'file' ? basename(target) : target, where)];
     }
     // Lisping's own calls have no location in the job, and are not reported.
-    const where = locate(call === REQUIRE_HOOK ? error : callerOf(error));
-    if (where === undefined) return [];
+    const found = locate(call === REQUIRE_HOOK ? error : callerOf(error));
+    if (found === undefined) return [];
+    const where = found.library ?? found;
     const caller = resolve(where.file);
     const isMissed =
       kind === 'module'

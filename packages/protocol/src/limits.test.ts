@@ -25,11 +25,14 @@ test('a shortened error fits into a message even if every character is escaped',
     message: text,
     hint: text,
     record: { kind: 'record', input: text, offset: 7, text },
-    where: { file: text, line: 1, column: 2 },
+    where: { file: text, line: 1, column: 2, library: { file: text, line: 3, column: 4 } },
     printed: `${text}last`,
   });
   expect(jsonBytes(error)).toBeLessThan(110_000);
   expect(error.printed?.slice(-4)).toBe('last');
-  expect(error).toMatchObject({ record: { offset: 7 }, where: { line: 1, column: 2 } });
+  expect(error).toMatchObject({
+    record: { offset: 7 },
+    where: { line: 1, column: 2, library: { line: 3 } },
+  });
   expect(error.message.at(-1)).toBe('…');
 });

@@ -2,7 +2,7 @@
  * The limits that keep every control message below 256 KB of JSON. Lists that grow with a job are
  * paginated. These limits cover the values that users and their code choose.
  */
-import { encodeUtf8, formatCount, LispingError, shorten } from '@lisping/core';
+import { encodeUtf8, formatCount, LispingError, shorten, type SourceRef } from '@lisping/core';
 import type { JobSpec, TaskCounters, TaskError } from './plan.ts';
 
 /** The most slots that a host may give a replica. A heartbeat lists the attempts in all of them. */
@@ -71,9 +71,17 @@ export function shortenError(
     message: shorten(message, maxLength),
     ...(hint !== undefined && { hint: short(hint) }),
     ...(record && { record: { ...record, input: short(record.input), text: short(record.text) } }),
-    ...(where && { where: { ...where, file: short(where.file) } }),
+    ...(where && { where: shortenSource(where, maxLength / 4) }),
     ...(printed !== undefined && { printed: printed.slice(-maxLength / 4) }),
   };
+}
+
+/** Truncates the paths of a location, so that together they have at most `maxLength`. */
+function shortenSource(where: SourceRef, maxLength: number): SourceRef {
+  const { file, library } = where;
+  if (library === undefined) return { ...where, file: shorten(file, maxLength) };
+  const half = maxLength / 2;
+  return { ...where, file: shorten(file, half), library: shortenSource(library, half) };
 }
 
 /** Returns the length of a value's JSON in UTF-8. */

@@ -2,7 +2,7 @@
  * Jobs, tasks and their results as the protocol sees them: ids, counts and checksums. User code and
  * record data never reach the state machines; the host handles both.
  */
-import type { ErrorCode, JobFunction, RecordRef } from '@lisping/core';
+import type { ErrorCode, JobFunction, RecordRef, SourceRef } from '@lisping/core';
 import type { AttemptId, ContentChecksum, Endpoint, Incarnation, JobId, TaskKind } from './ids.ts';
 
 /** A job as submitted by a client. */
@@ -80,7 +80,7 @@ export interface TaskError {
   };
   readonly record?: RecordRef;
   readonly functionName?: JobFunction;
-  readonly where?: { readonly file: string; readonly line: number; readonly column: number };
+  readonly where?: SourceRef;
   /** The last lines that the attempt printed. */
   readonly printed?: string;
 }

@@ -66,10 +66,14 @@ export function evaluationError(
   if (isLispingError(error)) return error.with({ where });
   const reason = errorMessage(error);
   if (/Cannot find module '[^']*\.node'/.test(reason)) {
-    return new LispingError('LISPING_E_JOB_COMPILE', describeNativeCode(where?.file ?? ''), {
-      where,
-      hint: NATIVE_CODE_HINT,
-    });
+    return new LispingError(
+      'LISPING_E_JOB_COMPILE',
+      describeNativeCode(where?.library?.file ?? ''),
+      {
+        where,
+        hint: NATIVE_CODE_HINT,
+      },
+    );
   }
   const missing = missingExport(reason, running);
   if (missing !== null) {

@@ -2,13 +2,22 @@
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { causesOf, type SourceRef } from '@lisping/core';
-import { decodeSourceName, findSourceLocation } from '@lisping/host';
+import {
+  decodeSourceName,
+  findSourceLocation,
+  isLibraryFile,
+  locateFrames,
+  type Frame,
+} from '@lisping/host';
 import type { Bundle } from './bundle.ts';
 import { displayPath } from './display-path.ts';
 
 /** Maps errors to locations in the user's source. */
 export interface SourceLocator {
-  /** Returns the innermost frame of `error`, or of its causes, that is in the job's bundle. */
+  /**
+   * Returns the innermost frame of `error`, or of its causes, that is in the user's own code. If
+   * the error comes from a package, the position in there is the result's `library`.
+   */
   find(error: unknown): SourceRef | undefined;
 }
 
@@ -17,11 +26,14 @@ export function createSourceLocator(
   bundle: Pick<Bundle, 'file' | 'sourceMap'>,
   url: string,
 ): SourceLocator {
+  const project = dirname(bundle.file);
   const mapped = {
     url,
     sourceMap: bundle.sourceMap,
-    displayPath: (source: string) =>
-      displayPath(resolve(dirname(bundle.file), decodeSourceName(source))),
+    describe(source: string) {
+      const path = resolve(project, decodeSourceName(source));
+      return { file: displayPath(path), isLibrary: isLibraryFile(path, project) };
+    },
   };
   return { find: (error) => findSourceLocation(error, mapped) };
 }
@@ -38,23 +50,29 @@ const STACK_FRAME = /^ +at (?!async )(?:.*? \((.+):(\d+):(\d+)\)|(.+):(\d+):(\d+
  */
 export const CALLER_LOCATOR: SourceLocator = {
   find(error) {
-    const stacks = causesOf(error)
-      .reverse()
-      .map(({ stack }) => stack);
-    for (const frame of stacks.join('\n').matchAll(STACK_FRAME)) {
-      const [source = '', line, column] = frame.slice(1).filter(Boolean);
-      const path = source.startsWith('file:') ? fileURLToPath(source) : source;
-      if (isUserFile(path))
-        return { file: displayPath(path), line: Number(line), column: Number(column) };
-    }
-    return undefined;
+    const where = locateFrames(callerFrames(error));
+    // Without a frame of the user, the package may be the test runner, or one that Lisping uses.
+    return where?.file === where?.library?.file ? undefined : where;
   },
 };
 
-function isUserFile(path: string): boolean {
+function* callerFrames(error: unknown): Generator<Frame> {
+  const stacks = causesOf(error)
+    .reverse()
+    .map(({ stack }) => stack);
+  for (const frame of stacks.join('\n').matchAll(STACK_FRAME)) {
+    const [source = '', line, column] = frame.slice(1).filter(Boolean);
+    const path = source.startsWith('file:') ? fileURLToPath(source) : source;
+    if (!isAbsolute(path) || isLispingFile(path)) continue;
+    const isLibrary = isLibraryFile(path, process.cwd());
+    yield { file: displayPath(path), line: Number(line), column: Number(column), isLibrary };
+  }
+}
+
+function isLispingFile(path: string): boolean {
+  if (/[\\/]node_modules[\\/]@?lisping[\\/](?!.*node_modules)/.test(path)) return true;
   // A linked checkout of Lisping is not in `node_modules`. Its code is in `src` or `dist` of each
   // package.
   const packages = resolve(fileURLToPath(import.meta.url), '../../../..');
-  const isOwn = /^[\w-]+[\\/](src|dist)[\\/]/.test(relative(packages, path));
-  return isAbsolute(path) && !isOwn && !/[\\/]node_modules[\\/]/.test(path);
+  return /^[\w-]+[\\/](src|dist)[\\/]/.test(relative(packages, path));
 }

@@ -2,6 +2,7 @@
 // and the host.
 import crypto from 'node:crypto';
 import {
+  captureStack,
   hasOwnRandom,
   intercept,
   isSyncingImports,
@@ -168,7 +169,7 @@ export function withConditions<T>(
 ): { readonly result: T; readonly uses: ReadonlyMap<Source, Error> } {
   const uses = new Map<Source, Error>();
   const control = new ConditionControl((source) => {
-    if (!uses.has(source)) uses.set(source, new Error());
+    if (!uses.has(source)) uses.set(source, captureStack());
   });
   return { result: thenRestore([control.apply(conditions), control.install()], work), uses };
 }

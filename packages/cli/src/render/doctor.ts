@@ -1,5 +1,5 @@
 // Formats the output of `lisping doctor`: one line per check, with a hint below each problem.
-import { plural } from '@lisping/core';
+import { describeSource, plural } from '@lisping/core';
 import type { Check } from '@lisping/hadoop-bridge';
 import { mark, row, wrap } from './terminal/layout.ts';
 import type { Output } from './terminal/output.ts';
@@ -18,7 +18,7 @@ export function formatDoctorCheck(check: Check, output: Output): string {
   if (check.state === 'warning') addHint(check.hint);
   if (check.state === 'failed') {
     const { where, hint } = check.error;
-    if (where !== undefined) lines.push(`${INDENT}${where.file}:${where.line}:${where.column}`);
+    if (where !== undefined) lines.push(`${INDENT}${describeSource(where)}`);
     addHint(hint);
   }
   return `${lines.join('\n')}\n`;

@@ -1,5 +1,5 @@
 // Formats the jobs, replicas and recent failures of a live cluster for `lisping status`.
-import { formatCount, plural } from '@lisping/core';
+import { describeSource, formatCount, plural } from '@lisping/core';
 import type { ClusterView, JobView } from '@lisping/report';
 import { escapeLine } from './terminal/escape.ts';
 import { header, table, wrap } from './terminal/layout.ts';
@@ -103,7 +103,7 @@ function replicas(status: ClusterView, output: Output): string {
 function failures(status: ClusterView, { style, width }: Output): string[] {
   const lines = status.failures.slice(0, MAX_FAILURES).map(({ attempt, job, replica, error }) => {
     const { code, message = code, where } = error;
-    const source = where === undefined ? '' : ` (${where.file}:${where.line}:${where.column})`;
+    const source = where === undefined ? '' : ` (${describeSource(where)})`;
     return `${attempt} of ${job} on ${replica}\n  ${wrap(message + source, 2, width)}`;
   });
   return lines.length === 0 ? [] : [[style('dim', 'RECENT FAILURES'), ...lines].join('\n')];

@@ -116,6 +116,15 @@ test('a package that requires native code by a computed path is named', async ()
   expect(result.stderr).toContain('Package "images" uses native code');
 });
 
+test("an exception from deep inside a package names the user's line and the package", async () => {
+  sandbox = createSandbox({
+    'node_modules/deep/index.js': 'export const descend = (n) => (n > 0 ? descend(n - 1) : n.a.b);',
+    'job.ts': jobFile(`source: ['x'], map() { descend(40); },`, `import { descend } from 'deep';`),
+  });
+  const result = await sandbox.lisping('run', 'job.ts', '--output', 'out');
+  expect(result.stderr).toMatch(/job\.ts:\d+:\d+ \(in node_modules.deep.index\.js:1:\d+\)/);
+});
+
 test('the command runs a CSV job where code cannot be generated from strings', async () => {
   const own = createSandbox({
     'in.csv': 'a,b\n1,2\n',

@@ -39,6 +39,11 @@ export interface SourceRef {
   readonly file: string;
   readonly line: number;
   readonly column: number;
+  /**
+   * The position inside an installed package at which the event happened, if the user's line has
+   * only called that package. If no line of the user is known, both positions are the same.
+   */
+  readonly library?: { readonly file: string; readonly line: number; readonly column: number };
 }
 
 /** One of the passes of a program that has several. */

@@ -2,6 +2,7 @@
 // that start with the reporter prefix. All other lines go to the task log, which outlives a
 // failure.
 import {
+  describeSource,
   isRowCounter,
   limitRowCounters,
   LispingError,
@@ -163,7 +164,7 @@ export function decodeCounterName(group: string, name: string): string | undefin
 export function reportFailure(failure: TaskFailure): void {
   const { code, message, hint, where, record } = failure.error;
   const lines = [`${FAILURE_PREFIX}${asciiJson(failure)}`, `lisping: ${code}: ${oneLine(message)}`];
-  if (where !== undefined) lines.push(`lisping:   at ${where.file}:${where.line}:${where.column}`);
+  if (where !== undefined) lines.push(`lisping:   at ${describeSource(where)}`);
   if (record !== undefined) {
     const place = `${record.input}, byte ${record.offset}`;
     lines.push(`lisping:   record ${oneLine(place)}: ${oneLine(record.text)}`);

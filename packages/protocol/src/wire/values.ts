@@ -54,6 +54,9 @@ export const errorCodeSchema: v.GenericSchema<ErrorCode> = v.custom<ErrorCode>(
   (code) => typeof code === 'string' && Object.hasOwn(ERRORS, code),
 );
 
+/** The fields of a position in a source file. */
+const position = { file: prose(4096), line: natural, column: natural };
+
 /** The error of a task or job. Parsing truncates long texts. */
 export const taskErrorSchema: Schema<TaskError> = exact(
   v.object({
@@ -73,7 +76,7 @@ export const taskErrorSchema: Schema<TaskError> = exact(
       }),
     ),
     functionName: v.exactOptional(v.picklist(JOB_FUNCTIONS)),
-    where: v.exactOptional(v.object({ file: prose(4096), line: natural, column: natural })),
+    where: v.exactOptional(v.object({ ...position, library: v.exactOptional(v.object(position)) })),
     printed: v.exactOptional(prose(4096)),
   }),
 );

@@ -1,5 +1,5 @@
 /** Renders a snapshot of the cluster. Names and paths are untrusted, and stay text nodes. */
-import { formatCount, plural } from '@lisping/core/strings';
+import { describeSource, formatCount, plural } from '@lisping/core/strings';
 import type {
   AttemptView,
   ClusterSnapshot,
@@ -216,7 +216,7 @@ function describeError({ code, exhausted, where, record }: ErrorView): string {
   return [
     code,
     exhausted ? ` in ${exhausted.kind} task ${exhausted.task}` : '',
-    where ? ` at ${where.file}:${where.line}:${where.column}` : '',
+    where ? ` at ${describeSource(where)}` : '',
     record ? ` (${record.input}, offset ${record.offset})` : '',
   ].join('');
 }

@@ -1,6 +1,7 @@
 /**
  * The status of a live cluster, as `lisping status --json` prints it and the dashboard reads it.
  */
+import type { SourceRef } from '@lisping/core';
 import type { ScoreboardEntry } from '@lisping/protocol';
 
 /** The result of the latest request to the primary. */
@@ -88,6 +89,6 @@ export interface ErrorView {
   readonly message?: string;
   /** The task that used up its retries. */
   readonly exhausted?: { readonly kind: string; readonly task: number };
-  readonly where?: { readonly file: string; readonly line: number; readonly column: number };
+  readonly where?: SourceRef;
   readonly record?: { readonly input: string; readonly offset: number; readonly text?: string };
 }

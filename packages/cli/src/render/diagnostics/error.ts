@@ -1,6 +1,12 @@
 // Formats an error: the message and code, the source location, the record, what the task
 // printed, and the hint.
-import { describePass, quoteRecord, type ErrorReport, type RecordRef } from '@lisping/core';
+import {
+  describePass,
+  describeSource,
+  quoteRecord,
+  type ErrorReport,
+  type RecordRef,
+} from '@lisping/core';
 import stringWidth from 'string-width';
 import { escapeControls } from '../terminal/escape.ts';
 import { wrap } from '../terminal/layout.ts';
@@ -25,7 +31,7 @@ export function formatError(error: ErrorReport, stack: string, output: Output): 
   if (details.length > 0)
     lines.push(MESSAGE_INDENT + wrap(details.join('\n'), MESSAGE_INDENT.length, width));
   if (pass !== undefined) lines.push(field('pass', describePass(pass)));
-  if (where !== undefined) lines.push(field('at', `${where.file}:${where.line}:${where.column}`));
+  if (where !== undefined) lines.push(field('at', describeSource(where)));
   if (record !== undefined) lines.push(field(...describeRecord(record)));
   for (const [index, line] of printed?.split(/\r?\n/).entries() ?? [])
     lines.push(field(index === 0 ? 'printed' : '', line));

@@ -3,6 +3,7 @@
 import type { Counterexample, PropertyResult } from '@lisping/check';
 import {
   describePass,
+  describeSource,
   isAboutProperty,
   plural,
   quoteRecord,
@@ -49,7 +50,7 @@ interface Evidence {
 }
 
 export function evidenceOf({ where, record, input, group }: Failure): Evidence {
-  const location = where && `${escapeLine(where.file)}:${where.line}:${where.column}`;
+  const location = where && escapeLine(describeSource(where));
   if (group !== undefined) {
     const values = group.values.map((value) => escapeLine(shorten(value, VALUE_LENGTH_MAX)));
     if (values.length < group.count) values.push('…');

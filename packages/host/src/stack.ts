@@ -1,0 +1,16 @@
+// Captures stack traces that are deep enough to reach the user's code from inside a package.
+
+/**
+ * The most frames in a stack trace of a job. V8 keeps 10 by default, which the calls within a
+ * package such as lodash or zod can use up.
+ */
+export const STACK_FRAMES = 100;
+
+/** Returns an error with the current stack, also in a thread whose limit Lisping has not raised. */
+export function captureStack(message?: string): Error {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = STACK_FRAMES;
+  const error = new Error(message);
+  Error.stackTraceLimit = limit;
+  return error;
+}
