@@ -83,6 +83,29 @@ test.each<[string, unknown, boolean]>([
       .filter((b) => b.net !== b.vat),
     false,
   ],
+  [
+    'two columns that are each tested',
+    bills.filter((b) => b.net !== b.vat && b.net.compare(0) > 0 && b.vat?.compare(0) === 1),
+    true,
+  ],
+  [
+    'two columns that are also printed',
+    bills.map((b) => [b.net.toString(), String(b.vat), String(b.net === b.vat)]),
+    true,
+  ],
+  [
+    'two nulls beside a tolerance',
+    pairs.filter(([{ vat: a }, { vat: b }]) => (a && b ? a.minus(b).compare('0.01') > 0 : a !== b)),
+    false,
+  ],
+  ['a column and a sum', bills.filter((b) => b.net.plus(1) !== b.vat), true],
+  // oxlint-disable-next-line no-constant-binary-expression -- the mistake under test
+  ['a column and a new Date', bills.filter((b) => b.due === new Date(0)), true],
+  [
+    'two Dates beside their order',
+    pairs.filter(([a, b]) => (a.due < b.due ? a.id > 0 : a.due === b.due)),
+    true,
+  ],
   ['two Dates', pairs.filter(([a, b]) => a.due === b.due), true],
   ['the order of two Dates', pairs.filter(([a, b]) => a.due <= b.due), false],
   ['the times of two Dates', pairs.filter(([a, b]) => a.due.getTime() === b.due.getTime()), false],
