@@ -5,6 +5,7 @@ import { withJobDirectory } from '@lisping/bundle/evaluate';
 import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
   hasSkipped,
+  hintForMixedInput,
   LocalCopies,
   programOf,
   resolveInputs,
@@ -58,13 +59,26 @@ export async function checkProgram(
     return await withJobDirectory(async (directory) => {
       const check = await prepare(compiled, settings, host, directory);
       const test = compiled.kind === 'dataset' ? auditDataset : checkSamples;
-      return failOnProvenBugs(await test(check), settings);
+      return explainMixedInput(failOnProvenBugs(await test(check), settings), check);
     });
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: host.locate(error) }) : error;
   } finally {
     for (const release of patches.toReversed()) release();
   }
+}
+
+/** Says how to bind one file, if the program has failed on another file of its directory. */
+function explainMixedInput(result: CheckResult, { optimizedInputs }: Check): CheckResult {
+  const { error, properties } = result;
+  const failed = properties.find(({ status }) => status === 'failed');
+  if (error === undefined || failed?.name !== 'runs') return result;
+  const hint = hintForMixedInput(error, optimizedInputs.mixed);
+  return {
+    ...result,
+    error: { ...error, hint },
+    properties: properties.map((each) => (each === failed ? { ...each, hint } : each)),
+  };
 }
 
 async function prepare(

@@ -94,3 +94,4 @@ export type { Compaction } from '@lisping/tables';
 export type { UpdateSummary } from './output/update.ts';
 
 export { unlessGone } from './output/append-input.ts';
+export { hintForMixedInput, type MixedInput, withMixedInputHint } from './inputs/mixed-input.ts';

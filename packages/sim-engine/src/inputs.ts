@@ -30,6 +30,7 @@ export interface PreparedInputs extends InputContents {
   /** The files of the whole input, for `check`. */
   readonly wholeInput: readonly InputArgument[];
   readonly inputWarnings?: ResolvedInputs['warnings'];
+  readonly mixed?: ResolvedInputs['mixed'];
   /** The side files by name, with their paths as given. */
   readonly sideFiles: Readonly<Record<string, HashedFile & { readonly file: FileRef }>>;
 }
@@ -55,7 +56,7 @@ export async function prepareInputs(
   const wholeInput = wholeInputOf(resolved, context.fileSystems);
   // The passes get only the files that were read, and so cannot tell that partitions were skipped.
   const inputWarnings = [...(resolved.warnings ?? []), ...skippedInputWarnings(resolved)];
-  return { inputs, share, wholeInput, sideFiles, inputWarnings };
+  return { inputs, share, wholeInput, sideFiles, inputWarnings, mixed: resolved.mixed };
 }
 
 function loadInputs(request: SimRequest, context: InputContext): Promise<LoadedInputs> {

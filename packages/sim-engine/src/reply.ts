@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { locatePass } from '@lisping/check';
 import { passAt, type ErrorReport, type LispingError } from '@lisping/core';
-import { reducesOf } from '@lisping/driver';
+import { hintForMixedInput, reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from './faults.ts';
 import { sumJobTimes } from './job-time.ts';
@@ -59,7 +59,8 @@ export function replyOf(
   const { output, error, resolved: _, jobTimes: _ofLastPass, ...figures } = sumResults(run);
   const outputAt = (step: number): SimulationResult['output'] =>
     passes[step]?.result.output ?? output;
-  const named = error === undefined ? null : located(error, prepared);
+  const hinted = error?.replacing({ hint: hintForMixedInput(error, prepared.mixed) });
+  const named = hinted === undefined ? null : located(hinted, prepared);
   const report = named && reportOf(named, request);
   const isPartial = prepared.share < 1;
   const isInconclusive =

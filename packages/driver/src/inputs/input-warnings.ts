@@ -1,5 +1,4 @@
 // Warns of inputs that may hold other files than the user expects.
-import { basename } from 'node:path';
 import { createWarning, isLispingError, isUrl, splitPathList, type Warning } from '@lisping/core';
 import {
   contains,
@@ -10,7 +9,7 @@ import {
   type FileRef,
   type FileSystems,
 } from '@lisping/io';
-import { splitName, type InputRequest, type InputSource } from './input-request.ts';
+import { type InputRequest, type InputSource } from './input-request.ts';
 
 /**
  * Removes the duplicates of a file that symbolic links reach by several paths. It keeps the path
@@ -83,32 +82,4 @@ export async function outputWarnings(
     return [createWarning('LISPING_W_OUTPUT_IN_INPUT', message)];
   }
   return [];
-}
-
-/**
- * Warns if a directory that is bound to the only input contains both a file named after the input
- * and other files. With one input, `--input DIR` binds the whole directory, but the user may have
- * meant only that file.
- */
-export function mixedInputWarnings(
-  files: ReadonlyMap<string, readonly FileRef[]>,
-  { inputs: [given, other] }: InputRequest,
-): Warning[] {
-  const [only] = files;
-  const isOneUnnamedPath =
-    typeof given === 'string' && other === undefined && !splitName(given, true)[0];
-  if (only === undefined || files.size > 1 || !isOneUnnamedPath) return [];
-  const [name, found] = only;
-  if (name === '') return [];
-  const named = found.filter(({ path }) => basename(path).startsWith(name));
-  const otherFile = found.find((file) => !named.includes(file));
-  if (
-    named.length !== 1 ||
-    otherFile === undefined ||
-    basename(named[0]!.path).split('.')[0] !== name
-  )
-    return [];
-  const message = `The input "${name}" includes ${otherFile.path}, and not only ${named[0]!.path}`;
-  const hint = `Pass \`--input ${name}=${named[0]!.path}\` for that file, or \`--input ${name}=${given}\` for all.`;
-  return [createWarning('LISPING_W_MIXED_INPUT', message, hint)];
 }

@@ -41,7 +41,8 @@ import {
 import { otherTimeZone } from '@lisping/host';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
-import { mixedInputWarnings, outputWarnings, withoutLinkedCopies } from './input-warnings.ts';
+import { outputWarnings, withoutLinkedCopies } from './input-warnings.ts';
+import { findMixedInput, type MixedInput } from './mixed-input.ts';
 import { NewTables, type NewTable } from './new-tables.ts';
 import type { Program } from '../program.ts';
 import type { RunSettings } from '../settings.ts';
@@ -64,13 +65,15 @@ export interface ResolvedInputs {
    * The input paths that are read as empty, because they name an output that this run will create.
    */
   readonly newTables?: readonly NewTable[];
+  /** Present if the only input is a directory that seems to hold other tables too. */
+  readonly mixed?: MixedInput | undefined;
   readonly warnings?: readonly Warning[];
   /** The inputs in the form that the committer needs to protect a table that the run reads. */
   readonly asRunInput?: RunInput;
 }
 
 /** The inputs of a run, apart from its side files. */
-interface FoundInputs extends Required<Omit<ResolvedInputs, 'sideFiles' | 'asRunInput'>> {
+interface FoundInputs extends Required<Omit<ResolvedInputs, 'sideFiles' | 'mixed' | 'asRunInput'>> {
   /**
    * The locations of the input paths and patterns, including the paths of tables that do not exist
    * yet.
@@ -129,9 +132,11 @@ export async function resolveInputs(
       path,
       isUrl(path) ? locate(path) : toAbsolute(path),
     );
+  const mixed = findMixedInput(files, request);
   return {
     bound,
     files,
+    mixed,
     sideFiles,
     skipped,
     obstacles,
@@ -141,7 +146,7 @@ export async function resolveInputs(
       ...warnings,
       ...listTableWarnings(tables),
       ...desktopFileWarnings([...files.values()].flat()),
-      ...mixedInputWarnings(files, request),
+      ...(mixed === undefined ? [] : [mixed.warning]),
       ...(await outputWarnings(bound, request)),
     ],
     asRunInput: {

@@ -29,6 +29,7 @@ import type {
 import { sampleHeaders } from '../inputs/headers.ts';
 import { withDesktopFileHint } from '../inputs/input-warnings.ts';
 import { skippedInputWarnings } from '../inputs/inputs.ts';
+import { withMixedInputHint } from '../inputs/mixed-input.ts';
 import { CsvScans } from '../planning/csv-scans.ts';
 import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
 import type { Quota } from '../planning/joins/trials.ts';
@@ -95,7 +96,7 @@ export async function runPasses(
   assertSideFilesBound(program, request);
   const run = new Run(program, request, engine);
   const isComplete = await run.runAll().catch((error: unknown) => {
-    throw withDesktopFileHint(error, before);
+    throw withMixedInputHint(withDesktopFileHint(error, before), request.inputs.mixed);
   });
   const { finished, joins, planWarnings } = run;
   const summary = summarize(program, request, {
