@@ -26,6 +26,7 @@ export { type Access, createWriteProbe, type WriteProbe } from './client/write-p
 export {
   assumedResourceManager,
   defaultAuthority,
+  hasNameNodeWebAddress,
   historyServerUrl,
   mayShareFileSystem,
   mayShareLocalFileSystem,

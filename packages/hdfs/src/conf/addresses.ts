@@ -39,6 +39,8 @@ interface WebAddress {
   /** Undefined if the web address names no machine. */
   readonly host: string | undefined;
   readonly port: number;
+  /** False if the configuration lacks the address, so that `port` is Hadoop 3's default. */
+  readonly isConfigured: boolean;
 }
 
 /** Reads a web address. `suffix` selects a nameservice or an HA member, as in `.rm1`. */
@@ -51,7 +53,8 @@ function readWebAddress(
     configuration?.get(server.policy)?.toUpperCase() === 'HTTPS_ONLY' ? 'https' : 'http';
   const [property, defaultPort] = server[scheme];
   const address = configuration?.get(property + suffix);
-  return { scheme, host: namedHost(address), port: portOf(address) ?? defaultPort };
+  const port = portOf(address) ?? defaultPort;
+  return { scheme, host: namedHost(address), port, isConfigured: address !== undefined };
 }
 
 function toUrl({ scheme, host, port }: WebAddress, defaultHost: string): string {
@@ -220,23 +223,39 @@ export function nameNodeUrls(
   configuration: Configuration | null,
   requested: string | null,
 ): string[] {
+  return findNameNodes(configuration, requested).map(({ url }) => url);
+}
+
+/**
+ * Returns true if a configuration has a web address for the default file system. Without one,
+ * {@link nameNodeUrls} assumes the default port of Hadoop 3.
+ */
+export function hasNameNodeWebAddress(configuration: Configuration): boolean {
+  return findNameNodes(configuration, null).some(({ isConfigured }) => isConfigured);
+}
+
+interface NameNode extends Pick<WebAddress, 'isConfigured'> {
+  readonly url: string;
+}
+
+function findNameNodes(configuration: Configuration | null, requested: string | null): NameNode[] {
   const authority = requested ?? defaultAuthority(configuration);
   if (configuration === null || authority === null) return [];
   const get = (name: string): string | undefined => configuration.get(name);
-  const webUrls = (suffix: string): string[] => {
+  const common = readWebAddress(configuration, NAME_NODE);
+  const nameNodesAt = (suffix: string): NameNode[] => {
     const web = readWebAddress(configuration, NAME_NODE, suffix);
     // Unlike a ResourceManager, a NameNode without its own web address has the common port.
-    const hasOwn = configuration.has(NAME_NODE[web.scheme][0] + suffix);
-    const { port } = hasOwn ? web : readWebAddress(configuration, NAME_NODE);
+    const { port, isConfigured } = web.isConfigured ? web : common;
     const host = web.host ?? namedHost(get(RPC_ADDRESS + suffix));
-    return host === undefined ? [] : [toUrl({ ...web, port }, host)];
+    return host === undefined ? [] : [{ url: toUrl({ ...web, port }, host), isConfigured }];
   };
   const service = stripDefaultRpcPort(authority);
   const members = parseCommaList(get(`dfs.ha.namenodes.${service}`));
-  if (members.length > 0) return members.flatMap((member) => webUrls(`.${service}.${member}`));
+  if (members.length > 0) return members.flatMap((member) => nameNodesAt(`.${service}.${member}`));
   if (parseCommaList(get('dfs.nameservices')).includes(service)) {
-    const [url] = [...webUrls(`.${service}`), ...webUrls('')];
-    if (url !== undefined) return [url];
+    const [first] = [...nameNodesAt(`.${service}`), ...nameNodesAt('')];
+    if (first !== undefined) return [first];
   }
   // The authority is an RPC address: that of a nameservice's member, or of the only NameNode.
   const isRequested = (address?: string | null): boolean =>
@@ -244,9 +263,9 @@ export function nameNodeUrls(
   const member = [...configuration.keys()]
     .find((name) => name.startsWith(`${RPC_ADDRESS}.`) && isRequested(get(name)))
     ?.slice(RPC_ADDRESS.length);
-  if (member !== undefined) return webUrls(member);
+  if (member !== undefined) return nameNodesAt(member);
   if (!isRequested(defaultAuthority(configuration)) && !isRequested(get(RPC_ADDRESS))) return [];
-  return [toUrl(readWebAddress(configuration, NAME_NODE), hostOf(authority))];
+  return [{ url: toUrl(common, hostOf(authority)), isConfigured: common.isConfigured }];
 }
 
 /** Strips the default RPC port, 8020, from the authority of an `hdfs://` URI. */

@@ -48,7 +48,8 @@ export function buildSubmission(options: MasterOptions): object {
         ],
       },
       environment: { entry: entriesOf(environmentOf(cluster)) },
-      'application-acls': { entry: entriesOf(cluster.acls) },
+      // Hadoop 2.7 answers an empty list with a NullPointerException.
+      ...(cluster.acls.length > 0 && { 'application-acls': { entry: entriesOf(cluster.acls) } }),
       ...(credentials && { credentials }),
       commands: { command: commandOf(cluster) },
     },

@@ -59,7 +59,7 @@ function withAddressHint(failure: HdfsFailure): HdfsFailure {
   if (!isUnreachable || failure.retryAction === 'fail') return failure;
   return new HdfsFailure(failure.code, `The NameNode is unreachable. ${failure.message}`, {
     retryAction: failure.retryAction,
-    hint: 'Check its web address (--namenode or LISPING_NAMENODE, usually port 9870 or 9871), that it is running, and that no firewall blocks it.',
+    hint: 'Check its web address (--namenode or LISPING_NAMENODE, usually port 9870, 9871 with TLS, or 50070 in Hadoop 2), that it is running, and that no firewall blocks it.',
     cause: failure.cause,
   });
 }
