@@ -81,6 +81,7 @@ async function followApplication(url: string): Promise<LispingError> {
     containers,
     historyServer,
     resourceManager,
+    shipsNode: false,
     original,
   });
 }

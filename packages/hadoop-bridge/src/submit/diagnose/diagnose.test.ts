@@ -39,6 +39,7 @@ async function diagnoseExit(code: number, stderr: readonly string[]): Promise<Li
     application: 'application_1_1',
     historyServer: historyServerAt(url, 'me'),
     resourceManager: null,
+    shipsNode: false,
     containers: taskMemory(new Map([['mapreduce.reduce.memory.mb', '4096']]), 7000).containers,
     original: new LispingError('LISPING_E_HADOOP_JOB', 'failed'),
   });
@@ -100,13 +101,28 @@ test.each([
   ],
   ['AM Container for a exited with exitCode: 137', /master was killed/, /^The machine/],
 ])("without a history server, YARN's diagnostics are shown: %s", async (cause, message, hint) => {
-  const error = await diagnoseFailure({
-    application: 'application_1_1',
-    historyServer: historyServerAt('http://127.0.0.1:1', 'me'),
-    resourceManager: null,
-    containers: taskMemory(null, Infinity).containers,
-    original: new LispingError('LISPING_E_HADOOP_JOB', 'failed', { cause }),
-  });
+  const error = await diagnoseWithoutHistory(cause, { shipsNode: false });
   expect(error.message).toMatch(message);
   expect(error.hint).toMatch(hint);
 });
+
+test('a job that ships Node is not told to ship it', async () => {
+  const { hint } = await diagnoseWithoutHistory('Task failed task_1_1_m_000000', {
+    shipsNode: true,
+  });
+  expect(hint).toMatch(/^Lisping needs the history server/);
+});
+
+function diagnoseWithoutHistory(
+  cause: string,
+  { shipsNode }: { shipsNode: boolean },
+): Promise<LispingError> {
+  return diagnoseFailure({
+    application: 'application_1_1',
+    historyServer: historyServerAt('http://127.0.0.1:1', 'me'),
+    resourceManager: null,
+    shipsNode,
+    containers: taskMemory(null, Infinity).containers,
+    original: new LispingError('LISPING_E_HADOOP_JOB', 'failed', { cause }),
+  });
+}
