@@ -70,7 +70,7 @@ async function followApplication(url: string): Promise<LispingError> {
   } as HttpRoute;
   const hdfs: Pick<Hdfs, 'delete'> = { delete: async () => false };
   const launcher = createLauncher(route, { hdfs: hdfs as Hdfs, hdfsOptions: { nameNodes: [] } });
-  const running = launcher.attach(application, { properties: {}, onProgress() {} });
+  const running = launcher.attach(application, { properties: {}, onProgress() {}, onNote() {} });
   const original: unknown = await running.counters.catch((error: unknown) => error);
   if (!isLispingError(original)) expect.unreachable(`Expected an error, got ${String(original)}`);
   if (original.code !== 'LISPING_E_HADOOP_JOB') return original;

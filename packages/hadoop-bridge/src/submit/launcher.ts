@@ -21,7 +21,12 @@ import {
   pollHistory,
   type JobProgress,
 } from '../yarn/mapreduce-job.ts';
-import type { Application, NewApplication, ResourceManager } from '../yarn/resource-manager.ts';
+import {
+  createResourceManager,
+  type Application,
+  type NewApplication,
+  type ResourceManager,
+} from '../yarn/resource-manager.ts';
 import type { Service } from '../yarn/rest.ts';
 import { waitForContainerExit } from '../yarn/running-container.ts';
 import {
@@ -42,6 +47,7 @@ import type { HadoopCounter } from './output/counters.ts';
 import type { CommandRoute, HttpRoute } from './route.ts';
 import { prepareSubmission, stagingDirectory } from './http/prepare.ts';
 import type { StreamingInput, StreamingJob } from './streaming-job.ts';
+import { explainCommandWait } from './waiting.ts';
 import { checkMemory, checkQueue } from './yarn-checks.ts';
 
 export interface RunningPass {
@@ -67,6 +73,7 @@ interface PassEvents {
   readonly onAccepted: (application: string) => void;
   readonly onTrackingUrl: (url: string) => void;
   readonly onProgress: OnProgress;
+  readonly onNote: (text: string) => void;
 }
 
 export interface Launcher {
@@ -99,7 +106,7 @@ export interface Launcher {
   mayRun(application: string): Promise<boolean>;
 }
 
-interface AttachOptions extends Pick<PassEvents, 'onProgress'> {
+interface AttachOptions extends Pick<PassEvents, 'onProgress' | 'onNote'> {
   readonly properties: Properties;
 }
 
@@ -195,11 +202,24 @@ interface PassOptions extends Clients {
 const UNKNOWN = Object.freeze({ done: 0, total: 0 });
 
 function runThroughCommand(
-  { command, cluster, user }: CommandRoute,
+  { command, cluster, user, resourceManagerUrl }: CommandRoute,
   input: CommandInput,
   { job, hdfs, events }: PassOptions,
 ): RunningPass {
   let accepted: string | null = null;
+  /** Aborted when the job starts to run, or the command exits. */
+  const queued = new AbortController();
+  const explainWait = (application: string): Promise<void> => {
+    const stop = queued.signal;
+    const resourceManager =
+      resourceManagerUrl === null
+        ? null
+        : createResourceManager(
+            { resourceManager: resourceManagerUrl, user, failoverTimeoutMs: 0 },
+            stop,
+          );
+    return explainCommandWait(application, resourceManager, { onNote: events.onNote, stop });
+  };
   const running = submitThroughCommand(command, {
     job,
     input,
@@ -214,8 +234,10 @@ function runThroughCommand(
       accepted = application;
       events.onAccepted(application);
       reportQueueState(true, events); // The command prints its first progress once the job runs.
+      void explainWait(application);
     },
     onProgress(map, reduce) {
+      queued.abort();
       const [phase, percent] = map < 100 ? (['map', map] as const) : (['reduce', reduce] as const);
       events.onProgress({ phase, tasks: UNKNOWN, bytes: UNKNOWN, phaseFraction: percent / 100 });
     },
@@ -224,7 +246,7 @@ function runThroughCommand(
     await running.kill();
     if (accepted !== null) await deleteUntilGone(hdfs, stagingDirectory(cluster, user, accepted));
   };
-  return { ...running, kill };
+  return { ...running, counters: running.counters.finally(() => queued.abort()), kill };
 }
 
 /**
@@ -265,6 +287,7 @@ class HttpPass implements RunningPass {
       application: application.id,
       onProgress: (progress) => reportProgress(progress, options.events),
       onQueueState: (isQueued) => reportQueueState(isQueued, options.events),
+      onNote: options.events.onNote,
     };
     this.counters = this.#runWithToken();
   }
@@ -396,6 +419,7 @@ function attachOverHttp(
     application,
     onProgress: (progress) => reportProgress(progress, options),
     onQueueState: (isQueued) => reportQueueState(isQueued, options),
+    onNote: options.onNote,
   };
   let hasEnded = false;
   const follow = async (): Promise<readonly HadoopCounter[] | null> => {

@@ -88,6 +88,8 @@ export interface HttpRoute extends RouteBase {
 export interface CommandRoute extends RouteBase {
   readonly via: 'cli';
   readonly command: string;
+  /** The ResourceManagers' web URLs, or null if they are unknown or unreachable. */
+  readonly resourceManagerUrl: string | null;
   readonly limits: MemoryLimits;
 }
 
@@ -189,6 +191,7 @@ async function commandRoute(
     warning,
     via: 'cli',
     command,
+    resourceManagerUrl: url,
     limits: readMemoryLimits(remote, ofJob.configuration),
   };
 }

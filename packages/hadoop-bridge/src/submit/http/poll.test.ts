@@ -47,6 +47,7 @@ function track(methods: Partial<ResourceManager>) {
     resourceManager: { ...real, ...methods },
     application: 'application_1_1',
     onProgress() {},
+    onNote() {},
   };
 }
 
@@ -83,6 +84,14 @@ describe('the wait for the end', () => {
     const reported: boolean[] = [];
     await waitUntilEnded({ ...tracked, onQueueState: (isQueued) => reported.push(isQueued) });
     expect(reported).toEqual([true, false, true]);
+  });
+
+  test('times each wait in the queue on its own', async () => {
+    const fortySeconds = Array.from({ length: 133 }, () => 'ACCEPTED' as const);
+    const tracked = track(states(...fortySeconds, 'RUNNING', ...fortySeconds, 'FINISHED'));
+    const notes: string[] = [];
+    await waitUntilEnded({ ...tracked, onNote: (text) => notes.push(text) });
+    expect(notes).toEqual([]);
   });
 
   test('backs off for two minutes, and then says that the job may be running', async () => {

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
 import { jobIdOf, fetchProgress, runningJob, type JobProgress } from '../../yarn/mapreduce-job.ts';
 import type { Application, ResourceManager } from '../../yarn/resource-manager.ts';
+import { QueueWait } from '../waiting.ts';
 
 const POLL_MS = 300;
 /** How long to keep retrying an unreachable ResourceManager. */
@@ -18,6 +19,8 @@ export interface TrackedApplication {
   readonly onProgress: (progress: JobProgress) => void;
   /** Called when the application starts to wait in its queue, and when it starts to run. */
   readonly onQueueState?: (isQueued: boolean) => void;
+  /** Receives the notes that explain a long wait in the queue. */
+  readonly onNote: (text: string) => void;
 }
 
 /**
@@ -52,8 +55,9 @@ export async function waitUntilAccepted(tracked: TrackedApplication): Promise<Ap
 
 /** Waits for the application to end and returns its final status, successful or not. */
 export async function waitUntilEnded(tracked: TrackedApplication): Promise<Application> {
-  const { application, onProgress, onQueueState } = tracked;
+  const { application, onProgress, onQueueState, onNote } = tracked;
   let wasQueued: boolean | undefined;
+  let wait: QueueWait | null = null;
   for (;;) {
     const found = await fetchStatus(tracked);
     if (found === null) throw expiredApplicationError(application);
@@ -63,7 +67,13 @@ export async function waitUntilEnded(tracked: TrackedApplication): Promise<Appli
     const isQueued = found.state !== 'RUNNING';
     if (isQueued !== wasQueued) onQueueState?.(isQueued);
     wasQueued = isQueued;
-    if (!isQueued) await reportProgress(tracked, onProgress);
+    if (isQueued) {
+      wait ??= new QueueWait(application, onNote);
+      wait.update(found.diagnostics);
+    } else {
+      wait = null;
+      await reportProgress(tracked, onProgress);
+    }
     await sleep(POLL_MS);
   }
 }

@@ -39,7 +39,11 @@ export async function removeRun(context: Context, log: RunLog): Promise<void> {
 
 /** Kills an application unless it has ended, and waits for its end. */
 async function killApplication({ launcher, options }: Context, application: string): Promise<void> {
-  const running = launcher.attach(application, { properties: options.properties, onProgress() {} });
+  const running = launcher.attach(application, {
+    properties: options.properties,
+    onProgress() {},
+    onNote() {},
+  });
   const ended = running.counters.catch((error: unknown) => {
     if (!isLispingError(error) || running.mayRun()) throw error;
   });
