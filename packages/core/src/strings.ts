@@ -1,6 +1,5 @@
 // The operations on strings that core and its hosts share. The report's pages import this file
 // alone, as `@lisping/core/strings`, which keeps the rest of core out of their bundles.
-import type { SourceRef } from './errors/lisping-error.ts';
 
 /** Orders strings by UTF-16 code units. Unlike `localeCompare`, it is the same on every machine. */
 export function compareStrings(a: string, b: string): number {
@@ -46,8 +45,15 @@ export function parseJson(text: unknown): unknown {
   }
 }
 
-/** Formats a location, as in `job.ts:7:40 (in node_modules/weights/index.js:2:37)`. */
-export function describeSource({ file, line, column, library }: SourceRef): string {
+interface Position {
+  readonly file: string;
+  readonly line: number;
+  readonly column: number;
+  readonly library?: Position;
+}
+
+/** Formats a `SourceRef`, as in `job.ts:7:40 (in node_modules/weights/index.js:2:37)`. */
+export function describeSource({ file, line, column, library }: Position): string {
   const position = `${file}:${line}:${column}`;
   if (library === undefined || library.file === file) return position;
   return `${position} (in ${describeSource(library)})`;
