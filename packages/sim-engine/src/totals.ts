@@ -1,7 +1,8 @@
 // Sums the results of the passes of a simulation.
 import type { AnyJob } from '@lisping/core';
-import type { Check, Figures, SimulationResult, TaskTotals } from '@lisping/sim';
+import type { Check, SimulationResult } from '@lisping/sim';
 import type { PassesResult } from './engine.ts';
+import { sum, sumFaultsAndTasks } from './figures.ts';
 import { contentHash } from './files/content-hash.ts';
 
 /** Returns the result of the last pass, with the figures and the checks of all. */
@@ -21,21 +22,6 @@ export function sumResults({ passes, last, schedule }: PassesResult): Simulation
     failedJobs: sum(results, 'failedJobs'),
     traceHash: combineHashes(results.map(({ traceHash }) => traceHash)),
     checks: combineChecks(passes.map(({ options, result }) => [options.job, result.checks])),
-  };
-}
-
-/** Sums the faults of several passes, what they did, and the tasks. */
-export function sumFaultsAndTasks(
-  passes: readonly Figures[],
-): Pick<Figures, 'faults' | 'ineffectiveFaults' | 'endedAttempts' | 'tasks'> {
-  return {
-    faults: sumCounts(passes.map(({ faults }) => faults)),
-    ineffectiveFaults: sum(passes, 'ineffectiveFaults'),
-    endedAttempts: sum(passes, 'endedAttempts'),
-    tasks: {
-      map: sumTasks(passes.map(({ tasks }) => tasks.map)),
-      reduce: sumTasks(passes.map(({ tasks }) => tasks.reduce)),
-    },
   };
 }
 
@@ -62,23 +48,4 @@ export function combineChecks(passes: readonly (readonly [AnyJob, readonly Check
     if (known === undefined || known.skipped === true || !check.ok) merged.set(check.name, check);
   }
   return [...merged.values()];
-}
-
-function sumTasks(all: readonly TaskTotals[]): TaskTotals {
-  return { total: sum(all, 'total'), attempts: sum(all, 'attempts'), lost: sum(all, 'lost') };
-}
-
-function sumCounts(all: readonly Readonly<Record<string, number>>[]): Record<string, number> {
-  const totals: Record<string, number> = {};
-  for (const counts of all) {
-    for (const [kind, count] of Object.entries(counts)) totals[kind] = (totals[kind] ?? 0) + count;
-  }
-  return totals;
-}
-
-function sum<Name extends string>(
-  items: readonly Record<NoInfer<Name>, number>[],
-  name: Name,
-): number {
-  return items.reduce((total, item) => total + item[name], 0);
 }
