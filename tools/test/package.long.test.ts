@@ -46,6 +46,20 @@ function run(cwd: string, command: string, ...args: string[]): string {
   return stdout + stderr;
 }
 
+/** Lists the dependencies of any kind that have one of our names, in a manifest below `home`. */
+function listOwnDependencies(path: string): string[] {
+  const manifest = JSON.parse(readFileSync(join(home, path), 'utf8')) as Record<string, object>;
+  return Object.entries(manifest)
+    .filter(([field]) => /dependencies/i.test(field))
+    .flatMap(([, list]) =>
+      Array.isArray(list)
+        ? list.map(String)
+        : Object.entries(list).map(([name, range]) => `${name}@${String(range)}`),
+    )
+    .filter((dependency) => /^@?lisping\b/.test(dependency))
+    .map((dependency) => `${path}: ${dependency}`);
+}
+
 /** What the commands of the setup have printed. */
 const printed = { install: '', initDataset: '', initJob: '' };
 
@@ -76,9 +90,40 @@ describe('the tarball', () => {
     expect(code.filter((path) => /\/src\/|\.test\.|\.map$|tsbuildinfo$/.test(path))).toEqual([]);
   });
 
+  test('has no manifest that makes a package manager look up one of our names', () => {
+    const manifests = run(home, 'tar', '-tzf', tarball)
+      .split('\n')
+      .filter((path) => path.endsWith('/package.json'))
+      .map((path) => path.replace(/^package/, 'node_modules/lisping'));
+    expect(manifests).toContain(
+      'node_modules/lisping/dist/node_modules/@lisping/core/package.json',
+    );
+    expect([...manifests, 'dataset/package.json'].flatMap(listOwnDependencies)).toEqual([
+      'node_modules/lisping/templates/shared/package.json: lisping@file:vendor/lisping.tgz',
+      'dataset/package.json: lisping@file:vendor/lisping.tgz',
+    ]);
+  });
+
   test('is reproduced byte for byte by an installed copy', () => {
     const vendored = readFileSync(join(project, 'vendor/lisping.tgz'));
     expect(vendored.equals(readFileSync(tarball))).toBe(true);
+  });
+
+  test('says that an installation without its packages is incomplete, and why', () => {
+    const copy = join(home, 'incomplete');
+    for (const path of ['package.json', 'bin', 'dist/bundle'])
+      cpSync(join(home, 'node_modules/lisping', path), join(copy, path), { recursive: true });
+    const check = (...nodeOptions: string[]): unknown => {
+      const args = [...nodeOptions, 'bin/lisping.js', 'check', 'job.ts', '--json'];
+      return JSON.parse(execute(copy, process.execPath, args).stdout);
+    };
+    expect(check()).toMatchObject({
+      error: { code: 'LISPING_E_FILE', message: expect.stringContaining('dist/node_modules') },
+    });
+    // This is how Yarn's Plug'n'Play announces itself.
+    expect(check('--import=data:text/javascript,process.versions.pnp="3"')).toMatchObject({
+      error: { hint: expect.stringContaining('nodeLinker node-modules') },
+    });
   });
 
   test('has entry points that can be required', () => {

@@ -27,6 +27,12 @@ const DOCUMENTS = [
   'docs',
 ];
 
+/**
+ * Where the tarball has the packages `@lisping/*`. Node finds them there from any module in `dist`.
+ * Package managers treat them as plain files, whereas Yarn 4 drops a `node_modules` at the top.
+ */
+const OWN_PACKAGES = 'dist/node_modules';
+
 /** Build output that esbuild writes from scratch. The rest of `dist` is the compiler's. */
 const BUNDLED = /^dist\/(assets|bundle)\//;
 const COMPILED = /^dist\/(.*)\.(?:js|d\.ts)$/;
@@ -42,7 +48,7 @@ export function packageContents(): PackedFile[] {
     ...documentsIn(root),
     ...filesOf(main, withBundled(main.manifest, manifests), '.'),
     ...bundled.flatMap((each) =>
-      filesOf(each, withoutDependencies(each.manifest), `node_modules/${each.manifest.name}`),
+      filesOf(each, withoutDependencies(each.manifest), `${OWN_PACKAGES}/${each.manifest.name}`),
     ),
   ].sort(([a], [b]) => (a < b ? -1 : 1));
 }
@@ -70,7 +76,10 @@ function readPackage(root: URL): Package {
   return { directory, manifest: JSON.parse(text) as Manifest }; // one of our own manifests
 }
 
-/** Returns Lisping's packages that `main` depends on, directly or not. */
+/**
+ * Returns Lisping's packages that `main` depends on, directly or not. An installed copy depends on
+ * none, because they are already among the files in its `dist`.
+ */
 function bundledPackages(main: Package): Package[] {
   const names = new Set(ownDependencies(main.manifest));
   const packages: Package[] = [];

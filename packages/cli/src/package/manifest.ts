@@ -14,7 +14,6 @@ export interface Manifest {
   readonly optionalDependencies?: Ranges | undefined;
   readonly peerDependencies?: Ranges | undefined;
   readonly peerDependenciesMeta?: Readonly<Record<string, { optional: boolean }>> | undefined;
-  readonly bundleDependencies?: readonly string[];
 }
 
 /** Returns the manifest's dependencies that are Lisping's own packages. */
@@ -27,8 +26,8 @@ function isOwn(name: string): boolean {
 }
 
 /**
- * Returns the manifest of a bundled package without its dependencies, which npm would expect to be
- * bundled too.
+ * Returns the manifest of a bundled package without its dependencies. `lisping` declares the
+ * third-party ones, and the others lie next to the package.
  */
 export function withoutDependencies(manifest: Manifest): Manifest {
   return {
@@ -41,7 +40,11 @@ export function withoutDependencies(manifest: Manifest): Manifest {
   };
 }
 
-/** Returns the manifest of `lisping`, with the dependencies of the bundled packages as its own. */
+/**
+ * Returns the manifest of `lisping`, with the third-party dependencies of the bundled packages as
+ * its own. The manifest does not name the bundled packages, because a package manager may look such
+ * a name up in the registry, where it may be a stranger's.
+ */
 export function withBundled(main: Manifest, bundled: readonly Manifest[]): Manifest {
   const all = [main, ...bundled];
   const dependencies = union(all.map((each) => each.dependencies));
@@ -49,14 +52,13 @@ export function withBundled(main: Manifest, bundled: readonly Manifest[]): Manif
   const peers = allPeers.filter(([name]) => !(name in dependencies));
   return {
     ...main,
-    dependencies,
+    dependencies: Object.fromEntries(Object.entries(dependencies).filter(([name]) => !isOwn(name))),
     devDependencies: undefined,
     optionalDependencies: union(all.map((each) => each.optionalDependencies)),
     peerDependencies: Object.fromEntries(peers),
     peerDependenciesMeta: Object.fromEntries(
       all.flatMap((each) => Object.entries(each.peerDependenciesMeta ?? {})),
     ),
-    bundleDependencies: Object.keys(dependencies).filter(isOwn),
   };
 }
 
