@@ -35,5 +35,5 @@ export type {
   WarningCode,
 } from '@lisping/core';
 export type { OperatorSummary, PassSummary } from '@lisping/driver';
-export type { Check, TaskTotals, TimelineLine } from '@lisping/sim';
+export type { Check, Latency, TaskTotals, TimelineLine } from '@lisping/sim';
 export type { CheckedInput, JobTime, ShrunkInput, ShrunkReply } from '@lisping/sim-engine';

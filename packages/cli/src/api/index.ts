@@ -53,6 +53,6 @@ export type {
   ReplacedDirectory,
   TableCommit,
 } from '@lisping/io';
-export type { Check, TaskTotals, TimelineLine } from '@lisping/sim';
+export type { Check, Latency, TaskTotals, TimelineLine } from '@lisping/sim';
 export type { CheckedInput, JobTime, ShrunkInput, ShrunkReply } from '@lisping/sim-engine';
 export type { RetainedVersion, TableKind } from '@lisping/tables';
