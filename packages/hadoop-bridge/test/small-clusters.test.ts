@@ -51,7 +51,12 @@ describe('the NameNode of the tasks', () => {
     { 'dfs.namenode.https-address': 'nn:50470' },
   ])('is the named one if the site has only %j', async (site) => {
     const { named, ofTasks } = await submitWith(site);
-    expect(ofTasks).toEqual([named]);
+    expect(ofTasks?.[0]).toBe(named);
+  });
+
+  test('falls back to the default port, in case the named one is a tunnel', async () => {
+    const { named, ofTasks } = await submitWith({});
+    expect(ofTasks).toEqual([named, 'http://nn:9870']);
   });
 
   test.each<[string, Properties]>([
