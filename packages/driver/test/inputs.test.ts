@@ -98,6 +98,20 @@ test.each<[string, string[], string[], string[]]>([
   expect(warnings).toEqual(expected);
 });
 
+test.each<[string[], string | undefined]>([
+  [['d/t.json', 'd/x'], 'd/t.json'],
+  [['d/t.json', 'd/t_old.json'], 'd/t.json'],
+  [['d/t-1.json', 'd/x'], 'd/t-1.json'],
+  [['d/t-1.json', 'd/t-2.json', 'd/x'], 'd/t*'],
+  [['d/t/1', 'd/t/2', 'd/x/1'], 'd/t'],
+  [['d/t-1.json', 'd/t-2.json'], undefined],
+  [['d/x', 'd/y'], undefined],
+])('if the only input fails on %j, the hint selects %s', async (paths, expected) => {
+  const settings = resolveSettings({ recursive: true });
+  const { resolved } = await resolve(t, paths, ['~d'], { settings });
+  expect(resolved.mixed?.selection.split('/d/').at(-1)).toBe(expected?.slice('d/'.length));
+});
+
 describe('partitions', () => {
   const PATHS = ['d/k=1/a', 'd/k=1/b', 'd/k=2/a', 'd/k=3/a'];
   const first = t.filter((row) => row.k === 1);

@@ -34,7 +34,7 @@ describe.each<[string, Command]>([
     ['record', 'total\nada\n'],
   ])('says once how to bind the file, if the %s of another file fails', async (__, customers) => {
     const hint = await hintFor({ 'orders.csv': 'total\n1\n', 'customers.csv': customers });
-    expect(hint?.match(/--input orders=\S*orders\.csv/g)).toHaveLength(1);
+    expect(hint?.match(/--input '?orders=\S*orders\.csv/g)).toHaveLength(1);
   });
 
   test('does not blame the binding for a record of the right file', async () => {

@@ -42,7 +42,7 @@ import { otherTimeZone } from '@lisping/host';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { outputWarnings, withoutLinkedCopies } from './input-warnings.ts';
-import { findMixedInput, type MixedInput } from './mixed-input.ts';
+import { findMixedInput, mixedInputWarnings, type MixedInput } from './mixed-input.ts';
 import { NewTables, type NewTable } from './new-tables.ts';
 import type { Program } from '../program.ts';
 import type { RunSettings } from '../settings.ts';
@@ -132,11 +132,10 @@ export async function resolveInputs(
       path,
       isUrl(path) ? locate(path) : toAbsolute(path),
     );
-  const mixed = findMixedInput(files, request);
   return {
     bound,
     files,
-    mixed,
+    mixed: findMixedInput(files, request),
     sideFiles,
     skipped,
     obstacles,
@@ -146,7 +145,7 @@ export async function resolveInputs(
       ...warnings,
       ...listTableWarnings(tables),
       ...desktopFileWarnings([...files.values()].flat()),
-      ...(mixed === undefined ? [] : [mixed.warning]),
+      ...mixedInputWarnings(files, request),
       ...(await outputWarnings(bound, request)),
     ],
     asRunInput: {

@@ -8,6 +8,7 @@ import { basename } from 'node:path';
 import {
   createWarning,
   isLispingError,
+  shellQuote,
   type ErrorCode,
   type ErrorReport,
   type Warning,
@@ -16,8 +17,11 @@ import type { FileRef } from '@lisping/io';
 import { splitName, type InputRequest } from './input-request.ts';
 
 export interface MixedInput {
-  readonly warning: Warning;
-  /** The paths of the files that are not named after the input. */
+  /** The name of the input. */
+  readonly name: string;
+  /** The path or pattern that selects only the entries that are named after the input. */
+  readonly selection: string;
+  /** The paths of the files that `selection` leaves out. */
   readonly otherPaths: readonly string[];
 }
 
@@ -30,27 +34,68 @@ const FILE_ERRORS: readonly ErrorCode[] = [
   'LISPING_E_INPUT_READ',
 ];
 
-/**
- * Returns undefined unless the only input is bound without its name, to a directory that has one
- * file named after the input, and other files.
- */
-export function findMixedInput(
-  files: ReadonlyMap<string, readonly FileRef[]>,
+type FilesByInput = ReadonlyMap<string, readonly FileRef[]>;
+
+/** Describes the only input of a dataset, if one path is bound to it without the input's name. */
+function findOnlyInput(
+  files: FilesByInput,
   { inputs: [given, other] }: InputRequest,
-): MixedInput | undefined {
+): { name: string; given: string; paths: string[] } | undefined {
   const [only] = files;
   const isOneUnnamedPath =
     typeof given === 'string' && other === undefined && !splitName(given, true)[0];
   if (only === undefined || files.size > 1 || !isOneUnnamedPath) return undefined;
   const [name, found] = only;
-  const paths = found.map(({ path }) => path);
+  return name === '' ? undefined : { name, given, paths: found.map(({ path }) => path) };
+}
+
+/** Warns if the directory has exactly one file that is named after the input, and other files. */
+export function mixedInputWarnings(files: FilesByInput, request: InputRequest): Warning[] {
+  const input = findOnlyInput(files, request);
+  if (input === undefined) return [];
+  const { name, given, paths } = input;
   const [named, ...alike] = paths.filter((path) => basename(path).startsWith(name));
-  if (name === '' || named === undefined || alike.length > 0) return undefined;
-  const otherPaths = paths.filter((path) => path !== named);
-  if (otherPaths.length === 0 || basename(named).split('.')[0] !== name) return undefined;
-  const message = `The input "${name}" includes ${otherPaths[0]}, and not only ${named}`;
-  const hint = `Pass \`--input ${name}=${named}\` for that file, or \`--input ${name}=${given}\` for all.`;
-  return { warning: createWarning('LISPING_W_MIXED_INPUT', message, hint), otherPaths };
+  const other = paths.find((path) => path !== named);
+  if (named === undefined || alike.length > 0 || other === undefined) return [];
+  if (basename(named).split('.')[0] !== name) return [];
+  const message = `The input "${name}" includes ${other}, and not only ${named}`;
+  const hint = `Pass ${inputFlag(name, named)} for that file, or ${inputFlag(name, given)} for all.`;
+  return [createWarning('LISPING_W_MIXED_INPUT', message, hint)];
+}
+
+/**
+ * Returns undefined unless some entries of the directory are named after the input, and others are
+ * not. The result only explains a failure, so the test is looser than that of the warning. For the
+ * input `orders`, an entry may be `orders.csv`, `orders-2026.csv` or a subdirectory `orders`.
+ */
+export function findMixedInput(files: FilesByInput, request: InputRequest): MixedInput | undefined {
+  const input = findOnlyInput(files, request);
+  if (input === undefined) return undefined;
+  const { name, paths } = input;
+  const directory = commonDirectory(paths);
+  const entryOf = (path: string): string => path.slice(directory.length).split(SEPARATOR)[0] ?? '';
+  const alike = [...new Set(paths.map(entryOf))].filter((entry) => entry.startsWith(name));
+  // As for a program with several inputs, `orders.csv` is the table, and `orders_old.csv` is not.
+  const exact = alike.filter((entry) => entry.split('.')[0] === name);
+  const own = new Set(exact.length === 1 ? exact : alike);
+  const otherPaths = paths.filter((path) => !own.has(entryOf(path)));
+  const [first] = own;
+  if (first === undefined || otherPaths.length === 0) return undefined;
+  return { name, selection: directory + (own.size === 1 ? first : `${name}*`), otherPaths };
+}
+
+const SEPARATOR = /[/\\]/;
+
+/** Returns the longest directory that holds all the paths, with its final separator. */
+function commonDirectory(paths: readonly string[]): string {
+  const parentOf = (path: string): string => path.replace(/[^/\\]*[/\\]?$/, '');
+  let directory = parentOf(paths[0] ?? '');
+  for (const path of paths) while (!path.startsWith(directory)) directory = parentOf(directory);
+  return directory;
+}
+
+function inputFlag(name: string, path: string): string {
+  return `\`--input ${shellQuote(`${name}=${path}`)}\``;
 }
 
 /**
@@ -61,10 +106,12 @@ export function hintForMixedInput(
   mixed: MixedInput | undefined,
 ): string {
   if (mixed === undefined) return hint;
+  const { name, selection, otherPaths } = mixed;
   const mayBeOfOtherFile =
-    record === undefined ? FILE_ERRORS.includes(code) : mixed.otherPaths.includes(record.input);
+    record === undefined ? FILE_ERRORS.includes(code) : otherPaths.includes(record.input);
   if (!mayBeOfOtherFile) return hint;
-  return `${mixed.warning.message}. ${mixed.warning.hint}\nIf the error remains: ${hint}`;
+  const cause = `The input "${name}" is the whole directory, and so includes ${record?.input ?? otherPaths[0]}.`;
+  return `${cause} If that is another table, pass ${inputFlag(name, selection)}.\nOtherwise: ${hint}`;
 }
 
 /** Applies `hintForMixedInput` to anything that was thrown. */
