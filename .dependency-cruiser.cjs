@@ -86,16 +86,22 @@ const ioLayers = [
   'thread/',
   'index\\.ts',
 ];
-const ioRules = ioLayers.map((layer, index) => ({
-  name: 'io-layers',
-  comment: `Within io, no lower layer may import ${layer}.`,
-  severity: 'error',
-  from: {
-    path: '^packages/io/src/',
-    pathNot: [`^packages/io/src/(${ioLayers.slice(index).join('|')})`, test],
-  },
-  to: { path: `^packages/io/src/${layer}` },
-}));
+
+/** The folders of packages/driver/src, from the lowest. The files beside them lie below the first. */
+const driverLayers = ['inputs/', 'output/', 'planning/', 'summary/', 'running/', 'index\\.ts'];
+
+/** Forbids each layer of packages/<name> to import a later one. */
+const layerRules = (name, layers) =>
+  layers.map((layer, index) => ({
+    name: `${name}-layers`,
+    comment: `Within ${name}, no lower layer may import ${layer}.`,
+    severity: 'error',
+    from: {
+      path: `^packages/${name}/src/`,
+      pathNot: [`^packages/${name}/src/(${layers.slice(index).join('|')})`, test],
+    },
+    to: { path: `^packages/${name}/src/${layer}` },
+  }));
 
 module.exports = {
   forbidden: [
@@ -166,7 +172,8 @@ module.exports = {
       npm('acorn', 'eslint-scope', 'estree'),
     ),
     only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),
-    ...ioRules,
+    ...layerRules('io', ioLayers),
+    ...layerRules('driver', driverLayers),
     only(
       'hdfs',
       'HDFS is a file system, and knows nothing of jobs or engines.',

@@ -28,7 +28,7 @@ export {
   programOf,
   type SplitRequest,
 } from './program.ts';
-export { ReadCache } from './planning/read-cache.ts';
+export { ReadCache } from './read-cache.ts';
 export type { InputArgument, InputRequest, OutputKind } from './inputs/input-request.ts';
 export { validateInputs } from './inputs/bind-inputs.ts';
 export {
@@ -42,8 +42,8 @@ export {
 export { countPartitions, type InputPartitions } from './inputs/skipped-partitions.ts';
 export { LocalCopies } from './inputs/local-copies.ts';
 export type { JoinSummary } from './planning/joins/chooser.ts';
-export type { EndsLoop } from './running/loops.ts';
-export { stepsMax } from './running/pass-cursor.ts';
+export type { EndsLoop } from './planning/loops.ts';
+export { stepsMax } from './planning/pass-cursor.ts';
 export { isSource, reducesOf } from './planning/plan.ts';
 export { bytesOf } from './planning/splits.ts';
 export { assertPartsApply, OutputSizer } from './planning/sizes.ts';
@@ -58,12 +58,13 @@ export {
   type RunProgress,
   type TaskPart,
 } from './engine.ts';
-export { type PassOutput, runPasses, type RunRequest } from './running/run-passes.ts';
+export type { PassOutput } from './output/pass-output.ts';
+export { runPasses, type RunRequest } from './running/run-passes.ts';
 export { type PassSummary, type RunSummary, summarizeSkippedRun } from './summary/summary.ts';
 export { asOutputFile, emptyFileOf, type EmptyFile } from './output/empty-file.ts';
 export { commitJob, type CommitResult, commitPart, type TemporaryParts } from './output/commit.ts';
 export { commitOutputs, PartStager } from './output/part-stager.ts';
-export { outputLayouts } from './output/output-layouts.ts';
+export { outputLayouts } from './output-layouts.ts';
 export {
   inputsOf,
   isFileList,

@@ -239,7 +239,8 @@ export function identifyingChanges(settings: RunSettings): Partial<IdentifyingSe
  * Returns the values that identify a run, keyed by their command-line flags.
  *
  * @example
- * identityOfSettings(settings); // { '--reduces': null, '--param day': '1', '--env TZ': 'UTC', ... }
+ * identityOfSettings(settings);
+ * // { '--reduces': null, '--param day': '1', '--env TZ': 'UTC', ... }
  */
 export function identityOfSettings(settings: RunSettings): Record<string, unknown> {
   const entries = NAMES.filter(isIdentifying).flatMap((name): [string, unknown][] => {

@@ -5,8 +5,8 @@ import { outputs, read, type Dataset } from '@lisping/dataset';
 import { DISCARDED, isDiscardable, stepsMax, type PassPlan } from '@lisping/driver';
 import { csv, parquet } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
-import { PassCursor } from '../src/running/pass-cursor.ts';
-import { storedOutput } from '../src/running/stored-outputs.ts';
+import { PassCursor } from '../src/planning/pass-cursor.ts';
+import { storedOutput } from '../src/planning/stored-outputs.ts';
 import { BYTE, dryRun, MIB, table, type DryRunOptions, type Report } from './support/dry-run.ts';
 
 const [t, u] = [table('t'), table('u')];

@@ -38,7 +38,11 @@ type InputData = string | InMemoryFile | FileList | readonly string[] | readonly
  * data.
  *
  * @example
- * const input: Input = { orders: [{ id: 1, total: decimal('9.50') }], log: { lines: ['a b'] }, users: 'users.csv' };
+ * const input: Input = {
+ *   orders: [{ id: 1, total: decimal('9.50') }],
+ *   log: { lines: ['a b'] },
+ *   users: 'users.csv',
+ * };
  */
 export type Input = InputData | Readonly<Record<string, InputData>>;
 

@@ -16,7 +16,7 @@ import {
   type Location,
 } from '@lisping/io';
 import type { InputRequest } from './input-request.ts';
-import { outputLayouts } from '../output/output-layouts.ts';
+import { outputLayouts } from '../output-layouts.ts';
 
 /** A path of an input that has no rows, since it names a table which the run would create. */
 export interface NewTable {

@@ -30,7 +30,7 @@ import {
   type TableCommits,
 } from '@lisping/io';
 import type { TaskPart } from '../engine.ts';
-import type { PassOutput } from '../running/run-passes.ts';
+import type { PassOutput } from './pass-output.ts';
 
 /**
  * The number of files to commit at once. It is the default size of Node's thread pool, in which

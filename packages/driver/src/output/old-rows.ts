@@ -16,7 +16,7 @@ import {
 } from '@lisping/core';
 import { childOf, createRelativizer, isWithin, prefixesOf, type WriteMode } from '@lisping/io';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import { outputLayouts } from './output-layouts.ts';
+import { outputLayouts } from '../output-layouts.ts';
 
 const UPDATE_WHERE = '`table.updateWhere(test, change)`';
 const MERGE = "`table.merge(changes, 'id', 'id')`";

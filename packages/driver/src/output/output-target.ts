@@ -36,7 +36,7 @@ import {
   findOwnPaths,
   listKeptInputs,
 } from './old-rows.ts';
-import { outputLayouts } from './output-layouts.ts';
+import { outputLayouts } from '../output-layouts.ts';
 import { digestRun } from './run-digest.ts';
 import type { RunSettings } from '../settings.ts';
 import { isLakeScan } from '../inputs/table-inputs.ts';

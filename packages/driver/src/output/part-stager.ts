@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { compareStrings, LispingError } from '@lisping/core';
 import type { Part } from '@lisping/io';
 import type { TaskPart } from '../engine.ts';
-import type { PassOutput } from '../running/run-passes.ts';
+import type { PassOutput } from './pass-output.ts';
 import { commitPart, CONCURRENCY, type CommitOptions } from './commit.ts';
 import { asOutputFile } from './empty-file.ts';
 

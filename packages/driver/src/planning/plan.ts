@@ -15,7 +15,7 @@ import type { FileRef } from '@lisping/io';
 import type { Engine, PassPlan } from '../engine.ts';
 import { inputFilesOf, type ReadRequest, type ResolvedInputs } from '../inputs/inputs.ts';
 import type { OutputPlan } from '../output/output-target.ts';
-import type { PassCursor } from '../running/pass-cursor.ts';
+import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from '../program.ts';
 import type { RunSettings } from '../settings.ts';
 import { reducesFor, type OutputSizer } from './sizes.ts';

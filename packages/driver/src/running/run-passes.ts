@@ -16,7 +16,8 @@ import {
   type PassOutline,
   type Warning,
 } from '@lisping/core';
-import { emptyFileOf, type EmptyFile } from '../output/empty-file.ts';
+import { emptyFileOf } from '../output/empty-file.ts';
+import type { PassOutput } from '../output/pass-output.ts';
 import type {
   Engine,
   MayBlameCut,
@@ -24,7 +25,6 @@ import type {
   PassPlan,
   PassResult,
   RunProgress,
-  TaskPart,
 } from '../engine.ts';
 import { sampleHeaders } from '../inputs/headers.ts';
 import { withDesktopFileHint } from '../inputs/input-warnings.ts';
@@ -34,9 +34,9 @@ import { CsvScans } from '../planning/csv-scans.ts';
 import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
 import type { Quota } from '../planning/joins/trials.ts';
 import { planPass, type PlanRequest } from '../planning/plan.ts';
-import type { EndsLoop } from './loops.ts';
-import { PassCursor } from './pass-cursor.ts';
-import { storedOutput, type Stored } from './stored-outputs.ts';
+import type { EndsLoop } from '../planning/loops.ts';
+import { PassCursor } from '../planning/pass-cursor.ts';
+import { storedOutput, type Stored } from '../planning/stored-outputs.ts';
 import type { Program } from '../program.ts';
 import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
@@ -59,14 +59,6 @@ export interface RunRequest extends PlanRequest {
    * warning.
    */
   readonly onWarning?: (warning: Warning) => void;
-}
-
-/** The parts of a pass that writes to the run's output. */
-export interface PassOutput extends Pick<PassPlan, 'step' | 'writesArchives'> {
-  readonly directory: string;
-  readonly parts: readonly TaskPart[];
-  /** The file to commit if the tasks have written none. */
-  readonly emptyFile: EmptyFile | null;
 }
 
 /**

@@ -1,7 +1,7 @@
 // Computes the sizes up to which each side of a join is worth broadcasting, or filtering by.
 // `chooser.ts` defines the terms.
 import { oppositeOf, type JoinSide } from '@lisping/core';
-import type { Stored } from '../../running/stored-outputs.ts';
+import type { Stored } from '../stored-outputs.ts';
 import { SMALL_BYTES, smallerFirst, type Join, type Side } from './sides.ts';
 
 /**

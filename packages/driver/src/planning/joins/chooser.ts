@@ -34,7 +34,7 @@
 import { type FixedLimit, type InputOutline, type JoinSide, type PassOutline } from '@lisping/core';
 import { TABLE_SHARE } from '../../engine.ts';
 import { inputFilesOf } from '../../inputs/inputs.ts';
-import type { PassCursor } from '../../running/pass-cursor.ts';
+import type { PassCursor } from '../pass-cursor.ts';
 import type { PlanRequest } from '../plan.ts';
 import { bytesOf } from '../splits.ts';
 import { canBroadcast, rankCandidates, type Candidate, type Fit } from './candidates.ts';

@@ -3,8 +3,8 @@
 // which side gets the first trial: an extra pass that measures whether the side is small enough to
 // broadcast.
 import type { AdaptiveJoin, InputOutline, JoinSide, PassOutline } from '@lisping/core';
-import type { PassCursor } from '../../running/pass-cursor.ts';
-import type { Stored } from '../../running/stored-outputs.ts';
+import type { PassCursor } from '../pass-cursor.ts';
+import type { Stored } from '../stored-outputs.ts';
 import { filesOf, type PlanRequest } from '../plan.ts';
 import { bytesOf, estimateTasks, withoutEmptyParts } from '../splits.ts';
 

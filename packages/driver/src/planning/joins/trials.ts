@@ -10,8 +10,8 @@
 // limit.
 import { statisticsOf, type JoinSide, type PassOutline, type TrialQuota } from '@lisping/core';
 import type { PassResult } from '../../engine.ts';
-import type { PassCursor } from '../../running/pass-cursor.ts';
-import { storedOutput, type Stored } from '../../running/stored-outputs.ts';
+import type { PassCursor } from '../pass-cursor.ts';
+import { storedOutput, type Stored } from '../stored-outputs.ts';
 import { bytesOf } from '../splits.ts';
 import type { Side } from './sides.ts';
 
