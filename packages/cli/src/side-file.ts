@@ -9,7 +9,10 @@ import { declareSideFile, type SideFile } from '@lisping/dataset';
  *
  * @throws `LISPING_E_SIDE_FILE` for an invalid name. A run fails with it if the name is not bound.
  * @example
- * const stopWords = sideFile('stop', (bytes) => new Set(new TextDecoder().decode(bytes).split('\n')));
+ * const stopWords = sideFile(
+ *   'stop',
+ *   (bytes) => new Set(new TextDecoder().decode(bytes).split('\n')),
+ * );
  * words.filter((word, context) => !stopWords.get(context).has(word));
  */
 export function sideFile<T>(name: string, parse: (bytes: Uint8Array) => T): SideFile<T> {

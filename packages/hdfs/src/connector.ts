@@ -24,7 +24,9 @@ const BORROWED = '=';
  * cluster that the user has not named gets none, and no Kerberos ticket (ADR 90).
  *
  * @example
- * const files = new FileSystems(hdfsConnector({ nameNode, namedOrigins, environment: process.env, onWait }));
+ * const files = new FileSystems(
+ *   hdfsConnector({ nameNode, namedOrigins, environment: process.env, onWait }),
+ * );
  */
 export function hdfsConnector({ onWait, ...clusters }: ConnectorOptions): Connect {
   const resolve = createHdfsResolver(clusters);

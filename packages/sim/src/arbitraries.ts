@@ -27,8 +27,18 @@ const USUAL_WEIGHT = 30;
  * list still passes.
  *
  * @example
- * await fc.assert(fc.asyncProperty(faultsArbitrary({ replicas: 3, makespan: 20_000_000 }), (faults) =>
- *   expect('word-count.ts').toSurviveFaults({ input: 'books', replicas: 3, faults, allowFatalFaults: true })));
+ * await fc.assert(
+ *   fc.asyncProperty(
+ *     faultsArbitrary({ replicas: 3, makespan: 20_000_000 }),
+ *     (faults) =>
+ *       expect('word-count.ts').toSurviveFaults({
+ *         input: 'books',
+ *         replicas: 3,
+ *         faults,
+ *         allowFatalFaults: true,
+ *       }),
+ *   ),
+ * );
  */
 export function faultsArbitrary(options: FaultGeneratorOptions): fc.Arbitrary<Fault[]> {
   const kinds = FAULT_KINDS.filter((kind) => options.without?.includes(kind) !== true);

@@ -12,7 +12,11 @@ import type { SubmitOptions } from './submit/options.ts';
  * @throws The error of `use`, or a `LispingError` if the upload or the deletion fails.
  * @example
  * await withHdfsCopy('data/books', (remote) =>
- *   submit('word-count.ts', { input: `${remote}/books`, output: `${remote}/out`, fetch: 'counts' }),
+ *   submit('word-count.ts', {
+ *     input: `${remote}/books`,
+ *     output: `${remote}/out`,
+ *     fetch: 'counts',
+ *   }),
  * );
  */
 export async function withHdfsCopy<T>(

@@ -40,7 +40,13 @@ function now(): number {
  * Drives one state machine.
  *
  * @example
- * const runner = new MachineRunner(createClient(options), { role: 'client', options, send, perform, onError });
+ * const runner = new MachineRunner(createClient(options), {
+ *   role: 'client',
+ *   options,
+ *   send,
+ *   perform,
+ *   onError,
+ * });
  * runner.call('start');
  * runner.call('receive', PRIMARY, message);
  */

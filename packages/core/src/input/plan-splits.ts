@@ -41,8 +41,10 @@ export interface Split extends FileRange {
  * @param splitting - Whether a file can be divided, or the ranges into which its format divides it.
  *
  * @example
- * planSplits([{ path: 'a', size: 209 }], 100, () => true); // lengths 109 (from 100), then 100 (from 0)
- * planSplits([{ path: 'a', size: 209, blockSize: 100 }], null, () => true); // the same
+ * planSplits([{ path: 'a', size: 209 }], 100, () => true);
+ * // lengths 109 (from 100), then 100 (from 0)
+ * planSplits([{ path: 'a', size: 209, blockSize: 100 }], null, () => true);
+ * // the same
  */
 export function planSplits(
   files: readonly InputFile[],

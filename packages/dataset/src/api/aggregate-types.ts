@@ -77,8 +77,11 @@ export interface Aggregators<T, Empty> {
    * The number of rows, or of those for which `where` is true.
    *
    * @example
-   * fromRows([5, 8, 15]).aggregate((a) => ({ all: a.count(), large: a.count((amount) => amount >
-   * 10) })); // => { all: 3, large: 1 }
+   * fromRows([5, 8, 15]).aggregate((a) => ({
+   *   all: a.count(),
+   *   large: a.count((amount) => amount > 10),
+   * }));
+   * // => { all: 3, large: 1 }
    */
   count(where?: (row: T) => boolean): Aggregator<number>;
   /**
@@ -91,8 +94,10 @@ export interface Aggregators<T, Empty> {
    * no values.
    *
    * @example
-   * fromRows([{ x: decimal('0.1') }, { x: decimal('0.2') }]).aggregate((a) => ({ total: a.sum('x',
-   * decimal(0)) })); // => { total: decimal('0.3') }
+   * fromRows([{ x: decimal('0.1') }, { x: decimal('0.2') }]).aggregate((a) => ({
+   *   total: a.sum('x', decimal(0)),
+   * }));
+   * // => { total: decimal('0.3') }
    */
   sum<V extends Value<T, Numeric | null>, Zero extends Decimal & TypeOf<T, V> = never>(
     value: V,
@@ -103,7 +108,9 @@ export interface Aggregators<T, Empty> {
    * count and rounded to `places` digits as by `dividedBy`. It is null if there are none.
    *
    * @example
-   * fromRows([{ x: 1 }, { x: 2 }, { x: 2 }]).aggregate((a) => ({ mean: a.mean('x', 2) }));
+   * fromRows([{ x: 1 }, { x: 2 }, { x: 2 }]).aggregate((a) => ({
+   *   mean: a.mean('x', 2),
+   * }));
    * // => { mean: decimal('1.67') }
    */
   mean<V extends Value<T, Numeric | null>>(
@@ -114,7 +121,9 @@ export interface Aggregators<T, Empty> {
    * The sum of numbers divided by their count, or null if there are none.
    *
    * @example
-   * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ mean: a.mean('x') }));
+   * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({
+   *   mean: a.mean('x'),
+   * }));
    * // => { mean: 6.5 }
    */
   mean<
@@ -130,7 +139,9 @@ export interface Aggregators<T, Empty> {
    * and then rounded, so it stays accurate for large values that differ little.
    *
    * @example
-   * fromRows([{ x: 2 }, { x: 5 }, { x: 8 }]).aggregate((a) => ({ spread: a.stddev('x') }));
+   * fromRows([{ x: 2 }, { x: 5 }, { x: 8 }]).aggregate((a) => ({
+   *   spread: a.stddev('x'),
+   * }));
    * // => { spread: 3 }
    */
   stddev<V extends Value<T, Numeric | null>>(value: V): Aggregator<number | null>;
@@ -140,15 +151,19 @@ export interface Aggregators<T, Empty> {
    * list of its fields. For whole rows, use `first`.
    *
    * @example
-   * fromRows([{ x: 8 }, { x: 5 }, { x: null }, { x: 5 }]).aggregate((a) => ({ all: a.collect('x')
-   * })); // => { all: [5, 5, 8] }
+   * fromRows([{ x: 8 }, { x: 5 }, { x: null }, { x: 5 }]).aggregate((a) => ({
+   *   all: a.collect('x'),
+   * }));
+   * // => { all: [5, 5, 8] }
    */
   collect<V extends Value<T, OrderedKey>>(value: V): Aggregator<NonNullable<TypeOf<T, V>>[]>;
   /**
    * The smallest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1.
    *
    * @example
-   * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ smallest: a.min('x') }));
+   * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({
+   *   smallest: a.min('x'),
+   * }));
    * // => { smallest: 5 }
    */
   min<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
@@ -156,7 +171,9 @@ export interface Aggregators<T, Empty> {
    * The largest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1.
    *
    * @example
-   * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ largest: a.max('x') }));
+   * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({
+   *   largest: a.max('x'),
+   * }));
    * // => { largest: 8 }
    */
   max<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
@@ -174,7 +191,9 @@ export interface Aggregators<T, Empty> {
    * is 0.8%, so 99 of 100 results are within 2.1%. Up to 1,024 distinct values are counted exactly.
    *
    * @example
-   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }]).aggregate((a) => ({ n: a.approxCountDistinct('x') }));
+   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }]).aggregate((a) => ({
+   *   n: a.approxCountDistinct('x'),
+   * }));
    * // => { n: 2 }
    */
   approxCountDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
@@ -184,8 +203,10 @@ export interface Aggregators<T, Empty> {
    * of one group must fit in memory, or the run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
-   * fromRows([{ x: 1 }, { x: 2 }, { x: 3 }, { x: 90 }]).aggregate((a) => ({ median: a.quantile('x',
-   * 0.5) })); // => { median: 2.5 }
+   * fromRows([{ x: 1 }, { x: 2 }, { x: 3 }, { x: 90 }]).aggregate((a) => ({
+   *   median: a.quantile('x', 0.5),
+   * }));
+   * // => { median: 2.5 }
    */
   quantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
@@ -196,8 +217,10 @@ export interface Aggregators<T, Empty> {
    * is within 0.8% of the true one. The smallest and the largest value are exact.
    *
    * @example
-   * fromRows([{ x: 1 }, { x: 50 }, { x: 90 }]).aggregate((a) => ({ median: a.approxQuantile('x',
-   * 0.5) })); // => { median: 50.25 }
+   * fromRows([{ x: 1 }, { x: 50 }, { x: 90 }]).aggregate((a) => ({
+   *   median: a.approxQuantile('x', 0.5),
+   * }));
+   * // => { median: 50.25 }
    */
   approxQuantile<V extends NumberValue<T, QuantileRemedy>>(
     value: V,
@@ -207,7 +230,9 @@ export interface Aggregators<T, Empty> {
    * The first `n` rows in this order, with ties as in `sortBy`.
    *
    * @example
-   * fromRows([{ x: 5 }, { x: 15 }, { x: 8 }]).aggregate((a) => ({ top: a.first(2, desc('x')) }));
+   * fromRows([{ x: 5 }, { x: 15 }, { x: 8 }]).aggregate((a) => ({
+   *   top: a.first(2, desc('x')),
+   * }));
    * // => { top: [{ x: 15 }, { x: 8 }] }
    */
   first<O extends Order<T>>(n: number, ...order: O): Aggregator<T[]>;
@@ -218,7 +243,11 @@ export interface Aggregators<T, Empty> {
    *
    * @example
    * fromRows(['to', 'question']).aggregate((a) => ({
-   *   longest: a.fold({ start: () => 0, add: (most, word) => Math.max(most, word.length), merge: Math.max }),
+   *   longest: a.fold({
+   *     start: () => 0,
+   *     add: (most, word) => Math.max(most, word.length),
+   *     merge: Math.max,
+   *   }),
    * }));
    * // => { longest: 8 }
    */

@@ -4,7 +4,8 @@
  * The argument of a job file that exports a function.
  *
  * @example
- * export default ({ parameter }: JobContext) => counts.limit(Number(parameter('top', '10')));
+ * export default ({ parameter }: JobContext) =>
+ *   counts.limit(Number(parameter('top', '10')));
  */
 export interface JobContext {
   /**

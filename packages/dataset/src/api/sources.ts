@@ -30,7 +30,10 @@ import type { Dataset as TypedDataset, RejectionOptions, Separated } from './typ
  * `LISPING_E_FORMAT` for Parquet, ORC or Avro without a schema, and for CSV with a schema but no
  * `header`.
  * @example
- * const sales = read('sales', csv({ header: true, schema: { shop: 'string', amount: 'number' } }));
+ * const sales = read(
+ *   'sales',
+ *   csv({ header: true, schema: { shop: 'string', amount: 'number' } }),
+ * );
  */
 export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
   return typed(readNode(currentCall('read'), name, format));
@@ -93,7 +96,10 @@ function asTable(call: MethodCall, format: InputFormat<unknown>): InputFormat<un
  *
  * @throws `LISPING_E_ROW` for an invalid row.
  * @example
- * const rates = fromRows([{ currency: 'EUR', rate: 1.08 }, { currency: 'USD', rate: 1 }]);
+ * const rates = fromRows([
+ *   { currency: 'EUR', rate: 1.08 },
+ *   { currency: 'USD', rate: 1 },
+ * ]);
  */
 export function fromRows<T>(rows: Iterable<T & ValidRow<T>>): TypedDataset<T> {
   const call = currentCall('fromRows');

@@ -32,15 +32,25 @@ export type WindowResults<W> = {
  * bytes.
  *
  * @example
- * orders.groupBy('customer').sortBy('day').window((w) => ({ n: w.rowNumber(), spent: w.sum('total') }));
+ * orders
+ *   .groupBy('customer')
+ *   .sortBy('day')
+ *   .window((w) => ({ n: w.rowNumber(), spent: w.sum('total') }));
  */
 export interface WindowFunctions<T> {
   /**
    * The position of the row in its group, from 1.
    *
    * @example
-   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 5 }, { shop: 1, amount: 8 }]);
-   * sales.groupBy('shop').sortBy('amount').window((w) => ({ n: w.rowNumber() }));
+   * const sales = fromRows([
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 8 },
+   * ]);
+   * sales
+   *   .groupBy('shop')
+   *   .sortBy('amount')
+   *   .window((w) => ({ n: w.rowNumber() }));
    * // => { shop: 1, amount: 5, n: 1 }
    * // => { shop: 1, amount: 5, n: 2 }
    * // => { shop: 1, amount: 8, n: 3 }
@@ -50,8 +60,15 @@ export interface WindowFunctions<T> {
    * The position of the first row with the same sort key, as in 1, 1, 3.
    *
    * @example
-   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 5 }, { shop: 1, amount: 8 }]);
-   * sales.groupBy('shop').sortBy('amount').window((w) => ({ rank: w.rank() }));
+   * const sales = fromRows([
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 8 },
+   * ]);
+   * sales
+   *   .groupBy('shop')
+   *   .sortBy('amount')
+   *   .window((w) => ({ rank: w.rank() }));
    * // => { shop: 1, amount: 5, rank: 1 }
    * // => { shop: 1, amount: 5, rank: 1 }
    * // => { shop: 1, amount: 8, rank: 3 }
@@ -61,8 +78,15 @@ export interface WindowFunctions<T> {
    * The position of the row's sort key among the distinct ones, as in 1, 1, 2.
    *
    * @example
-   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 5 }, { shop: 1, amount: 8 }]);
-   * sales.groupBy('shop').sortBy('amount').window((w) => ({ rank: w.denseRank() }));
+   * const sales = fromRows([
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 8 },
+   * ]);
+   * sales
+   *   .groupBy('shop')
+   *   .sortBy('amount')
+   *   .window((w) => ({ rank: w.denseRank() }));
    * // => { shop: 1, amount: 5, rank: 1 }
    * // => { shop: 1, amount: 5, rank: 1 }
    * // => { shop: 1, amount: 8, rank: 2 }
@@ -73,8 +97,15 @@ export interface WindowFunctions<T> {
    * `offset` is 1.
    *
    * @example
-   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 8 }, { shop: 2, amount: 6 }]);
-   * sales.groupBy('shop').sortBy('amount').window((w) => ({ previous: w.lag('amount') }));
+   * const sales = fromRows([
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 8 },
+   *   { shop: 2, amount: 6 },
+   * ]);
+   * sales
+   *   .groupBy('shop')
+   *   .sortBy('amount')
+   *   .window((w) => ({ previous: w.lag('amount') }));
    * // => { shop: 1, amount: 5, previous: null }
    * // => { shop: 1, amount: 8, previous: 5 }
    * // => { shop: 2, amount: 6, previous: null }
@@ -88,8 +119,15 @@ export interface WindowFunctions<T> {
    * `offset` is 1.
    *
    * @example
-   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 8 }, { shop: 2, amount: 6 }]);
-   * sales.groupBy('shop').sortBy('amount').window((w) => ({ next: w.lead('amount') }));
+   * const sales = fromRows([
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 8 },
+   *   { shop: 2, amount: 6 },
+   * ]);
+   * sales
+   *   .groupBy('shop')
+   *   .sortBy('amount')
+   *   .window((w) => ({ next: w.lead('amount') }));
    * // => { shop: 1, amount: 5, next: 8 }
    * // => { shop: 1, amount: 8, next: null }
    * // => { shop: 2, amount: 6, next: null }
@@ -104,8 +142,15 @@ export interface WindowFunctions<T> {
    * `decimal(0)` as `zero`, it is always a Decimal.
    *
    * @example
-   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 5 }, { shop: 1, amount: 8 }]);
-   * sales.groupBy('shop').sortBy('amount').window((w) => ({ soFar: w.sum('amount') }));
+   * const sales = fromRows([
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 8 },
+   * ]);
+   * sales
+   *   .groupBy('shop')
+   *   .sortBy('amount')
+   *   .window((w) => ({ soFar: w.sum('amount') }));
    * // => { shop: 1, amount: 5, soFar: 5 }
    * // => { shop: 1, amount: 5, soFar: 10 }
    * // => { shop: 1, amount: 8, soFar: 18 }

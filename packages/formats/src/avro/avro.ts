@@ -54,7 +54,12 @@ interface Header {
  * that does not fit the schema.
  * @example
  * read('clicks', avro({ schema: { time: 'timestamp', user: 'string?' } }));
- * job({ input: avro<{ tags: string[] }>(), map(row, emit) { for (const tag of row.tags) emit(tag, 1); } });
+ * job({
+ *   input: avro<{ tags: string[] }>(),
+ *   map(row, emit) {
+ *     for (const tag of row.tags) emit(tag, 1);
+ *   },
+ * });
  */
 export function avro<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,

@@ -62,10 +62,32 @@ import { textFormat } from '../text/text-format.ts';
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  *
  * @example
- * read('sales', csv({ header: true, schema: { day: 'day', amount: 'decimal(15,2)?' }, nulls: ['', 'NA'] }));
- * job({ input: csv({ header: true }), map(row, emit) { emit(row['route'] ?? '', 1); } });
- * job({ input: csv({ columns: ['route', 'stop'] }), map(row, emit) { emit(row.stop, 1); } });
- * job({ output: csv({ columns: ['line', 'length'], header: true }), map(line, emit) { emit(line, line.length); } });
+ * read(
+ *   'sales',
+ *   csv({
+ *     header: true,
+ *     schema: { day: 'day', amount: 'decimal(15,2)?' },
+ *     nulls: ['', 'NA'],
+ *   }),
+ * );
+ * job({
+ *   input: csv({ header: true }),
+ *   map(row, emit) {
+ *     emit(row['route'] ?? '', 1);
+ *   },
+ * });
+ * job({
+ *   input: csv({ columns: ['route', 'stop'] }),
+ *   map(row, emit) {
+ *     emit(row.stop, 1);
+ *   },
+ * });
+ * job({
+ *   output: csv({ columns: ['line', 'length'], header: true }),
+ *   map(line, emit) {
+ *     emit(line, line.length);
+ *   },
+ * });
  */
 export function csv<const S extends Schema>(
   options: SchemaOptions<S> & CsvTableOptions & CsvDialect,

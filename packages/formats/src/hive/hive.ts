@@ -44,7 +44,13 @@ interface HiveOptions<S extends Schema = Schema> extends SchemaOptions<S>, Malfo
  * task fails with `LISPING_E_INPUT_READ` for a corrupt file, `LISPING_E_RECORD` for a row that does
  * not fit the schema, and `LISPING_E_VALUE` for such a row in the output.
  * @example
- * read('sales', hive({ schema: { id: 'bigint?', seen: 'datetime?', dt: 'string' }, timeZone: 'America/New_York' }));
+ * read(
+ *   'sales',
+ *   hive({
+ *     schema: { id: 'bigint?', seen: 'datetime?', dt: 'string' },
+ *     timeZone: 'America/New_York',
+ *   }),
+ * );
  */
 export function hive<const S extends Schema>(options: HiveOptions<S>): Table<S>;
 /**

@@ -21,8 +21,16 @@ import { orcInput } from './reader.ts';
  * file of a transactional table. It fails with `LISPING_E_RECORD` for a missing column or a value
  * that does not fit the schema.
  * @example
- * read('sales', orc({ schema: { id: 'int', price: 'decimal(9,2)?', sold: 'datetime?' } }));
- * job({ input: orc<{ tags: string[] }>({ columns: ['tags'] }), map(row, emit) { for (const tag of row.tags) emit(tag, 1); } });
+ * read(
+ *   'sales',
+ *   orc({ schema: { id: 'int', price: 'decimal(9,2)?', sold: 'datetime?' } }),
+ * );
+ * job({
+ *   input: orc<{ tags: string[] }>({ columns: ['tags'] }),
+ *   map(row, emit) {
+ *     for (const tag of row.tags) emit(tag, 1);
+ *   },
+ * });
  */
 export function orc<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,

@@ -30,8 +30,18 @@ import { parquetOutput } from './writer.ts';
  * `LISPING_E_INPUT_READ` for a corrupt file, `LISPING_E_RECORD` for a missing column or a value
  * that does not fit the schema, and `LISPING_E_VALUE` for such a value in the output.
  * @example
- * read('trips', parquet({ schema: { start: 'timestamp', fare: 'decimal(9,2)?', stops: ['string'] } }));
- * job({ input: parquet<{ tags: string[] }>({ columns: ['tags'] }), map(row, emit) { for (const tag of row.tags) emit(tag, 1); } });
+ * read(
+ *   'trips',
+ *   parquet({
+ *     schema: { start: 'timestamp', fare: 'decimal(9,2)?', stops: ['string'] },
+ *   }),
+ * );
+ * job({
+ *   input: parquet<{ tags: string[] }>({ columns: ['tags'] }),
+ *   map(row, emit) {
+ *     for (const tag of row.tags) emit(tag, 1);
+ *   },
+ * });
  */
 export function parquet<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,

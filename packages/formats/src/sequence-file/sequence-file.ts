@@ -64,7 +64,12 @@ interface Header {
  *
  * @typeParam K - The type of the keys. Like `V`, it is not checked at run time.
  * @example
- * job({ input: sequenceFile<string, bigint>(), map([word, count], emit) { emit(word, String(count)); } });
+ * job({
+ *   input: sequenceFile<string, bigint>(),
+ *   map([word, count], emit) {
+ *     emit(word, String(count));
+ *   },
+ * });
  */
 export function sequenceFile<K = unknown, V = unknown>(): InputFormat<[key: K, value: V]>;
 export function sequenceFile(options?: unknown): InputFormat<[unknown, unknown]> {

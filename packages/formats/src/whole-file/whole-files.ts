@@ -36,8 +36,18 @@ const WHOLE_BYTES: InputFormat<Uint8Array> = {
  * With `bytes: true`, a record is the file's bytes, and the file need not be text.
  *
  * @example
- * job({ input: wholeFiles(), map(text, emit, context) { emit(context.input.file, text.length); } });
- * job({ input: wholeFiles({ bytes: true }), map(image, emit) { emit('bytes', image.length); } });
+ * job({
+ *   input: wholeFiles(),
+ *   map(text, emit, context) {
+ *     emit(context.input.file, text.length);
+ *   },
+ * });
+ * job({
+ *   input: wholeFiles({ bytes: true }),
+ *   map(image, emit) {
+ *     emit('bytes', image.length);
+ *   },
+ * });
  */
 export function wholeFiles(options: { readonly bytes: true }): InputFormat<Uint8Array>;
 export function wholeFiles(options?: TextOptions): InputFormat<string>;

@@ -158,7 +158,14 @@ export interface DelegatedTask extends Pick<Task, 'onResult'> {
  * starting Node for every task.
  *
  * @example
- * runDelegatedTask({ kind: 'map', job, settings: plan.settings, env, read, streams: [stdin, stdout, stderr] });
+ * runDelegatedTask({
+ *   kind: 'map',
+ *   job,
+ *   settings: plan.settings,
+ *   env,
+ *   read,
+ *   streams: [stdin, stdout, stderr],
+ * });
  */
 export function runDelegatedTask(delegated: DelegatedTask): void {
   const { kind, env, read } = delegated;

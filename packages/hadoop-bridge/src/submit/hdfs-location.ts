@@ -27,7 +27,12 @@ export interface PathContext {
  * invalid.
  *
  * @example
- * toClusterPath('in/*.txt', { user: 'ann', fileSystem: 'hdfs://nn:8020', nameNodes: [] }); // '/user/ann/in/*.txt'
+ * toClusterPath('in/*.txt', {
+ *   user: 'ann',
+ *   fileSystem: 'hdfs://nn:8020',
+ *   nameNodes: [],
+ * });
+ * // '/user/ann/in/*.txt'
  */
 export function toClusterPath(given: string, home: PathContext): string {
   assertNoToken(given);

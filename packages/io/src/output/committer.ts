@@ -140,8 +140,12 @@ interface Job<Area> {
  * Only `commitJob` changes the output. The commit is atomic, even if the process dies.
  *
  * @example
- * const committer = await OutputCommitter.open(files, toLocation('sales'), { mode: { kind: 'replace-written' } });
- * await committer.setupJob({ layouts: [{ directory: '', partitionBy: [{ name: 'day' }] }] });
+ * const committer = await OutputCommitter.open(files, toLocation('sales'), {
+ *   mode: { kind: 'replace-written' },
+ * });
+ * await committer.setupJob({
+ *   layouts: [{ directory: '', partitionBy: [{ name: 'day' }] }],
+ * });
  * await committer.commitTask([{ name: 'day=1/part-00000', content }]);
  * const partitions = await committer.commitJob();
  */

@@ -82,10 +82,17 @@ export class NotLinearizableError extends LispingError {
  *
  * @example
  * const history = [
- *   { client: 'a', input: { kind: 'write', value: 1 }, output: null, began: 0, ended: 1000 },
+ *   {
+ *     client: 'a',
+ *     input: { kind: 'write', value: 1 },
+ *     output: null,
+ *     began: 0,
+ *     ended: 1000,
+ *   },
  *   { client: 'b', input: { kind: 'read' }, output: 0, began: 2000, ended: 3000 },
  * ] as const;
- * linearizable(history, registerModel(0)); // throws "b called read at 0.002 s and got 0 at 0.003 s, …"
+ * linearizable(history, registerModel(0));
+ * // throws "b called read at 0.002 s and got 0 at 0.003 s, …"
  */
 export function linearizable<State, Input, Output>(
   history: readonly ClientOperation<Input, Output>[],

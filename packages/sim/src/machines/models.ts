@@ -29,7 +29,11 @@ export type KeyValueCall<Value = unknown> = { readonly key: string | number } & 
  *
  * @example
  * const input = { kind: 'cas', expected: 0, value: 1 } as const;
- * linearizable([{ client: 'a', input, output: true, began: 0, ended: 10 }], registerModel(0)); // true
+ * linearizable(
+ *   [{ client: 'a', input, output: true, began: 0, ended: 10 }],
+ *   registerModel(0),
+ * );
+ * // true
  */
 export function registerModel(
   initial: unknown = null,
@@ -42,7 +46,11 @@ export function registerModel(
  *
  * @example
  * const input = { kind: 'read', key: 'color' } as const;
- * linearizable([{ client: 'a', input, output: null, began: 0, ended: 10 }], keyValueModel()); // true
+ * linearizable(
+ *   [{ client: 'a', input, output: null, began: 0, ended: 10 }],
+ *   keyValueModel(),
+ * );
+ * // true
  */
 export function keyValueModel(): SequentialModel<
   { readonly value: unknown },

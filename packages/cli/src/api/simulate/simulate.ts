@@ -11,8 +11,15 @@ import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
  * @throws A `LispingError` for invalid options, a job or input that cannot be loaded, a job that
  * exits or leaves a timer, or an aborted `signal` (`LISPING_E_INTERRUPTED`).
  * @example
- * const { verdict, error } = await simulate('word-count.ts', { input: 'books', failRate: 0.1 });
- * await simulate(wordCount, { input: { lines: ['a b', 'b'] }, faults: 'swarm', schedules: 100 });
+ * const { verdict, error } = await simulate('word-count.ts', {
+ *   input: 'books',
+ *   failRate: 0.1,
+ * });
+ * await simulate(wordCount, {
+ *   input: { lines: ['a b', 'b'] },
+ *   faults: 'swarm',
+ *   schedules: 100,
+ * });
  */
 export async function simulate(
   job: Program | string | URL | BuiltInJob,

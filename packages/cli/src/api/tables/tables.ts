@@ -9,7 +9,8 @@ import type { CompactOptions, RestoreOptions, TableOptions, VacuumOptions } from
  * @throws `LISPING_E_INPUT_MISSING` if there is no such table, or `LISPING_E_TABLE_FORMAT`.
  * @example
  * const { versions } = await tableHistory('lake/sales');
- * console.log(versions[0]); // { version: '7', time: '2026-03-01T12:00:00.000Z', mode: 'append', … }
+ * console.log(versions[0]);
+ * // { version: '7', time: '2026-03-01T12:00:00.000Z', mode: 'append', … }
  */
 export async function tableHistory(
   table: string,

@@ -296,7 +296,8 @@ export interface SymptomMatch {
  * Returns the first known symptom that matches any of the lines, or null.
  *
  * @example
- * findSymptom(['subprocess failed with code 127'])?.symptom.cause; // 'Node is not installed on a cluster node'
+ * findSymptom(['subprocess failed with code 127'])?.symptom.cause;
+ * // 'Node is not installed on a cluster node'
  */
 export function findSymptom(lines: readonly string[]): SymptomMatch | null {
   for (const [pattern, symptom] of ROWS) {
