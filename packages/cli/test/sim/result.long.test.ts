@@ -175,7 +175,7 @@ describe('lisping sim', () => {
     expect(result.code).toBe(0);
     expect(result.stdout).toContain('The job was canceled and wrote no output');
     expect(result.stdout).toContain(
-      '– Output equals the sequential run: skipped (the job was cancelled)',
+      '– Output equals the sequential run: skipped (the job was canceled)',
     );
     expect(sandbox.listFiles()).toEqual(['faults.json', 'in.txt', 'wc.ts']);
   });

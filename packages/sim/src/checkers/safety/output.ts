@@ -193,7 +193,7 @@ export class OutputChecker extends BaseChecker {
   }
 
   override verdict(): Verdict {
-    const reason = this.cancelled ? 'the job was cancelled' : this.journal.noOutputReason;
+    const reason = this.cancelled ? 'the job was canceled' : this.journal.noOutputReason;
     if (reason !== null) return this.violation.skipped(`skipped (${reason})`);
     if (this.hasUniqueOutput()) return this.violation.verdict();
     return this.violation.skipped(`skipped (map ${this.nondeterministicMap} is nondeterministic)`);

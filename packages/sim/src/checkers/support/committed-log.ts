@@ -227,7 +227,7 @@ export class CommittedLog implements Observer {
       case 'failing':
         return 'the job failed';
       case 'cancelling':
-        return 'the job was cancelled';
+        return 'the job was canceled';
       case 'succeeding':
       case undefined:
         return null;
