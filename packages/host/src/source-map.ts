@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
 import { join, normalize, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { causesOf, type SourceRef } from '@lisping/core';
+import { causesOf, isLispingError, type SourceRef } from '@lisping/core';
 
 /** Prefix of Lisping's own sources in the source map of a portable bundle. */
 export const LISPING_PREFIX = 'lisping:';
@@ -56,6 +56,9 @@ export function locateFrames(frames: Iterable<Frame>): SourceRef | undefined {
   return library && { ...library, library };
 }
 
+/** The exit code of the errors of HDFS, YARN, a disk or the network. */
+const INFRASTRUCTURE_EXIT_CODE = 4;
+
 const parsed = new WeakMap<MappedBundle, SourceMap>();
 
 /**
@@ -68,9 +71,20 @@ export function findSourceLocation(error: unknown, bundle: MappedBundle): Source
   return locateFrames(mappedFrames(error, bundle));
 }
 
+/**
+ * Returns the stack traces in which to look for the place of an error. The root cause comes first,
+ * since it is the user's own error, which the engine has wrapped. An error of a disk or the network
+ * has none: a disk may fill up during any `emit`, and that line is not at fault.
+ */
+export function stacksToLocate(error: unknown): string[] {
+  if (isLispingError(error) && error.exit === INFRASTRUCTURE_EXIT_CODE) return [];
+  return causesOf(error)
+    .reverse()
+    .map(({ stack = '' }) => stack);
+}
+
 function* mappedFrames(error: unknown, bundle: MappedBundle): Generator<Frame> {
-  // Start with the root cause: it is the user's own error, which the engine has wrapped.
-  for (const { stack = '' } of causesOf(error).reverse()) {
+  for (const stack of stacksToLocate(error)) {
     for (const [line, column] of stackPositions(stack, bundle.url)) {
       const map =
         // The cast is safe: esbuild wrote the map.

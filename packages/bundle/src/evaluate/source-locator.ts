@@ -1,12 +1,13 @@
 // Finds the position in the user's source at which a job threw an error.
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { causesOf, type SourceRef } from '@lisping/core';
+import type { SourceRef } from '@lisping/core';
 import {
   decodeSourceName,
   findSourceLocation,
   isLibraryFile,
   locateFrames,
+  stacksToLocate,
   type Frame,
 } from '@lisping/host';
 import type { Bundle } from './bundle.ts';
@@ -57,10 +58,7 @@ export const CALLER_LOCATOR: SourceLocator = {
 };
 
 function* callerFrames(error: unknown): Generator<Frame> {
-  const stacks = causesOf(error)
-    .reverse()
-    .map(({ stack }) => stack);
-  for (const frame of stacks.join('\n').matchAll(STACK_FRAME)) {
+  for (const frame of stacksToLocate(error).join('\n').matchAll(STACK_FRAME)) {
     const [source = '', line, column] = frame.slice(1).filter(Boolean);
     const path = source.startsWith('file:') ? fileURLToPath(source) : source;
     if (!isAbsolute(path) || isLispingFile(path)) continue;
