@@ -20,6 +20,8 @@ import { REGISTRY_ENV } from '@lisping/test-support/cli';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 const linesMax = 700;
+/** The code of an `@example` is laid out for an editor's tooltip, and does not count as lines. */
+const EXAMPLE = /(?<=\* @example\n)( *\* .*\n)+/g;
 
 /** The packages that have no I/O, clock, randomness or promises. */
 const PURE = ['core', 'protocol'];
@@ -56,7 +58,8 @@ function offenders(names: readonly string[], problemsIn: (text: string) => strin
 function layoutProblems(text: string): string[] {
   const problems: string[] = [];
   if (!/^\/[/*]/.test(text)) problems.push('no opening comment');
-  if (text.split('\n').length > linesMax) problems.push(`more than ${linesMax} lines`);
+  const lines = text.replaceAll(EXAMPLE, '').split('\n');
+  if (lines.length > linesMax) problems.push(`more than ${linesMax} lines`);
   return problems;
 }
 
