@@ -87,7 +87,7 @@ const ioLayers = [
   'index\\.ts',
 ];
 
-/** The folders of packages/driver/src, from the lowest. The files beside them lie below the first. */
+/** The layers of packages/driver/src, from the lowest. All other files lie below the first. */
 const driverLayers = ['inputs/', 'output/', 'planning/', 'summary/', 'running/', 'index\\.ts'];
 
 /** Forbids each layer of packages/<name> to import a later one. */
