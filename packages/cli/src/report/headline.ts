@@ -24,11 +24,11 @@ export function simHeadline(figures: Figures): string {
   // A fault such as a partition costs time, and has attempts killed, although it ends none itself.
   if (endedAttempts === 0 && areCrashes) effect = `${scope} ended no running attempt`;
   else if (endedAttempts === 0) effect = ` ${count === 1 ? 'was' : 'were'} injected${scope}`;
-  const story = `${injected}${effect}, and the job ${describeEnd(figures)}`;
-  if (jobTime === null) return `${story}.`;
+  const statement = `${injected}${effect}, and the job ${describeEnd(figures)}`;
+  if (jobTime === null) return `${statement}.`;
   const { meanMicroseconds, faultFreeMicroseconds } = jobTime;
   const ratio = (meanMicroseconds / faultFreeMicroseconds).toFixed(2);
-  return `${story}, or ${ratio}× its ${seconds(faultFreeMicroseconds)} without faults.`;
+  return `${statement}, or ${ratio}× its ${seconds(faultFreeMicroseconds)} without faults.`;
 }
 
 /** Returns the words after `the job`, such as `took 37.0 s on average`. */
