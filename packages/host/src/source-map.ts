@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
 import { join, normalize, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { causesOf, isLispingError, type SourceRef } from '@lisping/core';
+import { causesOf, isInfrastructureError, isLispingError, type SourceRef } from '@lisping/core';
 
 /** Prefix of Lisping's own sources in the source map of a portable bundle. */
 export const LISPING_PREFIX = 'lisping:';
@@ -56,9 +56,6 @@ export function locateFrames(frames: Iterable<Frame>): SourceRef | undefined {
   return library && { ...library, library };
 }
 
-/** The exit code of the errors of HDFS, YARN, a disk or the network. */
-const INFRASTRUCTURE_EXIT_CODE = 4;
-
 const parsed = new WeakMap<MappedBundle, SourceMap>();
 
 /**
@@ -77,7 +74,7 @@ export function findSourceLocation(error: unknown, bundle: MappedBundle): Source
  * has none: a disk may fill up during any `emit`, and that line is not at fault.
  */
 export function stacksToLocate(error: unknown): string[] {
-  if (isLispingError(error) && error.exit === INFRASTRUCTURE_EXIT_CODE) return [];
+  if (isLispingError(error) && isInfrastructureError(error.code)) return [];
   return causesOf(error)
     .reverse()
     .map(({ stack = '' }) => stack);
