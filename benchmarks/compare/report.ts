@@ -3,38 +3,78 @@ import { median } from '../median.ts';
 import { type Comparison, type Measurement, type Report, type Run } from './results.ts';
 import type { Suite } from './workloads.ts';
 
-/**
- * One row of a table, or one panel of the chart. A time is in seconds, or is the reason why there
- * is none.
- */
+/** A figure that each round measured once: its median, and the ends of its range. */
+type Spread = Readonly<Record<'median' | 'lowest' | 'highest', number>>;
+
+interface Timing {
+  readonly seconds: Spread;
+  /**
+   * The time as a multiple of Lisping's, or NaN if Lisping has no time. `median` is the ratio of
+   * the two medians, and the range is that of the ratios within each round.
+   */
+  readonly ratio: Spread;
+}
+
+/** One row of a table, or one panel of the chart. A string says why a contender has no time. */
 interface Row {
   readonly title: string;
-  readonly times: ReadonlyMap<string, number | string>;
+  readonly timings: ReadonlyMap<string, Timing | string>;
+}
+
+function spreadOf(values: readonly number[]): Spread {
+  return { median: median(values), lowest: Math.min(...values), highest: Math.max(...values) };
+}
+
+/** Compares a contender's times with Lisping's. Both lists are in the order of the rounds. */
+function timingOf(seconds: readonly number[], lispingSeconds: readonly number[]): Timing {
+  const ratios = seconds.map((time, round) => time / (lispingSeconds[round] ?? NaN));
+  const ratioOfMedians = median(seconds) / median(lispingSeconds);
+  return { seconds: spreadOf(seconds), ratio: { ...spreadOf(ratios), median: ratioOfMedians } };
 }
 
 function rowOf({ workload, bytes, results }: Comparison): Row {
-  const times = new Map<string, number | string>([['Lisping', 'skipped']]);
+  const lisping = results.find(
+    (each) => each.contender === 'Lisping' && each.problem === undefined,
+  );
+  const lispingSeconds = lisping?.runs.map(({ wall }) => wall) ?? [NaN];
+  const timings = new Map<string, Timing | string>([['Lisping', 'skipped']]);
   for (const { contender, runs, problem } of results) {
-    const add = (name: string, secondsOf: (run: Run) => number): void =>
-      void times.set(name, problem ?? median(runs.map(secondsOf)));
+    const add = (name: string, secondsOf: (run: Run) => number): void => {
+      timings.set(name, problem ?? timingOf(runs.map(secondsOf), lispingSeconds));
+    };
     add(contender, ({ wall }) => wall);
     if (contender === 'Spark') add('Spark without start-up', ({ wall, startUp }) => wall - startUp);
     if (contender.startsWith('Spark')) add(`${contender}, running session`, ({ repeat }) => repeat);
   }
-  return { title: `${workload}, ${Math.round(bytes / 1e6)} MB`, times };
+  return { title: `${workload}, ${Math.round(bytes / 1e6)} MB`, timings };
 }
 
 function contendersIn(rows: readonly Row[]): string[] {
-  return [...new Set(rows.flatMap(({ times }) => [...times.keys()]))];
+  return [...new Set(rows.flatMap(({ timings }) => [...timings.keys()]))];
 }
 
-function geometricMean(title: string, rows: readonly Row[]): Row {
-  const meanOf = (name: string): number | string => {
-    const times = rows.map((row) => row.times.get(name));
-    if (!times.every((time) => typeof time === 'number')) return 'incomplete';
-    return Math.exp(times.reduce((sum, time) => sum + Math.log(time), 0) / times.length);
+/**
+ * Returns the geometric mean of several figures. Its range goes from the mean of their lowest
+ * values to the mean of their highest. That is the widest range that the runs allow, because a
+ * machine that is slow for an hour moves all figures in the same direction.
+ */
+function geometricMean(spreads: readonly Spread[]): Spread {
+  const meanOf = (field: keyof Spread): number =>
+    Math.exp(spreads.reduce((sum, spread) => sum + Math.log(spread[field]), 0) / spreads.length);
+  return { median: meanOf('median'), lowest: meanOf('lowest'), highest: meanOf('highest') };
+}
+
+/** Returns a row with each contender's geometric mean over `rows`. */
+function meanRow(title: string, rows: readonly Row[]): Row {
+  const meanOf = (name: string): Timing | string => {
+    const timings = rows.map((row) => row.timings.get(name));
+    if (!timings.every((timing) => typeof timing === 'object')) return 'incomplete';
+    return {
+      seconds: geometricMean(timings.map(({ seconds }) => seconds)),
+      ratio: geometricMean(timings.map(({ ratio }) => ratio)),
+    };
   };
-  return { title, times: new Map(contendersIn(rows).map((name) => [name, meanOf(name)])) };
+  return { title, timings: new Map(contendersIn(rows).map((name) => [name, meanOf(name)])) };
 }
 
 function rowsBySuite(report: Report): [Suite, Row[]][] {
@@ -56,9 +96,31 @@ const isLarge = (suite: Suite): boolean => suite === 'Events' || suite.startsWit
 
 const hasDatasetPrograms = ({ suite }: Measurement): boolean => suite !== 'Hand-written jobs';
 
-/** Returns a time as a multiple of Lisping's, or NaN. */
-function ratioOf({ times }: Row, name: string): number {
-  return Number(times.get(name)) / Number(times.get('Lisping'));
+/** Formats a figure as `1.25× (1.10–1.31)`. The figure of a single round has no range. */
+function formatSpread(spread: Spread, digits: number, unit: string): string {
+  const figure = `${spread.median.toFixed(digits)}${unit}`;
+  if (spread.lowest === spread.highest) return figure;
+  return `${figure} (${spread.lowest.toFixed(digits)}–${spread.highest.toFixed(digits)})`;
+}
+
+/** Formats one contender's cell in the table of a suite. */
+function formatCell({ timings }: Row, name: string): string {
+  const timing = timings.get(name) ?? '';
+  if (typeof timing === 'string') return timing;
+  if (name === 'Lisping') return formatSpread(timing.seconds, 1, ' s');
+  const cell = `${timing.seconds.median.toFixed(1)} s, ${formatSpread(timing.ratio, 2, '×')}`;
+  const isLoss = timing.ratio.median < 1 && !name.startsWith('Lisping');
+  return isLoss ? `**${cell}**` : cell;
+}
+
+/** Formats one contender's cell in the summary. A ratio whose range includes 1 shows no winner. */
+function formatSummaryCell({ timings }: Row, name: string): string {
+  const timing = timings.get(name) ?? 'skipped';
+  if (typeof timing === 'string') return timing;
+  if (name === 'Lisping') return `${timing.seconds.median.toFixed(1)} s`;
+  const { ratio } = timing;
+  const isLevel = ratio.lowest <= 1 && 1 <= ratio.highest;
+  return `${isLevel ? 'level: ' : ''}${formatSpread(ratio, 2, '×')}`;
 }
 
 function markdownTable(header: readonly string[], body: readonly string[][]): string {
@@ -66,55 +128,53 @@ function markdownTable(header: readonly string[], body: readonly string[][]): st
   return [header, alignments, ...body].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 }
 
-const SUMMARY_PEERS = ['DuckDB', 'Spark, running session', 'Spark'];
+const SUMMARY_COLUMNS = ['Lisping', 'DuckDB', 'Spark, running session', 'Spark'];
 
 /**
  * Returns the table of the README, which has the geometric means of each suite of dataset programs.
  */
 function formatSummary(report: Report): string {
   const means = rowsBySuite(report.filter(hasDatasetPrograms)).map(([suite, rows]) =>
-    geometricMean(`${suite} (${rows.length})`, rows),
+    meanRow(`${suite} (${rows.length})`, rows),
   );
   const cellsOf = (row: Row): string[] => [
     row.title,
-    `${Number(row.times.get('Lisping')).toFixed(1)} s`,
-    ...SUMMARY_PEERS.map((name) => ratioOf(row, name).toFixed(2)),
+    ...SUMMARY_COLUMNS.map((name) => formatSummaryCell(row, name)),
   ];
-  return markdownTable(['work (programs)', 'Lisping', ...SUMMARY_PEERS], means.map(cellsOf));
+  return markdownTable(['work (programs)', ...SUMMARY_COLUMNS], means.map(cellsOf));
 }
 
+const LEGEND = `\
+The tools run in turns, with their default settings, and a round has one run of each. A cell such as
+"3.0 s, 0.50× (0.40–0.60)" gives the median wall time, and that time as a multiple of Lisping's.
+The range has the lowest and the highest multiple within one round. A cell is bold where Lisping loses.
+
+The range of a geometric mean goes from the mean of each program's lowest figure to the mean of each
+program's highest. If the range of a ratio includes 1, the first table calls the two tools level.
+`;
+
 export function formatTable(report: Report): string {
-  const cell = (row: Row, name: string): string => {
-    const time = row.times.get(name) ?? '';
-    if (typeof time === 'string') return time;
-    if (name === 'Lisping') return time.toFixed(1);
-    const text = `${time.toFixed(1)} (${ratioOf(row, name).toFixed(2)})`;
-    const isLoss = ratioOf(row, name) < 1 && !name.startsWith('Lisping');
-    return isLoss ? `**${text}**` : text;
-  };
   const tables = rowsBySuite(report).map(([suite, rows]) => {
     const names = contendersIn(rows);
     const table = (header: readonly string[], body: readonly string[][]): string =>
       `## ${suite}\n\n${markdownTable(header, body)}`;
     if (isLarge(suite)) {
-      const all = [...rows, geometricMean('geometric mean', rows)];
+      const all = [...rows, meanRow('geometric mean', rows)];
       return table(
         ['workload', ...names],
-        all.map((row) => [row.title, ...names.map((name) => cell(row, name))]),
+        all.map((row) => [row.title, ...names.map((name) => formatCell(row, name))]),
       );
     }
     // The other suites have more peers than workloads.
     const titles = rows.map(({ title }) => title);
     return table(
       ['program', ...titles],
-      names.map((name) => [name, ...rows.map((row) => cell(row, name))]),
+      names.map((name) => [name, ...rows.map((row) => formatCell(row, name))]),
     );
   });
-  const legend =
-    "Each figure is seconds of wall time with default settings, and then a multiple of Lisping's. It is bold where Lisping loses.";
   return [
     '# Benchmark results\n',
-    `${legend}\n`,
+    LEGEND,
     report.map((measurement) => `- ${describeConditions(measurement)}\n`).join(''),
     `## Geometric means\n\n${formatSummary(report)}`,
     ...tables,
@@ -139,11 +199,13 @@ function bar(x: number, y: number, width: number, fill: string): string {
 
 /** Each panel has its own linear scale. */
 function drawTime(x: number, y: number, panel: Row, name: string): string {
-  const time = panel.times.get(name) ?? '';
-  if (typeof time === 'string') return text(x, y, time, 'font-style="italic"');
-  const longest = Math.max(...[...panel.times.values()].filter((each) => typeof each === 'number'));
+  const timing = panel.timings.get(name) ?? '';
+  if (typeof timing === 'string') return text(x, y, timing, 'font-style="italic"');
+  const timings = [...panel.timings.values()].filter((each) => typeof each === 'object');
+  const longest = Math.max(...timings.map(({ seconds }) => seconds.median));
+  const time = timing.seconds.median;
   const width = (time / longest) * (PANEL_WIDTH - LABEL_SPACE);
-  const ratio = ratioOf(panel, name);
+  const ratio = timing.ratio.median;
   const peerColor = ratio < 1 ? COLORS.faster : COLORS.slower;
   const multiple = name === 'Lisping' ? '' : ` (${ratio.toFixed(2)})`;
   const loss = `<tspan fill="${COLORS.faster}" font-weight="bold">${multiple}</tspan>`;
@@ -159,7 +221,7 @@ export function formatChart(report: Report): string {
   const drawn = report.filter(hasDatasetPrograms);
   // The workloads with logic in code have different peers, so each has its own panel.
   const panels = rowsBySuite(drawn).flatMap(([suite, rows]) =>
-    suite === 'Logic in code' ? rows : [geometricMean(`${suite}, mean of ${rows.length}`, rows)],
+    suite === 'Logic in code' ? rows : [meanRow(`${suite}, mean of ${rows.length}`, rows)],
   );
   const xOf = (column: number): number => LABELS_WIDTH + column * PANEL_WIDTH;
   const shapes: string[] = [];

@@ -24,3 +24,32 @@ test('a measurement replaces all of its suite, and keeps the other suites', () =
 test.each([formatTable, formatChart])('%o gives the day of each suite', (format) => {
   expect(format([newEvents, logic])).toMatch(/Events.*2026-02-02.*\n.*Logic in code.*2026-01-01/);
 });
+
+/** Returns a suite with one workload for each item, which has Lisping's and DuckDB's rounds. */
+function threeRounds(...workloads: Record<'Lisping' | 'DuckDB', number[]>[]): Measurement {
+  const comparisons = workloads.map((seconds) => ({
+    workload: 'work',
+    bytes: 1e6,
+    results: Object.entries(seconds).map(([contender, walls]) => ({
+      contender,
+      runs: walls.map((wall) => ({ wall, startUp: 0, repeat: 0 })),
+    })),
+  }));
+  return { ...newEvents, rounds: 3, comparisons };
+}
+
+test('a ratio compares the medians, and its range the runs of each round', () => {
+  const table = formatTable([threeRounds({ Lisping: [1, 2, 4], DuckDB: [3, 10, 8] })]);
+  expect(table).toContain('| work, 1 MB | 2.0 s (1.0–4.0) | 8.0 s, 4.00× (2.00–5.00) |');
+  expect(table).toContain('| Events (1) | 2.0 s | 4.00× (2.00–5.00) |');
+});
+
+test("the summary calls a suite level if the mean of its programs' ranges includes 1", () => {
+  const table = formatTable([
+    threeRounds(
+      { Lisping: [2, 2, 2], DuckDB: [1, 4, 8] },
+      { Lisping: [2, 2, 2], DuckDB: [8, 4, 1] },
+    ),
+  ]);
+  expect(table).toContain('| Events (2) | 2.0 s | level: 2.00× (0.50–4.00) |');
+});
