@@ -1,5 +1,11 @@
 // Derives the error, the exit code and the public result from a simulation's reply.
-import { ERRORS, LispingError, type ErrorCode, type ErrorReport } from '@lisping/core';
+import {
+  ERRORS,
+  isInfrastructureError,
+  LispingError,
+  type ErrorCode,
+  type ErrorReport,
+} from '@lisping/core';
 import type { SimReply } from '@lisping/sim-engine';
 import { describeCheck } from '../../render/sim/checks.ts';
 import type { SimulateResult } from './options.ts';
@@ -12,7 +18,7 @@ const ERROR_CODE_BY_CHECK: ReadonlyMap<string, ErrorCode> = new Map([
 /** Returns the job's error, or one that describes the first violated check. */
 export function simError(reply: SimReply): ErrorReport | null {
   const { verdict, error, checks, shrunk, failedPassAt } = reply;
-  if (error !== null && isSimulatedIoError(error)) {
+  if (error !== null && isInfrastructureError(error.code)) {
     return { ...error, hint: 'An injected fault caused this error in the simulated cluster.' };
   }
   if (error !== null) return LispingError.from(error).with({ where: failedPassAt }).toJSON();
@@ -28,20 +34,13 @@ export function simError(reply: SimReply): ErrorReport | null {
   return new LispingError(code, message, { where }).toJSON();
 }
 
-/**
- * Returns true for a disk or network error. Its exit code 4 is meant for real hardware, so a
- * simulation exits with 1.
- */
-function isSimulatedIoError({ code }: ErrorReport): boolean {
-  return ERRORS[code].exit === 4;
-}
-
 export function exitCode({ verdict, error }: SimReply): number {
   switch (verdict) {
     case 'passed':
       return 0;
     case 'failed':
-      return error === null || isSimulatedIoError(error) ? 1 : ERRORS[error.code].exit;
+      // The exit code 4 of a disk or network error is meant for real hardware.
+      return error === null || isInfrastructureError(error.code) ? 1 : ERRORS[error.code].exit;
     case 'inconclusive':
       return 1;
     case 'no-convergence':
