@@ -23,7 +23,7 @@ export interface SimulateOptions extends SettingOptions, TestOptions<SimulatePro
    * draws a latency for each schedule. [default: `'0.3ms..1.5ms'`]
    */
   readonly latency?: string | undefined;
-  /** Instead of `failRate`: a list, or `swarm` for a random mix of all kinds in each schedule. */
+  /** Instead of `failRate`: a list, or `swarm` for a random mix of faults in each schedule. */
   readonly faults?: 'swarm' | readonly Fault[] | undefined;
   /**
    * Passes if the job fails because of a listed fault that no job survives, such as a store that
