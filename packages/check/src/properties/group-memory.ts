@@ -16,6 +16,8 @@ const LAST = 120_000;
  * bytes for each.
  */
 const BYTES_PER_VALUE = 5;
+/** The heap has settled once a collection frees less than this. */
+const SETTLED_BYTES = 20_000;
 const TIMEOUT_MS = 2_000;
 
 export const groupMemory: Property = property('group-memory', test);
@@ -33,6 +35,7 @@ function test(subject: Subject): Finding {
       job.reduce?.(key, repeated(job, [...values], (sizes = [])), () => {}, context);
     },
   });
+  settleHeap();
   const { error } = subject.run({ splits: [records], reduces: 1, adapt, timeoutMs: TIMEOUT_MS });
   const [before = 0, after] = sizes;
   if (after === undefined && error !== null)
@@ -80,6 +83,20 @@ function* repeated(
   sizes.push(liveHeapBytes());
   // Stop `reduce` here, since its remaining work on a copy of the values may take quadratic time.
   throw new RangeError('The group has been measured');
+}
+
+/**
+ * Collects garbage until the heap stops shrinking. V8 frees some of the garbage of earlier work
+ * only in a second or third collection. If that happened between the two measurements, it would
+ * hide the growth.
+ */
+function settleHeap(): void {
+  let previous = Infinity;
+  let current = liveHeapBytes();
+  while (previous - current >= SETTLED_BYTES) {
+    previous = current;
+    current = liveHeapBytes();
+  }
 }
 
 function liveHeapBytes(): number {
