@@ -10,7 +10,7 @@ interface Timing {
   readonly seconds: Spread;
   /**
    * The time as a multiple of Lisping's, or NaN if Lisping has no time. `median` is the ratio of
-   * the two medians, and the range is that of the ratios within each round.
+   * the two medians. For the range, each round gives one ratio.
    */
   readonly ratio: Spread;
 }
@@ -147,7 +147,8 @@ function formatSummary(report: Report): string {
 const LEGEND = `\
 The tools run in turns, with their default settings, and a round has one run of each. A cell such as
 "3.0 s, 0.50× (0.40–0.60)" gives the median wall time, and that time as a multiple of Lisping's.
-The range has the lowest and the highest multiple within one round. A cell is bold where Lisping loses.
+Each round gives one such multiple, and the range goes from the lowest to the highest. In the table of a
+suite, a cell is bold if Lisping's median is the slower one.
 
 The range of a geometric mean goes from the mean of each program's lowest figure to the mean of each
 program's highest. If the range of a ratio includes 1, the first table calls the two tools level.

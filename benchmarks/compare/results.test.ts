@@ -38,18 +38,18 @@ function threeRounds(...workloads: Record<'Lisping' | 'DuckDB', number[]>[]): Me
   return { ...newEvents, rounds: 3, comparisons };
 }
 
-test('a ratio compares the medians, and its range the runs of each round', () => {
+test('a ratio divides the medians, and its range spans the ratios of the rounds', () => {
   const table = formatTable([threeRounds({ Lisping: [1, 2, 4], DuckDB: [3, 10, 8] })]);
   expect(table).toContain('| work, 1 MB | 2.0 s (1.0–4.0) | 8.0 s, 4.00× (2.00–5.00) |');
   expect(table).toContain('| Events (1) | 2.0 s | 4.00× (2.00–5.00) |');
 });
 
-test("the summary calls a suite level if the mean of its programs' ranges includes 1", () => {
+test('the summary averages the ends of the ranges, and calls a suite level if its range includes 1', () => {
   const table = formatTable([
     threeRounds(
       { Lisping: [2, 2, 2], DuckDB: [1, 4, 8] },
-      { Lisping: [2, 2, 2], DuckDB: [8, 4, 1] },
+      { Lisping: [2, 2, 2], DuckDB: [32, 16, 2] },
     ),
   ]);
-  expect(table).toContain('| Events (2) | 2.0 s | level: 2.00× (0.50–4.00) |');
+  expect(table).toContain('| Events (2) | 2.0 s | level: 4.00× (0.71–8.00) |');
 });
