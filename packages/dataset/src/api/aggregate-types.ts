@@ -69,8 +69,10 @@ type QuantileRemedy =
  *
  * @typeParam Empty - `null` if there may be no rows.
  * @example
- * sales.groupBy('shop').aggregate((a) => ({ total: a.sum('amount'), best: a.first(3,
- * desc('amount')) }));
+ * sales.groupBy('shop').aggregate((a) => ({
+ *   total: a.sum('amount'),
+ *   best: a.first(3, desc('amount')),
+ * }));
  */
 export interface Aggregators<T, Empty> {
   /**
@@ -104,8 +106,8 @@ export interface Aggregators<T, Empty> {
     zero?: Zero,
   ): Aggregator<SumOf<TypeOf<T, V> | Empty, Zero>>;
   /**
-   * With `places`, it is the exact sum of Decimals, bigints or safe integers, divided by their
-   * count and rounded to `places` digits as by `dividedBy`. It is null if there are none.
+   * The mean of Decimals, bigints or safe integers: their exact sum, divided by their count and
+   * rounded to `places` digits as by `dividedBy`. It is null if there are no values.
    *
    * @example
    * fromRows([{ x: 1 }, { x: 2 }, { x: 2 }]).aggregate((a) => ({
@@ -158,7 +160,8 @@ export interface Aggregators<T, Empty> {
    */
   collect<V extends Value<T, OrderedKey>>(value: V): Aggregator<NonNullable<TypeOf<T, V>>[]>;
   /**
-   * The smallest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1.
+   * The smallest value in the order of keys, or null if there are none. If a number and a bigint
+   * tie, as 1 and 1n do, the result is the number.
    *
    * @example
    * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({
@@ -168,7 +171,8 @@ export interface Aggregators<T, Empty> {
    */
   min<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /**
-   * The largest value in the order of keys, or null if there are none. Of 1 and 1n, it gives 1.
+   * The largest value in the order of keys, or null if there are none. If a number and a bigint
+   * tie, as 1 and 1n do, the result is the number.
    *
    * @example
    * fromRows([{ x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({
@@ -182,8 +186,10 @@ export interface Aggregators<T, Empty> {
    * memory, or the run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
-   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({ n:
-   * a.countDistinct('x') })); // => { n: 2 }
+   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({
+   *   n: a.countDistinct('x'),
+   * }));
+   * // => { n: 2 }
    */
   countDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
   /**
