@@ -55,8 +55,8 @@ function contendersIn(rows: readonly Row[]): string[] {
 
 /**
  * Returns the geometric mean of several figures. Its range goes from the mean of their lowest
- * values to the mean of their highest. That is the widest range that the runs allow, because a
- * machine that is slow for an hour moves all figures in the same direction.
+ * values to the mean of their highest. A narrower range would assume that the errors of the figures
+ * cancel out. They may not, since a machine that is slow for an hour affects all of them alike.
  */
 function geometricMean(spreads: readonly Spread[]): Spread {
   const meanOf = (field: keyof Spread): number =>

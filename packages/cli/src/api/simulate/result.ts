@@ -39,7 +39,7 @@ export function exitCode({ verdict, error }: SimReply): number {
     case 'passed':
       return 0;
     case 'failed':
-      // The exit code 4 of a disk or network error is meant for real hardware.
+      // Exit code 4 means that a real disk or network has failed, so a simulated one gives 1.
       return error === null || isInfrastructureError(error.code) ? 1 : ERRORS[error.code].exit;
     case 'inconclusive':
       return 1;
