@@ -75,8 +75,8 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
     compared,
   };
   return {
-    projectionOf(f, result) {
-      const answer = analyzer.projectionOf(f, result);
+    projectionOf(f, result, rowAt) {
+      const answer = analyzer.projectionOf(f, result, rowAt);
       answers.push(toEntries(answer));
       return answer;
     },

@@ -336,6 +336,43 @@ describe('pruning', () => {
     expect(columnsOf(program)).toBe(expected);
   });
 
+  const folded = (add: (total: never, row: Row) => unknown) =>
+    t.aggregate((a) => ({ total: a.fold({ start: () => 0, add, merge: add } as never) }));
+  const larger = (a: { x: number }, b: { x: number }) => (b.x > a.x ? b : a);
+  const weightOf = (row: Row) => row.x * row.y;
+  const weights = {
+    add(total: number, row: Row) {
+      return total + this.of(row);
+    },
+    of: weightOf,
+  };
+
+  // prettier-ignore
+  test.each<[string, (total: never, row: Row) => unknown, string]>([
+    ['reads a column', (total: number, row) => total + row.x, 'x'],
+    ['destructures its row', (total: number, { n, y }) => total + n * y, 'n y'],
+    ['ignores its row', (total: number) => total + 1, 'k'],
+    ['reads its accumulator by the names of columns', (total: Row, row) => ({ x: total.x + row.y }), 'y'],
+    ['collects a column', (list: number[], row) => (list.push(row.n), list), 'n'],
+    ['keeps a new object', (best: Row, row) => larger(best, { x: row.x }), 'x'],
+    ['calls a helper that reads columns', (total: number, row) => total + weightOf(row), 'x y'],
+    ['returns its row', (best: Row, row) => (row.x > best.x ? row : best), 'all'],
+    ['has a helper that returns the row', (best: Row, row) => larger(best, row), 'all'],
+    ['collects its row', (list: Row[], row) => (list.push(row), list), 'all'],
+    ['returns its row in a list', (list: Row[], row) => [...list, row], 'all'],
+    ['stores its row in the accumulator', (total: { last: Row }, row) => ((total.last = row), total), 'all'],
+    ['copies its row', (total: Row, row) => ({ ...row, x: total.x + row.x }), 'all'],
+    ['takes the rest of its row', (_: Row, { x: __, ...rest }) => rest, 'all'],
+    ['computes the name of a column', (total: number, row) => total + row[total > 0 ? 'x' : 'y'], 'all'],
+    ['hands its row to a built-in function', (text: string, row) => text + JSON.stringify(row), 'all'],
+    // oxlint-disable-next-line typescript/unbound-method -- the plan only reads its source
+    ['hands its row to a method', weights.add, 'all'],
+    ['is a bound function', weights.add.bind(weights), 'all'],
+    ['has a rest parameter', (...both: [number, Row]) => both[0] + both[1].x, 'all'],
+  ])('reads what is needed for a fold whose add() %s', (_, add, expected) => {
+    expect(columnsOf(folded(add))).toBe(`t: ${expected}`);
+  });
+
   test('narrows a struct only in a columnar format, and only if a field is unused', () => {
     const nested = { user: { id: 'int', age: 'int' } } as const;
     const isNarrowed = (program: Program): boolean =>

@@ -32,17 +32,18 @@ export type CalleeResolver = (name: Identifier, script: Script) => SourceFunctio
 const STEPS_MAX = 50_000;
 
 /**
- * Returns what `f` can observe of its first argument, if the caller observes the parts `result` of
- * what `f` returns.
+ * Returns what `f` can observe of its argument at the index `at`, if the caller observes the parts
+ * `result` of what `f` returns.
  */
 export function projectionOfArgument(
   f: SourceFunction,
+  at: number,
   result: Projection,
   resolveCallee: CalleeResolver,
 ): Projection {
   const solver = new Solver(resolveCallee);
   if (!solver.call(f, result) || !solver.solve()) return WHOLE;
-  return tested(solver.demandOnArgument(f.node, 0));
+  return tested(solver.demandOnArgument(f.node, at));
 }
 
 /**

@@ -19,7 +19,7 @@ const COLUMNAR_FORMATS = ['parquet', 'orc', 'hive'];
 
 export function pruneColumns(plan: Plan, { analysis }: RuleContext): Plan {
   if (analysis === undefined) return plan;
-  const observed = new Projections(plan, (f, result) => analysis.projectionOf(f, result));
+  const observed = new Projections(plan, (...question) => analysis.projectionOf(...question));
   return transformUp(plan, (node, original): Node => {
     // A loop refers to its variable, which must stay the same object.
     if (node.kind === 'variable') return node;

@@ -56,10 +56,11 @@ function cloneArray(array: readonly unknown[], depth: number): unknown[] {
 
 function cloneObject(value: object, depth: number): object {
   const isBare = Object.getPrototypeOf(value) === null;
-  const copy: object = isBare ? { __proto__: null, ...value } : { ...value };
-  for (const [name, element] of Object.entries(copy)) {
-    if (typeof element === 'number') continue;
-    Object.defineProperty(copy, name, { value: cloneValue(element, depth + 1) });
+  const copy: Record<string, unknown> = isBare ? { __proto__: null, ...value } : { ...value };
+  // Each name is already an own property of the copy, so assigning is safe even for `__proto__`.
+  for (const name of Object.keys(copy)) {
+    const element = copy[name];
+    if (typeof element !== 'number') copy[name] = cloneValue(element, depth + 1);
   }
   return copy;
 }
@@ -79,7 +80,8 @@ export function estimateBytes(value: unknown, depth = 0): number {
     for (const element of value)
       bytes += typeof element === 'number' ? NUMBER_BYTES : estimateBytes(element, depth + 1);
   } else {
-    for (const element of Object.values(value)) bytes += estimateBytes(element, depth + 1);
+    // `Object.values` would allocate an array for each row of a fold.
+    for (const name in value) bytes += estimateBytes(value[name as never], depth + 1);
   }
   return bytes;
 }
