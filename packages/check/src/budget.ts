@@ -4,14 +4,20 @@
 //
 // For example, with 30 s left, `budget.part(1 / 3)` ends in 10 s. If that step takes only 4 s, 26 s
 // remain.
-import { errorCode, LispingError } from '@lisping/core';
+import { errorCode, LispingError, type ProgramKind } from '@lisping/core';
 import { realNow } from './instrument/timers.ts';
 
 /** `rows` counts a row once for each task and each function that takes it. */
 export type Limit = { readonly seconds: number } | { readonly rows: number };
 
-/** The limit of the check that `lisping sim` runs. */
-export const SIM_ROW_LIMIT = 1_000_000;
+/**
+ * The limit of the check that `lisping sim` runs. A dataset spends half of its limit on comparing
+ * two whole runs.
+ */
+export const SIM_ROW_LIMITS: Readonly<Record<ProgramKind, number>> = {
+  job: 1_000_000,
+  dataset: 1_800_000,
+};
 
 /**
  * Reading the clock is costly, so `tick` skips this many readings after two that were less than 1

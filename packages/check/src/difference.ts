@@ -13,7 +13,7 @@ import type { Counterexample } from './result.ts';
 import { shrink, type Shrinkable } from './shrink.ts';
 
 /** The most lines that a counterexample shows of one output. */
-const LINES_MAX = 8;
+export const LINES_MAX = 8;
 /** A difference that needs more records than this is shown by one of its keys. */
 const RECORDS_MAX = 20;
 const VALUES_MAX = 10;
@@ -214,7 +214,8 @@ function without(lines: readonly string[], others: readonly string[]): string[] 
   });
 }
 
-function differByRounding(left: string, right: string): boolean {
+/** Returns true if two lines differ only in the last digits of long fractions. */
+export function differByRounding(left: string, right: string): boolean {
   // Different lines can look the same, as two long byte arrays with the same start do.
   if (left === right) return false;
   if (left.replace(NUMBER, '0') !== right.replace(NUMBER, '0')) return false;

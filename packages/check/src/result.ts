@@ -143,6 +143,21 @@ export interface CheckedFunction {
   readonly unit: 'row' | 'group';
 }
 
+/**
+ * The rows on which two runs of a dataset program have given the same output, although the second
+ * had them in reverse order and in other tasks.
+ */
+export interface ComparedRows {
+  /** The rows of all inputs together. Unless `isWhole`, they are the first rows of each input. */
+  readonly records: number;
+  /** True if those were all the rows, and every loop ran to its end. */
+  readonly isWhole: boolean;
+  /** Present if a loop was ended early: the number of its rounds that ran. */
+  readonly rounds?: number;
+  /** Present if an error, and not the time limit, has prevented a comparison of all rows. */
+  readonly obstacle?: string;
+}
+
 /** The outcome of `lisping check`. */
 export interface CheckResult {
   /**
@@ -178,6 +193,11 @@ export interface CheckResult {
     readonly isWhole: boolean;
     /** Present if a loop was ended early: the number of its rounds that ran. */
     readonly rounds?: number;
+    /**
+     * Present for a dataset program that has functions, unless the check has failed or stopped at
+     * an error.
+     */
+    readonly compared?: ComparedRows;
   };
   /** The passes that have run. */
   readonly passes: readonly CheckedPass[];
@@ -202,6 +222,8 @@ export type CheckProgress =
   | { readonly kind: 'sampling'; readonly share: number }
   | { readonly kind: 'auditing'; readonly pass: PassRef | undefined; readonly share: number }
   | { readonly kind: 'testing'; readonly pass: number; readonly name: PropertyName }
+  /** Two whole runs are compared. `share` is that of the time limit. */
+  | { readonly kind: 'comparing'; readonly share: number }
   /** `records` is the size of the smallest counterexample so far. */
   | { readonly kind: 'shrinking'; readonly records: number }
   | { readonly kind: 'tested'; readonly result: PropertyResult };

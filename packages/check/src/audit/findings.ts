@@ -1,12 +1,13 @@
 // Collects the results of `lisping check` for a dataset program. A property is a claim under test,
 // such as `purity`, and a finding is the outcome of one test of it. Each property is reported once,
 // however often it was tested.
-import { type LispingError, type PassRef } from '@lisping/core';
+import { plural, type LispingError, type PassRef } from '@lisping/core';
 import { withPlace } from '../error-origin.ts';
 import { passed, skipped, type Finding } from '../properties/invariance.ts';
 import { isWanted, type Check } from '../request.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
 import { inconclusiveError, propertyError } from '../verdict.ts';
+import { REPEATED_ROWS } from './rules.ts';
 
 /** The result of each property if nothing is reported for it. */
 const DEFAULTS: readonly (readonly [PropertyName, Finding])[] = [
@@ -23,6 +24,14 @@ const DEFAULTS: readonly (readonly [PropertyName, Finding])[] = [
 
 const SEVERITY: readonly Finding['status'][] = ['skipped', 'passed', 'warning', 'failed'];
 
+/** A finding that may hold only for a part of the rows or keys, as its message then says. */
+export type ScopedFinding = Finding & { readonly isPartial?: true };
+
+/** Returns a passed finding. `scope` says what was tested, and is null if that was everything. */
+export function passedOn(message: string, scope: string | null): ScopedFinding {
+  return scope === null ? passed(message) : { ...passed(`${message}, ${scope}`), isPartial: true };
+}
+
 export class Findings {
   /**
    * The pending finding for an `a.fold()` that collects rows in a list, such as `[a, b]` or
@@ -30,8 +39,12 @@ export class Findings {
    * failure only if reversing the rows changes an output.
    */
   unorderedFold: Finding | undefined;
+  /** True if a function has got more than `REPEATED_ROWS` rows in a pass. */
+  hasUnrepeatedRows = false;
   readonly #check: Check;
   readonly #results = new Map<PropertyName, PropertyResult>();
+  /** The properties that have passed on only a part of the rows or keys. */
+  readonly #partial = new Set<PropertyName>();
   #error: LispingError | undefined;
   #hasFailed = false;
 
@@ -53,16 +66,28 @@ export class Findings {
 
   /**
    * Records a finding. For each property, the most severe finding is kept. Among equally severe
-   * findings the first is kept, except that a later `passed` replaces an earlier one.
+   * findings the first is kept, except that a later `passed` replaces an earlier one. But it does not
+   * replace one that `isPartial`, since it would claim more than was tested.
    */
-  add(name: PropertyName, finding: Finding, pass?: PassRef): void {
+  add(name: PropertyName, { isPartial, ...finding }: ScopedFinding, pass?: PassRef): void {
+    if (finding.status === 'passed' && this.#partial.has(name)) return;
+    if (isPartial) this.#partial.add(name);
+    this.#record(withPlace({ ...finding, name, pass: pass?.index ?? 0 }, this.#check), pass);
+  }
+
+  /** Like `add`, but a finding without a place does not get that of a pass, which would mislead. */
+  addUnplaced(name: PropertyName, finding: Finding): void {
+    this.#record({ ...finding, name, pass: 0 }, undefined);
+  }
+
+  #record(result: PropertyResult, pass: PassRef | undefined): void {
+    const { name, status } = result;
     const known = this.#results.get(name);
-    const rise = SEVERITY.indexOf(finding.status) - SEVERITY.indexOf(known?.status ?? 'skipped');
-    if (known !== undefined && (rise < 0 || (rise === 0 && finding.status !== 'passed'))) return;
-    const result = withPlace({ ...finding, name, pass: pass?.index ?? 0 }, this.#check);
+    const rise = SEVERITY.indexOf(status) - SEVERITY.indexOf(known?.status ?? 'skipped');
+    if (known !== undefined && (rise < 0 || (rise === 0 && status !== 'passed'))) return;
     this.#results.set(name, result);
     if (this.#hasFailed) return;
-    this.#hasFailed = finding.status === 'failed';
+    this.#hasFailed = status === 'failed';
     // The property `runs` claims that no task throws, and gets a finding only if one did. If that
     // finding is merely a warning, the error may come from reading only a part of the input, which
     // makes the check inconclusive.
@@ -77,9 +102,14 @@ export class Findings {
     );
     return wanted.map(([name, usual]) => {
       const isVacuous = !hasCalls && usual.status === 'passed' && name !== 'runs';
-      const finding = isVacuous ? skipped('No function was called') : usual;
+      const finding = isVacuous ? skipped('No function was called') : this.#withScope(name, usual);
       return this.#results.get(name) ?? { ...finding, name, pass: 0 };
     });
+  }
+
+  #withScope(name: PropertyName, finding: Finding): Finding {
+    if (name !== 'purity' || !this.hasUnrepeatedRows) return finding;
+    return passed(`${finding.message}, on the first ${plural(REPEATED_ROWS, 'row')} of each`);
   }
 
   /**

@@ -21,15 +21,12 @@ const SLOW_ROW_MS = 0.02;
 export type Pace =
   | { readonly kind: 'first-attempt' }
   /** `total` is the number of the task's rows, or null if they could not be counted in time. */
-  | { readonly kind: 'second-attempt'; readonly first: Pacer; readonly total: number | null }
-  /** Takes all rows from the number `start` up to `end`, which it excludes. */
-  | { readonly kind: 'piece'; readonly start: number; readonly end: number };
+  | { readonly kind: 'second-attempt'; readonly first: Pacer; readonly total: number | null };
 
 /**
- * Why an attempt has stopped: it is too `slow` and needs a second attempt, its budget is `spent`,
- * or a `piece` has taken `enough` rows.
+ * Why an attempt has stopped: it is too `slow` and needs a second attempt, or its budget is `spent`.
  */
-type Stop = 'slow' | 'spent' | 'enough';
+type Stop = 'slow' | 'spent';
 
 export class Pacer {
   /** The rows that this attempt has processed. */
@@ -64,7 +61,7 @@ export class Pacer {
     this.#budget = budget;
     this.#pace = pace;
     this.#first = pace.kind === 'second-attempt' ? pace.first : undefined;
-    this.#start = pace.kind === 'piece' ? pace.start : (this.#first?.taken ?? 0);
+    this.#start = this.#first?.taken ?? 0;
   }
 
   /** The rows that the task has processed, in both attempts. */
@@ -99,7 +96,6 @@ export class Pacer {
 
   #decide(): 'take' | 'skip' | Stop {
     const pace = this.#pace;
-    if (pace.kind === 'piece' && this.#seen >= pace.end) return 'enough';
     if (this.taken === 0) {
       this.#budget.meter.read();
       this.#spentOnStart = this.#budget.spent;
@@ -107,7 +103,6 @@ export class Pacer {
     }
     const { spent, left } = this.#budget;
     if (left === 0) return 'spent';
-    if (pace.kind === 'piece') return 'take';
     this.#spentOnRows = spent - this.#spentOnStart;
     if (pace.kind === 'first-attempt') return this.#needsSecondAttempt() ? 'slow' : 'take';
     if (pace.total === null) return 'take';

@@ -56,7 +56,8 @@ export function planMapStages(plan: PassPlan, check: Check, head: Head | undefin
   return plan.inputs.flatMap(({ origin }, input) => {
     const isProgramInput = origin?.input !== undefined;
     const own = splits.filter(([{ file }]) => file.input === input);
-    const tasks = createTasks(own, isProgramInput);
+    // The rows of `fromRows()` have no origin, and count as an input.
+    const tasks = createTasks(own, isProgramInput || origin === null);
     const readsOnlyInput = isProgramInput && !hasBroadcasts;
     return tasks.length === 0 ? [] : [{ input, tasks, readsOnlyInput }];
   });

@@ -5,6 +5,9 @@
 // A `Pacer` decides which rows an attempt processes. For example, if a task turns out to be too
 // slow after 1,000 rows, that attempt stops, the task's rows are counted, and a second attempt
 // processes a sample of the rest. Unlike after a retry, the output of both attempts is kept.
+//
+// A run whose output is compared with another's must not skip rows, so its tasks have no pacer.
+// They throw once the budget is spent.
 import { join } from 'node:path';
 import {
   counterOf,
@@ -13,9 +16,11 @@ import {
   withInput,
   type AnyJob,
   type Counters,
+  type MapFile,
   type RecordRef,
   type TaskSlices,
 } from '@lisping/core';
+import { createRowCodec } from '@lisping/formats';
 import { createFileWriter, localFile, type FileRef, type FileWriter } from '@lisping/io';
 import {
   runMapAttempt,
@@ -24,20 +29,21 @@ import {
   type TaskResult,
   type TaskSettings,
 } from '@lisping/runtime';
-import { isOutOfBudget, type Budget } from '../budget.ts';
+import { isOutOfBudget, outOfBudgetError, type Budget, type Meter } from '../budget.ts';
 import type { Tracker } from '../guard.ts';
 import type { Check } from '../request.ts';
 import type { Change, Monitor } from './monitor.ts';
 import { Pacer, type Pace } from './pacer.ts';
+import { Spool } from './spool.ts';
 
 export type Task = MapTask | ReduceTask;
 
-interface MapTask {
+export interface MapTask {
   readonly kind: 'map';
   readonly slices: TaskSlices<FileRef>;
   readonly bytes: number;
-  /** For `runInPieces`: the number of rows after which each piece ends. */
-  readonly cuts: readonly number[];
+  /** In a compared run, the task reads only its first rows, up to this many. */
+  readonly rowsMax: number;
 }
 
 interface ReduceTask {
@@ -46,9 +52,9 @@ interface ReduceTask {
   readonly bytes: number;
 }
 
-export function mapTask(slices: TaskSlices<FileRef>, cuts: readonly number[] = [Infinity]): Task {
+export function mapTask(slices: TaskSlices<FileRef>, rowsMax: number = Infinity): MapTask {
   const bytes = slices.reduce((sum, { range }) => sum + range.length, 0);
-  return { kind: 'map', slices, bytes, cuts };
+  return { kind: 'map', slices, bytes, rowsMax };
 }
 
 /** How much of its input a task has processed. */
@@ -59,6 +65,21 @@ export interface Coverage {
    */
   readonly share: number;
   readonly isWhole: boolean;
+}
+
+/** The rows that a task of a compared run has read. */
+export interface RowsRead {
+  rows: number;
+  /** False if the task has stopped at its `rowsMax`, before the end of its input. */
+  isWhole: boolean;
+}
+
+/** Where an attempt gets its records and puts its output. */
+interface AttemptIo {
+  /** [default: the slices of the task] */
+  readonly files?: MapFile[] | undefined;
+  /** [default: the output goes to the segment store] */
+  readonly openPart: (() => FileWriter) | undefined;
 }
 
 export interface TaskOptions extends Pick<Check, 'fileSystems' | 'onLate'> {
@@ -83,6 +104,7 @@ const GRACE_SHARE = 0.05;
 const COUNTING_SHARE = 1 / 4;
 
 const DISCARD: FileWriter = { write() {}, finish() {}, close() {} };
+const NO_OUTPUT: AttemptIo = { openPart: () => DISCARD };
 
 export class TaskRunner {
   /** The size of the map output for each reduce task. */
@@ -122,20 +144,77 @@ export class TaskRunner {
   }
 
   /**
-   * Divides a map task at its `cuts`, and runs each piece as a task of its own, without sampling.
-   * For example, the cuts `[3, 21]` give one task for the first 3 rows, and one for the next 18.
-   * `prepare` is called between two pieces.
+   * Runs a task of a compared run, without sampling. With `files`, a map task reads those instead
+   * of its slices.
+   *
+   * @throws An error that `isOutOfBudget`, once the budget is spent.
    */
-  async runInPieces(task: Task, budget: Budget, prepare: () => Promise<void>): Promise<Coverage> {
-    let rows = 0;
-    for (const end of task.kind === 'map' ? task.cuts : [Infinity]) {
-      if (rows > 0) await prepare();
-      const { taken, stop } = this.#attempt(task, budget, { kind: 'piece', start: rows, end });
-      rows += taken;
-      if (stop === 'spent') return { rows, share: 0, isWhole: false };
-      if (stop === null) break;
+  runUnsampled(task: Task, budget: Budget, files?: MapFile[]): RowsRead {
+    const { settings } = this.#options;
+    const { openPart, path } = this.#nextOutput(task);
+    const { result, read } = this.#within(budget, task, (job, tracker) => {
+      const limited = withRowLimit(job, task, budget);
+      const io = { files, openPart };
+      return { ...limited, result: this.#execute(task, limited.job, settings, io, tracker) };
+    });
+    this.#keep(task, result, read.rows, path);
+    return read;
+  }
+
+  /**
+   * Parses the records of a map task into a spool, without giving them to the program.
+   *
+   * @throws An error that `isOutOfBudget`, once the budget is spent.
+   */
+  spool(task: MapTask, budget: Budget): { spool: Spool; read: RowsRead } {
+    const { settings } = this.#options;
+    return this.#within(budget, task, (job, tracker) => {
+      const spool = new Spool(settings.directory, createRowCodec(job.rowColumns));
+      const map: AnyJob['map'] = (record, _emit, context) => {
+        const { file, offset } = context.input;
+        spool.add(record, offset, { path: file, base: context.base?.() });
+      };
+      const limited = withRowLimit({ ...job, ...WITHOUT_HOOKS, map, reduce: null }, task, budget);
+      this.#execute(task, limited.job, { ...settings, reduces: 0 }, NO_OUTPUT, tracker);
+      spool.flush();
+      return { spool, read: limited.read };
+    });
+  }
+
+  /**
+   * Calls `work` with a new job for the task, under the monitor.
+   *
+   * @throws An error that `isOutOfBudget`, once the budget is spent.
+   */
+  #within<T>(budget: Budget, task: Task, work: (job: AnyJob, tracker: Tracker) => T): T {
+    const { monitor, change } = this.#options;
+    const { meter } = budget;
+    try {
+      const result = monitor.runTask(budget, change, (tracker) => {
+        meter.stopAt = Infinity;
+        const job = this.#createJob(task);
+        meter.stopAt = budget.end;
+        return work(job, tracker);
+      });
+      // A user's function may have caught the meter's error, and so have lost rows.
+      if (meter.spent > budget.end) throw outOfBudgetError();
+      return result;
+    } finally {
+      meter.stopAt = Infinity;
     }
-    return { rows, share: 1, isWhole: true };
+  }
+
+  #createJob(task: Task): AnyJob {
+    const input = task.kind === 'map' ? task.slices[0].file.input : 0;
+    return withInput(this.#options.createJob(), input);
+  }
+
+  /** Returns the path of the next attempt's part, and how to open it if the attempt writes one. */
+  #nextOutput(task: Task): Pick<AttemptIo, 'openPart'> & { readonly path: string } {
+    const { keepsParts, settings } = this.#options;
+    const path = join(settings.directory, `part-${this.#files++}`);
+    if (task.kind === 'map' && settings.reduces > 0) return { path, openPart: undefined };
+    return { path, openPart: () => (keepsParts ? createTemporaryFile(path) : DISCARD) };
   }
 
   /** Runs a task, on a sample of its rows if the budget does not cover them all. */
@@ -166,25 +245,22 @@ export class TaskRunner {
    * has stopped.
    */
   #attempt(task: Task, budget: Budget, pace: Pace): Pacer {
-    const { monitor, change, createJob, keepsParts, settings } = this.#options;
+    const { monitor, change, settings } = this.#options;
     const { meter } = budget;
-    const path = join(settings.directory, `part-${this.#files++}`);
-    const openPart = (): FileWriter => (keepsParts ? createTemporaryFile(path) : DISCARD);
-    const storesSegments = task.kind === 'map' && settings.reduces > 0;
+    const { path, openPart } = this.#nextOutput(task);
     const where = (): RecordRef | undefined => monitor.where();
     // The watchdog that detects hangs may restart a slow task, and each start needs a new pacer.
     let pacer = new Pacer(budget, pace, where);
     try {
       const result = monitor.runTask(budget, change, (tracker) => {
         meter.stopAt = Infinity;
-        const job = withInput(createJob(), task.kind === 'map' ? task.slices[0].file.input : 0);
+        const job = this.#createJob(task);
         this.#pacer = pacer = new Pacer(budget, pace, where);
         this.#bytesRead = 0;
         meter.stopAt = Math.max(budget.end, meter.read()) + GRACE_SHARE * meter.limit;
-        const output = storesSegments ? undefined : openPart;
-        return this.#execute(task, paced(job, pacer, budget), settings, output, tracker);
+        return this.#execute(task, paced(job, pacer, budget), settings, { openPart }, tracker);
       });
-      this.#keep(task, result, pacer, path);
+      this.#keep(task, result, pacer.taken, path);
     } catch (error) {
       if (!isOutOfBudget(error)) throw error;
       pacer.end('spent'); // the attempt's output is lost
@@ -193,7 +269,7 @@ export class TaskRunner {
     return pacer;
   }
 
-  #keep(task: Task, result: TaskResult, { taken }: Pacer, path: string): void {
+  #keep(task: Task, result: TaskResult, taken: number, path: string): void {
     const ofInput = task.kind === 'map' && { [counterOf('mapInputRecords')]: taken };
     this.#counters.push({ ...result.counters, ...ofInput });
     if (result.kind === 'mapped') {
@@ -208,37 +284,32 @@ export class TaskRunner {
 
   /** Returns the number of a task's rows or keys, or null if the budget does not suffice. */
   #count(task: Task, budget: Budget): number | null {
-    const { monitor, change, createJob, settings } = this.#options;
-    const { meter } = budget;
+    const { settings } = this.#options;
     const isMap = task.kind === 'map';
     try {
-      return monitor.runTask(budget, change, (tracker) => {
+      return this.#within(budget, task, (job, tracker) => {
         let count = 0;
         const add = (): void => {
           count++;
-          meter.tick(0);
+          budget.meter.tick(0);
         };
-        const job = withInput(createJob(), isMap ? task.slices[0].file.input : 0);
         const counting = { ...job, ...WITHOUT_HOOKS, map: add, reduce: isMap ? null : add };
         const unshuffled = isMap ? { ...settings, reduces: 0 } : settings;
-        meter.stopAt = budget.end;
-        this.#execute(task, counting, unshuffled, () => DISCARD, tracker);
+        this.#execute(task, counting, unshuffled, NO_OUTPUT, tracker);
         return count;
       });
     } catch (error) {
       if (isOutOfBudget(error)) return null;
       throw error;
-    } finally {
-      meter.stopAt = Infinity;
     }
   }
 
-  /** Runs one attempt of a task. Without `openPart`, the output goes to the segment store. */
+  /** Runs one attempt of a task. */
   #execute(
     task: Task,
     job: AnyJob,
     settings: TaskOptions['settings'],
-    openPart: (() => FileWriter) | undefined,
+    { files, openPart }: AttemptIo,
     tracker: Tracker,
   ): TaskResult {
     const { fileSystems, onLate = () => {} } = this.#options;
@@ -259,7 +330,7 @@ export class TaskRunner {
     if (task.kind === 'reduce')
       return runReduceAttempt(attempt, { kind: 'reduce', task: task.partition }, { trackPosition });
     const reading = { open: fileSystems.open, currentRecord: undefined, trackPosition };
-    return runMapAttempt(attempt, { slices: task.slices, ...reading });
+    return runMapAttempt(attempt, { slices: task.slices, files, ...reading });
   }
 }
 
@@ -292,6 +363,42 @@ function createTemporaryFile(path: string): FileWriter {
 }
 
 /**
+ * Returns a job that meters its rows and stops after the task's `rowsMax`, and the count of the rows
+ * that it has read.
+ */
+function withRowLimit(job: AnyJob, task: Task, { meter }: Budget): { job: AnyJob; read: RowsRead } {
+  const read: RowsRead = { rows: 0, isWhole: true };
+  const rowsMax = task.kind === 'map' ? task.rowsMax : Infinity;
+  const map: AnyJob['map'] = (row, emit, context) => {
+    if (read.rows >= rowsMax) {
+      read.isWhole = false;
+      context.skipRest?.();
+      return;
+    }
+    read.rows++;
+    meter.tick();
+    job.map(row, emit, context);
+  };
+  const reduce: AnyJob['reduce'] =
+    job.reduce &&
+    ((key, values, emit, context) => {
+      meter.tick();
+      job.reduce?.(key, values, metered(emit, meter), context);
+    });
+  return { job: { ...job, map, reduce }, read };
+}
+
+type Emit = Parameters<AnyJob['map']>[1];
+
+/** Checks the budget on each emitted row, since one key of a join can produce any number of rows. */
+function metered(emit: Emit, meter: Meter): Emit {
+  return (row, value) => {
+    meter.tick();
+    emit(row, value);
+  };
+}
+
+/**
  * Returns a job that processes only the rows and keys that the pacer selects. A call of `map` or
  * `reduce` that exceeds the budget is interrupted, and stops the pacer.
  */
@@ -314,14 +421,8 @@ function paced(job: AnyJob, pacer: Pacer, { meter }: Budget): AnyJob {
     reduce:
       reduce &&
       ((key, values, emit, context) => {
-        // Check the budget on each emitted row, since one key of a join can produce any number of
-        // rows.
-        const metered: typeof emit = (row, value) => {
-          meter.tick();
-          emit(row, value);
-        };
         try {
-          if (pacer.takesNext()) reduce(key, values, metered, context);
+          if (pacer.takesNext()) reduce(key, values, metered(emit, meter), context);
         } catch (error) {
           endIfOutOfBudget(error);
         }

@@ -20,6 +20,8 @@ export interface UserFunction {
   readonly site: string;
   readonly source: string;
   readonly unit: 'row' | 'group';
+  /** Set for the `add` of an `a.fold()`, which stands for all three of its functions. */
+  readonly isFold?: true;
   /**
    * Makes an extra call of the function, whose result the run does not use. `onResult` receives the
    * result, or each row that the function yields.

@@ -2,6 +2,7 @@
 // warning and failure with its counterexample.
 import type { CheckResult, PropertyResult } from '@lisping/check';
 import { describePass, formatCount, plural } from '@lisping/core';
+import stringWidth from 'string-width';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeLine } from '../terminal/escape.ts';
@@ -10,6 +11,9 @@ import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import { functionLines } from './functions.ts';
 import { skewLines } from './skew.ts';
+
+/** What `--sample all` costs for a hand-written job, each of whose properties takes several runs. */
+export const JOB_COST = 'about 8 minutes for a million records';
 
 type CheckedPass = CheckResult['passes'][number];
 
@@ -38,6 +42,7 @@ export function formatCheckSummary(
   const statuses = properties.map(({ status }) => status);
   const totals = [
     ...sampleRows(result, output),
+    ...comparedRows(result, output),
     row('Properties', statusCounts(statuses, output), output),
     row('Duration', formatDuration(wallMilliseconds), output),
   ];
@@ -128,11 +133,24 @@ function sampleRows(
   if (passes.length === 0 || (kind === 'dataset' && verdict === 'failed' && !sample.isWhole))
     return [];
   const { records, isWhole, rounds } = sample;
-  const ofLoop = rounds === undefined ? [] : [`the first ${plural(rounds, 'round')} of a loop`];
   const size = isWhole
     ? ['the whole input']
     : [...describeInput(sample), ...describeLeastCovered(sample, functions)];
-  return [row('Sample', [plural(records, 'record'), ...size, ...ofLoop], output)];
+  return [row('Sample', [plural(records, 'record'), ...size, ...describeLoop(rounds)], output)];
+}
+
+/** Says on how many rows two whole runs of a dataset program have agreed. */
+function comparedRows({ sample: { compared } }: CheckResult, output: Output): string[] {
+  if (compared === undefined) return [];
+  const { records, isWhole, rounds } = compared;
+  if (records === 0) return [row('Compared', 'no records', output)];
+  const amount = `two runs on ${plural(records, 'record')}`;
+  const part = isWhole ? 'the whole input' : 'from the start of the input';
+  return [row('Compared', [amount, part, ...describeLoop(rounds)], output)];
+}
+
+function describeLoop(rounds: number | undefined): string[] {
+  return rounds === undefined ? [] : [`the first ${plural(rounds, 'round')} of a loop`];
 }
 
 function describeInput({ bytes, inputBytes, inputs = {} }: CheckResult['sample']): string[] {
@@ -210,16 +228,31 @@ function untestedLines(result: CheckResult, output: Output): string[] {
 }
 
 function verdictRows(
-  { verdict, warnings, sample, kind }: CheckResult,
+  result: CheckResult,
   rerunCommand: string,
   output: Output,
 ): string[] {
+  const { verdict, warnings } = result;
   const rerun = unwrappedRow('Rerun', rerunCommand, output);
   if (verdict !== 'passed') return [rerun];
   const badge = successBadge('PASSED', warnings, output);
-  if (sample.isWhole) return [`${badge} Rerun with: ${rerunCommand}`];
-  const remedy = kind === 'dataset' ? 'raise --time-limit' : 'add --sample all';
-  return [`${badge} On a sample only. To test every record, ${remedy}.`, rerun];
+  const caveat = caveatOf(result);
+  if (caveat === null) return [`${badge} Rerun with: ${rerunCommand}`];
+  return [`${badge} ${wrap(caveat, stringWidth(badge) + 1, output.width)}`, rerun];
+}
+
+/** Says what a check that has passed has left out, and how to test that too. */
+function caveatOf({ sample, kind }: CheckResult): string | null {
+  if (!sample.isWhole) {
+    const cost = kind === 'job' ? `, which takes ${JOB_COST}` : '';
+    return `On a sample only. To test every record, add --sample all${cost}.`;
+  }
+  const { compared } = sample;
+  if (compared === undefined || compared.isWhole) return null;
+  const partial = 'Two runs were not compared on the whole input';
+  return compared.obstacle === undefined
+    ? `${partial}. For that, raise --time-limit or add --sample all.`
+    : `${partial}, for the reason given under "state".`;
 }
 
 function testRows(

@@ -1,6 +1,7 @@
 // The notes in the summary of `lisping sim`. They point out what the verdict alone would hide.
 import { formatCount, plural } from '@lisping/core';
 import type { SimReply } from '@lisping/sim-engine';
+import { JOB_COST } from '../check/summary.ts';
 import { escapeLine } from '../terminal/escape.ts';
 
 export function simNotes(reply: SimReply, isReplay: boolean): string[] {
@@ -30,12 +31,21 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
   return isReplay ? notes : [...notes, ...propertyNotes(reply), ...weakFaultNotes(reply)];
 }
 
-function propertyNotes({ checked }: SimReply): string[] {
+function propertyNotes({ checked, title }: SimReply): string[] {
   if (checked === undefined) return [];
   const notes: string[] = [];
   if (!checked.isWhole) {
     const part = checked.share < 1 ? `${percent(checked.share)} of the input` : 'a sample';
-    notes.push(`The properties were tested on ${part}. To test every record, add --sample all.`);
+    const cost = title.kind === 'job' ? `, which takes ${JOB_COST}` : '';
+    notes.push(
+      `The properties were tested on ${part}. To test every record, add --sample all${cost}.`,
+    );
+  } else if (checked.compared?.isWhole === false) {
+    const { records, obstacle } = checked.compared;
+    const advice = obstacle ?? 'To compare all, add --sample all';
+    notes.push(
+      `The run in reverse order was compared on only ${plural(records, 'record')}. ${escapeLine(advice)}.`,
+    );
   }
   if (checked.sampleError !== undefined) {
     const error = escapeLine(checked.sampleError);

@@ -1,0 +1,152 @@
+// Explains why the two runs of `whole-runs.ts` have given different outputs. The second run differs
+// from the first in three ways at once, so further runs change only one of them:
+//
+// 1. If the program has read a source, such as the clock, the first run is repeated with the other
+//    sources. If its output changes, they are the cause.
+// 2. Otherwise the rows go to the tasks of the second run, but in their usual order. If the output
+//    changes, the division into tasks is the cause.
+// 3. Otherwise the cause is the order of the rows.
+//
+// No single call was seen to go wrong, so the function at fault is known only if no other can be.
+import { errorAt, type UserFunction } from '@lisping/core';
+import type { Source } from '../instrument/conditions.ts';
+import type { Finding } from '../properties/invariance.ts';
+import type { PropertyName } from '../result.ts';
+import { FOLD_HINT, withSortedLists } from './groups.ts';
+import { STATE_HINT } from './rules.ts';
+import { CAUSES, RETRY_HINT } from './shadow-instances.ts';
+import { otherSources, type Context, type Variant } from './variants.ts';
+
+/** The lines that only the first run has written, and those that only the other one has. */
+export type Difference = readonly [readonly string[], readonly string[]];
+
+/** Runs a variant on the same rows, and compares its output with that of the first run. */
+export type CompareWithFirst = (variant: Variant) => Promise<Difference | 'same' | 'unknown'>;
+
+/** The cause is `unknown` if a further run could not finish. */
+type Cause = 'sources' | 'division' | 'order' | 'unknown';
+
+/** A failure, and the property that it violates. */
+export interface Violation {
+  readonly name: PropertyName;
+  readonly finding: Finding;
+}
+
+const LABELS: Readonly<Record<Cause, readonly [string, string]>> = {
+  sources: ['first attempt', 'retry'],
+  division: ['in one task', 'in several tasks'],
+  order: ['rows in order', 'rows in reverse order'],
+  unknown: ['in order, in one task', 'reversed, in several tasks'],
+};
+
+const SMALL_FILE_HINT =
+  'To get a small counterexample, check a file that has only the input rows of the keys that differ above.';
+
+/** Finds the cause of a difference between the two runs, and returns the failure to report. */
+export async function explainDifference(
+  context: Context,
+  reversed: Difference,
+  compareWithFirst: CompareWithFirst,
+): Promise<Violation> {
+  const { cause, difference } = await findCause(context, reversed, compareWithFirst);
+  const { unorderedFold } = context.findings;
+  if (cause !== 'sources' && unorderedFold !== undefined && differsInOrderOfLists(difference))
+    return { name: 'fold', finding: unorderedFold };
+
+  const candidates = candidatesFor(cause, context);
+  const [only] = candidates.length === 1 ? candidates : [];
+  const where = only && context.check.locate(errorAt(only.site));
+  const hints = [
+    ...(candidates.length > 1 ? [listCandidates(candidates, context)] : []),
+    ...adviceFor(cause, candidates),
+    SMALL_FILE_HINT,
+  ];
+  const outputs = LABELS[cause].map((label, side) => ({ label, lines: difference[side] ?? [] }));
+  const finding: Finding = {
+    status: 'failed',
+    message: `The output depends on ${describeCause(cause, context)}`,
+    hint: hints.join('\n'),
+    counterexample: { records: [], outputs },
+    ...(where && { where }),
+  };
+  return { name: propertyFor(cause, candidates), finding };
+}
+
+function propertyFor(cause: Cause, candidates: readonly UserFunction[]): PropertyName {
+  if (cause === 'sources') return 'retry';
+  return candidates.some(({ isFold }) => isFold) ? 'fold' : 'state';
+}
+
+/** Returns the cause, with the difference that this cause alone makes. */
+async function findCause(
+  context: Context,
+  reversed: Difference,
+  compareWithFirst: CompareWithFirst,
+): Promise<{ cause: Cause; difference: Difference }> {
+  const tests: [Cause, Variant][] = [['division', { layout: 'many-tasks' }]];
+  if (context.monitor.hasReadSource || sourcesRead(context).length > 0)
+    tests.unshift(['sources', { layout: 'one-task', change: otherSources(context.monitor) }]);
+  for (const [cause, variant] of tests) {
+    const difference = await compareWithFirst(variant);
+    if (difference === 'unknown') return { cause: 'unknown', difference: reversed };
+    if (difference !== 'same') return { cause, difference };
+  }
+  return { cause: 'order', difference: reversed };
+}
+
+/** Returns true if the lines differ only as `[1, 2]` and `[2, 1]` do. */
+function differsInOrderOfLists(difference: Difference): boolean {
+  const [left, right] = difference.map((lines) => new Set(lines.map(withSortedLists)));
+  return [...(left ?? [])].some((line) => right?.has(line));
+}
+
+/** Returns the sources that the functions or the top level of the job file have read. */
+function sourcesRead({ monitor, functions }: Context): Source[] {
+  const byFunctions = functions.flatMap((each, id) => monitor.sourcesReadBy(id, each) ?? []);
+  return [...new Set([...byFunctions, ...monitor.usesOfEvaluation.first.keys()])];
+}
+
+function describeCause(cause: Cause, context: Context): string {
+  const sources = sourcesRead(context).map((source) => CAUSES[source]);
+  switch (cause) {
+    case 'sources':
+      return sources.join(', or on ') || 'the clock, on random numbers or on the default locale';
+    case 'division':
+      return 'how the rows are divided into tasks';
+    case 'order':
+      return 'the order of the rows';
+    case 'unknown':
+      return ['the order of the rows', 'how they are divided into tasks', ...sources].join(
+        ', or on ',
+      );
+  }
+}
+
+/** Returns the functions that may be at fault. */
+function candidatesFor(cause: Cause, { monitor, functions }: Context): UserFunction[] {
+  // What the top level of the job file has read, any function may use.
+  const needsOwnRead = cause === 'sources' && monitor.usesOfEvaluation.first.size === 0;
+  return functions.filter((each, id) => {
+    const sources = monitor.sourcesReadBy(id, each);
+    const wasCalled = sources !== undefined;
+    return wasCalled && (!needsOwnRead || sources.length > 0);
+  });
+}
+
+function listCandidates(candidates: readonly UserFunction[], { check }: Context): string {
+  const located = candidates.map((each) => ({ each, where: check.locate(errorAt(each.site)) }));
+  const names = located
+    .toSorted((a, b) => (a.where?.line ?? 0) - (b.where?.line ?? 0))
+    .map(({ each, where }) => {
+      const name = each.isFold ? 'a.fold()' : `${each.method}()`;
+      return where ? `${name} at ${where.file}:${where.line}` : name;
+    });
+  return `The fault is in one of these functions: ${[...new Set(names)].join(', ')}.`;
+}
+
+function adviceFor(cause: Cause, candidates: readonly UserFunction[]): string[] {
+  if (cause === 'sources') return [RETRY_HINT];
+  const hasFold = candidates.some(({ isFold }) => isFold);
+  const hasOnlyFolds = hasFold && candidates.every(({ isFold }) => isFold);
+  return [...(hasFold ? [FOLD_HINT] : []), ...(hasOnlyFolds ? [] : [STATE_HINT])];
+}

@@ -1,0 +1,203 @@
+// Stores the records of one input, so that map tasks can read them in another order. A format can
+// only parse forward, and a gzip file only from its start, so the records are parsed first and read
+// backward afterward.
+//
+// The records are stored in blocks. To read records 0 to 9,999 backward, a task loads the last block,
+// gives its records to `map` from the last to the first, and then loads the block before it. The
+// first blocks stay in memory, and the others go to temporary files, so the memory is bounded.
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  blockOf,
+  ByteWriter,
+  cloneValue,
+  estimateBytes,
+  isDate,
+  isDecimal,
+  LispingError,
+  type FileBase,
+  type MapFile,
+  type OnRecord,
+  type RowCodec,
+  type RowWriter,
+} from '@lisping/core';
+import { createFileWriter } from '@lisping/io';
+
+/** The most memory for the records that are not written to files. */
+const HELD_BYTES_MAX = 8 * 2 ** 20;
+/** A block ends at this size. A small block becomes garbage before V8 promotes its records. */
+const BLOCK_BYTES = 256 * 2 ** 10;
+/** A deeper record is probably circular. */
+const DEPTH_MAX = 100;
+
+export type Direction = 'forward' | 'backward';
+
+/** The numbers of the records from `start` up to `end`, which it excludes. */
+export interface RecordRange {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** The input file from which records were parsed. A task needs it for `context.input`. */
+export interface RecordOrigin {
+  readonly path: string;
+  readonly base: FileBase | undefined;
+}
+
+/** A record with its byte offset in its file. */
+interface Entry {
+  readonly record: unknown;
+  readonly offset: number;
+}
+
+/** Consecutive records of one input file. */
+interface Block extends RecordRange {
+  readonly origin: RecordOrigin;
+  readonly load: () => readonly Entry[];
+}
+
+export class Spool {
+  /** The number of records. */
+  length = 0;
+  readonly #directory: string;
+  readonly #codec: RowCodec;
+  readonly #writer: RowWriter;
+  readonly #blocks: Block[] = [];
+  readonly #files: string[] = [];
+  #heldBytes = 0;
+  /** The origin of the block that is being filled. */
+  #origin: RecordOrigin | undefined;
+  /** The entries of that block, which are either all `#held` or all `#encoded`. */
+  #held: Entry[] = [];
+  readonly #encoded = new ByteWriter();
+
+  constructor(directory: string, codec: RowCodec) {
+    this.#directory = directory;
+    this.#codec = codec;
+    this.#writer = codec.createWriter();
+  }
+
+  /**
+   * Appends a copy of a record, since a parser may reuse the original.
+   *
+   * @throws `LISPING_E_VALUE` if the memory is full, and the record cannot be written to a file.
+   */
+  add(record: unknown, offset: number, origin: RecordOrigin): void {
+    if (origin.path !== this.#origin?.path || origin.base !== this.#origin.base) {
+      this.flush();
+      this.#origin = origin;
+    }
+    this.length++;
+    if (this.#heldBytes < HELD_BYTES_MAX) this.#hold(record, offset);
+    else this.#encode(record, offset);
+  }
+
+  #hold(record: unknown, offset: number): void {
+    const entry = { record: cloneValue(record), offset };
+    this.#held.push(entry);
+    this.#heldBytes += estimateBytes(entry);
+    if (this.#heldBytes >= HELD_BYTES_MAX) this.flush();
+  }
+
+  #encode(record: unknown, offset: number): void {
+    if (!survivesEncoding(record, 0)) {
+      const message = 'The records of a format are not plain rows, so only a few can be reversed';
+      throw new LispingError('LISPING_E_VALUE', message);
+    }
+    this.#writer.write(this.#encoded, offset);
+    this.#writer.write(this.#encoded, record);
+    if (this.#encoded.length >= BLOCK_BYTES) this.flush();
+  }
+
+  /** Ends the current block. Call it after the last record. */
+  flush(): void {
+    const start = this.#blocks.at(-1)?.end ?? 0;
+    const origin = this.#origin;
+    if (origin === undefined || start === this.length) return;
+    const load = this.#held.length > 0 ? this.#keepHeld() : this.#writeEncoded();
+    this.#blocks.push({ start, end: this.length, origin, load });
+  }
+
+  #keepHeld(): Block['load'] {
+    const entries = this.#held;
+    this.#held = [];
+    // The watchdog may restart a task, which must not get the records that it has modified.
+    return () => entries.map(({ record, offset }) => ({ record: cloneValue(record), offset }));
+  }
+
+  #writeEncoded(): Block['load'] {
+    const path = join(this.#directory, `spool-${this.#files.length}`);
+    this.#files.push(path);
+    const file = createFileWriter(path, path);
+    try {
+      file.write(this.#encoded.bytes.subarray(0, this.#encoded.length));
+      file.finish();
+    } finally {
+      file.close();
+    }
+    this.#encoded.length = 0;
+    return () => this.#decode(readFileSync(path));
+  }
+
+  #decode(bytes: Uint8Array): Entry[] {
+    const reader = this.#codec.createReader();
+    const block = blockOf(bytes);
+    const entries: Entry[] = [];
+    while (reader.at < bytes.length) {
+      const offset = Number(reader.read(block, reader.at));
+      entries.push({ record: reader.read(block, reader.at), offset });
+    }
+    return entries;
+  }
+
+  /** Returns the input of a map task that reads the records of `range`. */
+  read(range: RecordRange, direction: Direction): MapFile[] {
+    const blocks = this.#blocks.filter(({ start, end }) => start < range.end && end > range.start);
+    return inDirection(blocks, direction).map(({ start, origin, load }) =>
+      asMapFile(origin, (emit) => {
+        const entries = load().slice(Math.max(0, range.start - start), range.end - start);
+        for (const { record, offset } of inDirection(entries, direction)) emit(record, offset);
+      }),
+    );
+  }
+
+  /** Deletes the temporary files. */
+  discard(): void {
+    for (const path of this.#files.splice(0)) rmSync(path, { force: true });
+  }
+}
+
+export function inDirection<T>(items: readonly T[], direction: Direction): readonly T[] {
+  return direction === 'forward' ? items : items.toReversed();
+}
+
+/** Returns a file without bytes, whose parser emits its records when it ends. */
+function asMapFile(
+  { path, base }: RecordOrigin,
+  emitAll: (emit: OnRecord<unknown>) => void,
+): MapFile {
+  return {
+    path,
+    read: (feed) =>
+      feed({
+        base,
+        next: () => null,
+        open: (emit) => ({ write: () => false, end: () => emitAll(emit) }),
+      }),
+  };
+}
+
+/**
+ * Returns true if no function can tell a value from its decoded copy. That holds for the records of
+ * the built-in formats. A user's format may give others, such as a `Buffer`, which would be decoded
+ * as a `Uint8Array`.
+ */
+function survivesEncoding(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object' || value === null) return value !== undefined;
+  if (depth === DEPTH_MAX) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype !== Object.prototype && prototype !== Array.prototype)
+    return prototype === Uint8Array.prototype || isDecimal(value) || isDate(value);
+  for (const name in value) if (!survivesEncoding(value[name as never], depth + 1)) return false;
+  return true;
+}

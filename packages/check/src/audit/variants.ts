@@ -1,0 +1,189 @@
+// Runs a program on the first rows of its input, or on all of them, in one of the ways that must not
+// change its output: in other tasks, under another clock, or without the optimizer. The output stays
+// in temporary files, to be compared with that of another variant.
+//
+// An instance of the program is one evaluation of its job file, with its own module-level
+// variables.
+import {
+  isLispingError,
+  passAt,
+  type AuditedProgram,
+  type LispingError,
+  type PassOutline,
+} from '@lisping/core';
+import {
+  allFilesOf,
+  programOf,
+  runPasses,
+  type EndsLoop,
+  type PassOutput,
+  type Program,
+  type ResolvedInputs,
+} from '@lisping/driver';
+import type { Budget } from '../budget.ts';
+import { linesOf, unarchived } from '../harness.ts';
+import { NEXT_YEAR_MS } from '../properties/retry.ts';
+import type { ComparedRows } from '../result.ts';
+import { BudgetedEngine, type TaskFailure } from './engine.ts';
+import { isDivided, type Head } from './head.ts';
+import { recompile } from './instances.ts';
+import type { Change, Monitor } from './monitor.ts';
+import type { OutputFile } from './output-difference.ts';
+import type { AuditContext } from './pass-audit.ts';
+
+/** The most rounds of a loop in a run on the first rows, where the loop need not converge. */
+const ROUNDS_MAX = 2;
+/** The reduce tasks of a run whose layout `isDivided`. */
+const MANY_REDUCES = 3;
+
+export type Context = Pick<
+  AuditContext,
+  'check' | 'monitor' | 'instances' | 'findings' | 'functions'
+>;
+
+/** One way to run the program that must not change its output. */
+export interface Variant {
+  /** Turns the optimizer off. */
+  readonly isPlain?: boolean;
+  /** [default: the inputs of the audit] */
+  readonly inputs?: ResolvedInputs;
+  /** How the rows are divided into tasks. [default: `files`] */
+  readonly layout?: Head['layout'];
+  /** Overrides the clock, the random numbers, the locale or the host. */
+  readonly change?: Change;
+  /** Returns the instance of the program for a task. [default: a fresh instance] */
+  readonly instanceOf?: () => AuditedProgram;
+}
+
+/** The files of one output of a program. */
+export interface Output {
+  readonly files: readonly OutputFile[];
+  /** True if a join writes the rows. Their order then depends on its strategy (ADR 66). */
+  readonly isJoined: boolean;
+}
+
+export interface Finished {
+  readonly kind: 'finished';
+  readonly outputs: readonly Output[];
+  readonly extent: ComparedRows;
+}
+
+/** A run that has no output to compare. */
+export type Unfinished =
+  | { readonly kind: 'late' }
+  | ({ readonly kind: 'threw' } & TaskFailure);
+
+/** Returns another clock, other random numbers and another locale than the usual ones. */
+export function otherSources({ usual }: Monitor): Change {
+  return { now: usual.now + NEXT_YEAR_MS, random: 1e-9, locale: 'da' };
+}
+
+/**
+ * Runs a variant of the program on the first `rows` rows of each input. An error makes the run
+ * `Unfinished`, and is not a finding, because a correct function may throw on partial input.
+ */
+export async function runVariant(
+  context: Context,
+  variant: Variant,
+  rows: number,
+  budget: Budget,
+): Promise<Finished | Unfinished> {
+  if (budget.isSpent()) return { kind: 'late' };
+  const { check } = context;
+  const { layout = 'files', inputs = check.request.inputs } = variant;
+  const skipped = variant.isPlain ? filesBeyond(check.optimizedInputs, inputs) : new Set<string>();
+  const engine = createEngine(context, variant, { rows, layout, skipped }, budget);
+  let rounds: number | undefined;
+  const endsLoop: EndsLoop = ({ round, isLast }) => {
+    if (!isLast && (rows === Infinity || round < ROUNDS_MAX)) return false;
+    engine.noteLoopEndedEarly();
+    rounds = round;
+    return true;
+  };
+  // The driver normally derives the splits and the reduce tasks from the input size, which differs
+  // if only one of two compared runs skips files. Fix both, so that the runs divide their rows
+  // alike.
+  const reduces = isDivided(layout) ? MANY_REDUCES : 1;
+  const settings = { ...check.request.settings, reduces, splitBytes: Number.MAX_SAFE_INTEGER };
+  try {
+    const program = await programFor(context, variant);
+    const request = { ...check.request, inputs, settings, endsLoop };
+    const { outputs } = await runPasses(program, request, engine);
+    if (outputs === null)
+      return engine.failure ? { kind: 'threw', ...engine.failure } : { kind: 'late' };
+    const records = [...engine.inputs.values()].reduce((sum, input) => sum + input.rows, 0);
+    const extent = { records, isWhole: !engine.isPartial, ...(rounds && { rounds }) };
+    return { kind: 'finished', outputs: describeOutputs(outputs, program.passes), extent };
+  } catch (error) {
+    if (isLispingError(error)) return threw(error);
+    throw error;
+  }
+}
+
+function threw(error: LispingError): Unfinished {
+  return { kind: 'threw', error, pass: undefined, isCertain: false };
+}
+
+function createEngine(
+  { check, monitor, instances }: Context,
+  { isPlain, change, instanceOf }: Variant,
+  head: Head,
+  budget: Budget,
+): BudgetedEngine {
+  return new BudgetedEngine(check, {
+    monitor,
+    budget,
+    change,
+    head,
+    observe: ({ index }) => ({
+      prepare: () => instances.prepare(change),
+      createJob() {
+        const instance = instanceOf?.() ?? instances.take({ auditor: monitor, isPlain }, change);
+        return unarchived(passAt(instance, index));
+      },
+    }),
+  });
+}
+
+/**
+ * Returns the program from which the driver plans a variant. A job file may choose its operators by
+ * the date, so a variant with another clock needs an instance that was evaluated under that clock.
+ */
+async function programFor(
+  { check, monitor, instances }: Context,
+  { isPlain, change }: Variant,
+): Promise<Program> {
+  const options = { auditor: monitor, isPlain };
+  if (isPlain) return programOf(recompile(check.compiled, options), check.fileSystems);
+  if (change === undefined || !instances.areFresh) return check.program;
+  await instances.prepare(change, 1);
+  const instance = await monitor.evaluate(change, async () => instances.take(options, change));
+  return programOf(instance, check.fileSystems);
+}
+
+export function describeOutputs(
+  outputs: readonly PassOutput[],
+  passes: readonly PassOutline[],
+): Output[] {
+  return outputs.map(({ directory, parts }) => {
+    const pass = passes.find(
+      ({ destination }) => destination.kind === 'output' && destination.directory === directory,
+    );
+    const header = pass?.fileFormat.kind === 'text' ? pass.fileFormat.header : '';
+    const headerLines = linesOf(Buffer.from(header)).length;
+    return {
+      files: parts.map(({ file }) => ({ path: file.location, size: file.size, headerLines })),
+      isJoined: pass?.join !== undefined,
+    };
+  });
+}
+
+/** Returns the locations of the files that `all` has and `some` lacks. */
+function filesBeyond(some: ResolvedInputs, all: ResolvedInputs): Set<string> {
+  const known = new Set(allFilesOf(some).map(({ location }) => location));
+  return new Set(
+    allFilesOf(all)
+      .map(({ location }) => location)
+      .filter((each) => !known.has(each)),
+  );
+}

@@ -1,0 +1,177 @@
+// Compares two runs of a dataset program on all of its input, or on as many rows as the budget
+// allows (ADR 72). The first run reads the rows in order, in one task. The second reads them in
+// reverse order, in several tasks, and has another clock, other random numbers and another locale.
+//
+// This finds the bugs that need a rare row, which the audit is unlikely to probe. For example, a
+// fold that keeps the first of two tied rows keeps the other one in the second run, even if the
+// input has only one tie among a million rows.
+//
+// A run that is late has no output, and the cost of a program is not known in advance. So on a large
+// input, a first comparison takes only a few rows. Its cost tells how many the next one can afford,
+// and its result stands if the next one is late.
+import { Budget } from '../budget.ts';
+import type { ComparedRows } from '../result.ts';
+import { explainDifference, type Difference, type Violation } from './causes.ts';
+import type { Allowance } from './comparisons.ts';
+import type { TaskFailure } from './engine.ts';
+import { findDifferingLines } from './output-difference.ts';
+import {
+  otherSources,
+  runVariant,
+  type Context,
+  type Finished,
+  type Unfinished,
+} from './variants.ts';
+
+/** Both runs together cost about this many times as much as the audit of the same rows. */
+const COST_FACTOR = 2.5;
+/** The fraction of the budget for which a first comparison is sized, unless all rows fit. */
+const FIRST_SHARE = 0.15;
+/**
+ * A later comparison is sized for this fraction of the remaining budget. The rest is a margin for a
+ * wrong estimate, and for the run that finds the cause of a difference.
+ */
+const PLANNED_SHARE = 0.8;
+/** A further comparison is worthwhile only if it has this many times the rows of the last. */
+const GROWTH_MIN = 1.3;
+/** After a comparison was late, the next has at most this fraction of its rows. */
+const RETREAT = 1 / 4;
+
+export type WholeRunResult =
+  | { readonly kind: 'agreed'; readonly compared: ComparedRows }
+  | ({ readonly kind: 'differed' } & Violation)
+  /** A real run could fail with this error too. */
+  | ({ readonly kind: 'failed' } & TaskFailure);
+
+/** Compares two runs on more and more rows, until they have covered all rows or the budget. */
+export async function compareWholeRuns(
+  context: Context,
+  allowance: Allowance,
+): Promise<WholeRunResult> {
+  const { budget } = allowance;
+  const sizer = new Sizer(allowance);
+  let compared: ComparedRows = { records: 0, isWhole: false };
+  let obstacle: string | undefined;
+  for (let rows = sizer.next(); rows !== null; rows = sizer.next()) {
+    // Until there is a result, leave time to try again with fewer rows.
+    const own = budget.part(compared.records === 0 ? 1 / 2 : 1);
+    const result = await compareOn(context, rows, own);
+    switch (result.kind) {
+      case 'differed':
+      case 'failed':
+        return result;
+      case 'agreed':
+        if (result.compared.isWhole || rows === Infinity) return result;
+        compared = result.compared;
+        sizer.noteAgreed(Math.min(rows, compared.records), own);
+        break;
+      case 'late':
+        sizer.noteUnfinished(rows);
+        break;
+      case 'threw':
+        if (rows === Infinity) obstacle = result.error.message;
+        sizer.noteThrown(rows);
+        break;
+    }
+  }
+  return { kind: 'agreed', compared: { ...compared, ...(obstacle && { obstacle }) } };
+}
+
+/** Chooses the number of rows of each input for the next comparison. */
+class Sizer {
+  readonly #allowance: Allowance;
+  /** The last comparison whose runs have agreed. */
+  #agreed: { readonly rows: number; readonly costPerRow: number } | undefined;
+  /** It falls whenever a comparison does not finish. */
+  #rowsMax = Infinity;
+  #needsAllRows = false;
+
+  constructor(allowance: Allowance) {
+    this.#allowance = allowance;
+  }
+
+  /** Returns Infinity for all rows, or null if no further comparison is worthwhile. */
+  next(): number | null {
+    if (this.#allowance.budget.isSpent()) return null;
+    const wanted = this.#needsAllRows ? Infinity : this.#affordableRows();
+    const rows = Math.floor(Math.min(wanted, this.#rowsMax));
+    return rows >= Math.max(1, GROWTH_MIN * (this.#agreed?.rows ?? 0)) ? rows : null;
+  }
+
+  #affordableRows(): number {
+    const { budget, costPerRow, auditedRows, isAuditWhole } = this.#allowance;
+    const fitsAll = (rows: number): boolean => isAuditWhole && rows >= auditedRows;
+    if (this.#agreed === undefined) {
+      const rows = budget.left / (COST_FACTOR * costPerRow);
+      return fitsAll(rows / 2) ? Infinity : Math.max(1, FIRST_SHARE * rows);
+    }
+    const rows = budget.left / this.#agreed.costPerRow;
+    return fitsAll(rows) ? Infinity : PLANNED_SHARE * rows;
+  }
+
+  /** `budget` is the part with which the comparison began. */
+  noteAgreed(rows: number, budget: Budget): void {
+    budget.meter.read();
+    this.#agreed = { rows, costPerRow: Math.max(1, budget.spent) / rows };
+  }
+
+  noteUnfinished(rows: number): void {
+    this.#needsAllRows = false;
+    this.#rowsMax = RETREAT * (rows === Infinity ? this.#allowance.auditedRows : rows);
+  }
+
+  /**
+   * A correct program may throw on a part of its input, as when an order lacks its customer. So all
+   * rows are tried next, unless they were too many before.
+   */
+  noteThrown(rows: number): void {
+    if (rows === Infinity || this.#rowsMax < Infinity) this.noteUnfinished(rows);
+    else this.#needsAllRows = true;
+  }
+}
+
+/** Compares the two runs on the first `rows` rows of each input. */
+async function compareOn(
+  context: Context,
+  rows: number,
+  budget: Budget,
+): Promise<WholeRunResult | Unfinished> {
+  // The first run is the cheaper one, so if it needs half of the budget, the second would be late.
+  const first = await runVariant(context, { layout: 'one-task' }, rows, budget.part(1 / 2));
+  if (first.kind === 'threw' && first.isCertain) return { ...first, kind: 'failed' };
+  if (first.kind !== 'finished') return first;
+
+  const reversed = { layout: 'reversed', change: otherSources(context.monitor) } as const;
+  const second = await runVariant(context, reversed, rows, budget);
+  if (second.kind === 'threw' && second.error.code === 'LISPING_E_TASK_STUCK')
+    return { ...second, kind: 'failed', isCertain: true };
+  const difference = compareRuns(context, first, second);
+  if (difference === 'same') return { kind: 'agreed', compared: first.extent };
+  if (difference === 'unknown') return second.kind === 'threw' ? second : { kind: 'late' };
+
+  // A failure is worth more than the limit. Finding its cause takes at most two more runs.
+  const { meter } = budget;
+  const forCause = new Budget(meter, Math.max(meter.limit, meter.read() + 1.5 * budget.spent));
+  const violation = await explainDifference(context, difference, async (variant) =>
+    compareRuns(context, first, await runVariant(context, variant, rows, forCause)),
+  );
+  return { kind: 'differed', ...violation };
+}
+
+/** Compares another run of the same rows with the first, which has finished. */
+function compareRuns(
+  { functions }: Context,
+  first: Finished,
+  other: Finished | Unfinished,
+): Difference | 'same' | 'unknown' {
+  if (other.kind === 'late') return 'unknown';
+  if (other.kind === 'threw') {
+    // Another error, such as a lack of memory, need not be the program's fault.
+    const { code, message } = other.error;
+    return code === 'LISPING_E_JOB_THREW' ? [['(no error)'], [`error: ${message}`]] : 'unknown';
+  }
+  const filesOf = ({ outputs }: Finished) => outputs.flatMap(({ files }) => files);
+  // Only a custom fold can have rounding errors, and the test of its laws reports them.
+  const allowsRounding = functions.some(({ isFold }) => isFold);
+  return findDifferingLines(filesOf(first), filesOf(other), { allowsRounding }) ?? 'same';
+}
