@@ -24,14 +24,19 @@ import {
 } from './variants.ts';
 
 /** Both runs together cost about this many times as much as the audit of the same rows. */
-const COST_FACTOR = 2.5;
+const COST_FACTOR = 2;
+/**
+ * A short run costs up to this many times as much for each row as a long one, since V8 has not yet
+ * optimized its code, and its combiner saves less.
+ */
+const SHORT_RUN_FACTOR = 2.5;
 /** The fraction of the budget for which a first comparison is sized, unless all rows fit. */
-const FIRST_SHARE = 0.15;
+const FIRST_SHARE = 0.05;
 /**
  * A later comparison is sized for this fraction of the remaining budget. The rest is a margin for a
  * wrong estimate, and for the run that finds the cause of a difference.
  */
-const PLANNED_SHARE = 0.8;
+const PLANNED_SHARE = 0.85;
 /** A further comparison is worthwhile only if it has this many times the rows of the last. */
 const GROWTH_MIN = 1.3;
 /** After a comparison was late, the next has at most this fraction of its rows. */
@@ -101,11 +106,14 @@ class Sizer {
   #affordableRows(): number {
     const { budget, costPerRow, auditedRows, isAuditWhole } = this.#allowance;
     const fitsAll = (rows: number): boolean => isAuditWhole && rows >= auditedRows;
+    const estimate = COST_FACTOR * costPerRow;
     if (this.#agreed === undefined) {
-      const rows = budget.left / (COST_FACTOR * costPerRow);
+      const rows = budget.left / estimate;
       return fitsAll(rows / 2) ? Infinity : Math.max(1, FIRST_SHARE * rows);
     }
-    const rows = budget.left / this.#agreed.costPerRow;
+    // The estimate rests on more rows than the measurement, but not on the same work.
+    const measured = this.#agreed.costPerRow;
+    const rows = budget.left / Math.min(measured, Math.max(estimate, measured / SHORT_RUN_FACTOR));
     return fitsAll(rows) ? Infinity : PLANNED_SHARE * rows;
   }
 
