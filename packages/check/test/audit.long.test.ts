@@ -195,7 +195,7 @@ describe('with a limit', () => {
         .flatMapGroups((_, all) => ([...all].length === ROWS ? completed() : []));
     // The limit suffices to shuffle the rows and to keep them, but not to pass them all to the
     // function.
-    const { sample, functions } = await audit(program, { rows: 18_000, inputs: [] });
+    const { sample, functions } = await audit(program, { rows: 32_400, inputs: [] });
     expect({ sample, functions }).toMatchObject({
       sample: { records: ROWS, isWhole: false },
       functions: [{ rows: 1 }],

@@ -21,7 +21,13 @@ export type { InMemoryFile, Input } from '@lisping/driver';
 
 // The types of the members of results. With `declaration: true`, tsc finds them only in an entry
 // point that is imported.
-export type { CheckedFunction, CheckedPass, PropertyName, Skew } from '@lisping/check';
+export type {
+  CheckedFunction,
+  CheckedPass,
+  ComparedRows,
+  PropertyName,
+  Skew,
+} from '@lisping/check';
 export type {
   Counters,
   ErrorCode,

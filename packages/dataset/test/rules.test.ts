@@ -337,7 +337,7 @@ describe('pruning', () => {
   });
 
   const folded = (add: (total: never, row: Row) => unknown) =>
-    t.aggregate((a) => ({ total: a.fold({ start: () => 0, add, merge: add } as never) }));
+    t.aggregate((a) => ({ total: a.fold({ start: () => 0, add, merge: add }) }));
   const larger = (a: { x: number }, b: { x: number }) => (b.x > a.x ? b : a);
   const weightOf = (row: Row) => row.x * row.y;
   const weights = {

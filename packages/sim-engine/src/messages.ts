@@ -199,7 +199,10 @@ export interface SimReply extends Omit<
 }
 
 /** How far the test of the properties has come. */
-export interface CheckedInput extends Pick<CheckResult['sample'], 'share' | 'isWhole' | 'compared'> {
+export interface CheckedInput extends Pick<
+  CheckResult['sample'],
+  'share' | 'isWhole' | 'compared'
+> {
   /** The functions of a dataset that no row reached. */
   readonly unreached: CheckResult['functions'];
   /** An error that a sample may have caused. It has left records or passes untested. */

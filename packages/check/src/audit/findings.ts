@@ -66,8 +66,8 @@ export class Findings {
 
   /**
    * Records a finding. For each property, the most severe finding is kept. Among equally severe
-   * findings the first is kept, except that a later `passed` replaces an earlier one. But it does not
-   * replace one that `isPartial`, since it would claim more than was tested.
+   * findings the first is kept, except that a later `passed` replaces an earlier one. But it does
+   * not replace one that `isPartial`, since it would claim more than was tested.
    */
   add(name: PropertyName, { isPartial, ...finding }: ScopedFinding, pass?: PassRef): void {
     if (finding.status === 'passed' && this.#partial.has(name)) return;

@@ -54,7 +54,11 @@ export function isDivided(layout: Head['layout']): boolean {
  * Returns the map tasks for the splits of one input. The output of an earlier pass is read
  * completely. If the layout `isDivided`, the engine divides the one task once it knows its rows.
  */
-export function headTasks(head: Head, splits: readonly Split[], isProgramInput: boolean): MapTask[] {
+export function headTasks(
+  head: Head,
+  splits: readonly Split[],
+  isProgramInput: boolean,
+): MapTask[] {
   const rows = isProgramInput ? head.rows : Infinity;
   const slices = splits.flat();
   const [first, ...rest] = slices;

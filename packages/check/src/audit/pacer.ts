@@ -24,7 +24,8 @@ export type Pace =
   | { readonly kind: 'second-attempt'; readonly first: Pacer; readonly total: number | null };
 
 /**
- * Why an attempt has stopped: it is too `slow` and needs a second attempt, or its budget is `spent`.
+ * Why an attempt has stopped: it is too `slow` and needs a second attempt, or its budget is
+ * `spent`.
  */
 type Stop = 'slow' | 'spent';
 

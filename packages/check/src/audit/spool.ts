@@ -2,9 +2,9 @@
 // only parse forward, and a gzip file only from its start, so the records are parsed first and read
 // backward afterward.
 //
-// The records are stored in blocks. To read records 0 to 9,999 backward, a task loads the last block,
-// gives its records to `map` from the last to the first, and then loads the block before it. The
-// first blocks stay in memory, and the others go to temporary files, so the memory is bounded.
+// The records are stored in blocks. To read records 0 to 9,999 backward, a task loads the last
+// block, gives its records to `map` from the last to the first, and then loads the block before it.
+// The first blocks stay in memory, and the others go to temporary files, so the memory is bounded.
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {

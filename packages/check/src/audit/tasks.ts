@@ -363,8 +363,8 @@ function createTemporaryFile(path: string): FileWriter {
 }
 
 /**
- * Returns a job that meters its rows and stops after the task's `rowsMax`, and the count of the rows
- * that it has read.
+ * Returns a job that meters its rows and stops after the task's `rowsMax`, and the count of the
+ * rows that it has read.
  */
 function withRowLimit(job: AnyJob, task: Task, { meter }: Budget): { job: AnyJob; read: RowsRead } {
   const read: RowsRead = { rows: 0, isWhole: true };
@@ -390,7 +390,9 @@ function withRowLimit(job: AnyJob, task: Task, { meter }: Budget): { job: AnyJob
 
 type Emit = Parameters<AnyJob['map']>[1];
 
-/** Checks the budget on each emitted row, since one key of a join can produce any number of rows. */
+/**
+ * Checks the budget on each emitted row, since one key of a join can produce any number of rows.
+ */
 function metered(emit: Emit, meter: Meter): Emit {
   return (row, value) => {
     meter.tick();

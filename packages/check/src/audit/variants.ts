@@ -1,6 +1,6 @@
-// Runs a program on the first rows of its input, or on all of them, in one of the ways that must not
-// change its output: in other tasks, under another clock, or without the optimizer. The output stays
-// in temporary files, to be compared with that of another variant.
+// Runs a program on the first rows of its input, or on all of them, in one of the ways that must
+// not change its output: in other tasks, under another clock, or without the optimizer. The output
+// stays in temporary files, to be compared with that of another variant.
 //
 // An instance of the program is one evaluation of its job file, with its own module-level
 // variables.
@@ -69,9 +69,7 @@ export interface Finished {
 }
 
 /** A run that has no output to compare. */
-export type Unfinished =
-  | { readonly kind: 'late' }
-  | ({ readonly kind: 'threw' } & TaskFailure);
+export type Unfinished = { readonly kind: 'late' } | ({ readonly kind: 'threw' } & TaskFailure);
 
 /** Returns another clock, other random numbers and another locale than the usual ones. */
 export function otherSources({ usual }: Monitor): Change {

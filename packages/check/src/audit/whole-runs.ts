@@ -6,9 +6,9 @@
 // fold that keeps the first of two tied rows keeps the other one in the second run, even if the
 // input has only one tie among a million rows.
 //
-// A run that is late has no output, and the cost of a program is not known in advance. So on a large
-// input, a first comparison takes only a few rows. Its cost tells how many the next one can afford,
-// and its result stands if the next one is late.
+// A run that is late has no output, and the cost of a program is not known in advance. So on a
+// large input, a first comparison takes only a few rows. Its cost tells how many the next one can
+// afford, and its result stands if the next one is late.
 import { Budget } from '../budget.ts';
 import type { ComparedRows } from '../result.ts';
 import { explainDifference, type Difference, type Violation } from './causes.ts';

@@ -2,6 +2,7 @@
 // for the time limit, so that no test depends on speed.
 import { appendFileSync } from 'node:fs';
 import { createAnalyzer } from '@lisping/bundle/analysis';
+import { CALLER_LOCATOR } from '@lisping/bundle/evaluate';
 import { checkProgram, type CheckResult } from '@lisping/check';
 import { type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
 import { DELETE, fromRows, outputs, read, type Dataset } from '@lisping/dataset';
@@ -21,6 +22,7 @@ export const analyzer = createAnalyzer();
 
 interface Options {
   readonly rows?: number;
+  readonly sample?: 'all';
   readonly inputs?: readonly string[];
   readonly analyzer?: SourceAnalyzer;
   /** The program stands for a job file with top-level `await`. */
@@ -41,11 +43,12 @@ export function audit(program: () => unknown, options: Options = {}): Promise<Ch
     {
       inputs,
       seed: 's',
+      sample: options.sample,
       run: resolveSettings(),
       limit: { rows: options.rows ?? 1e9 },
       taskTimeoutMs: TASK_TIMEOUT_MS,
     },
-    { evaluateInstance: async () => instantiate() },
+    { evaluateInstance: async () => instantiate(), locate: (error) => CALLER_LOCATOR.find(error) },
   );
 }
 

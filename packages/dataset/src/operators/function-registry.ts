@@ -7,7 +7,9 @@ import type { MethodCall } from '../logical/call.ts';
 export type AnyFunction = (...args: never[]) => unknown;
 
 /** Describes a function to the auditor. `source` defaults to the function's own source text. */
-export type FunctionDetails = Pick<UserFunction, 'unit' | 'isFold' | 'probe'> & { readonly source?: string };
+export type FunctionDetails = Pick<UserFunction, 'unit' | 'isFold' | 'probe'> & {
+  readonly source?: string;
+};
 
 /**
  * Runs `call`, the real call of a user's function as opposed to a probe, while the auditor observes

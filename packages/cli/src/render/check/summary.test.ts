@@ -95,11 +95,18 @@ test.each([
   expect(compare([left], [right])).toMatch(expected);
 });
 
-test.each([
-  [true, /PASSED +Rerun with: again\n$/],
-  [false, /PASSED +On a sample only.*--sample all.\n +Rerun +again\n$/],
-])('says whether a pass is on a sample: whole input %s', (isWhole, expected) => {
-  const sample = { records: 9, bytes: 90, inputBytes: 900, share: 0.1, isWhole };
+const COMPARED = { records: 9, isWhole: false };
+
+// prettier-ignore
+test.each<[string, 'job' | 'dataset', boolean, CheckResult['sample']['compared'], RegExp]>([
+  ['a whole job', 'job', true, undefined, /PASSED Rerun with: again $/],
+  ['a sample of a job', 'job', false, undefined, /PASSED On a sample only.*--sample all, .* 8 minutes .* Rerun again $/],
+  ['a sample of a dataset', 'dataset', false, COMPARED, /PASSED On a sample only.*--sample all\. Rerun again $/],
+  ['a whole comparison', 'dataset', true, { ...COMPARED, isWhole: true }, /Compared two runs on 9 records \| the whole input .*PASSED Rerun with/],
+  ['a partial comparison', 'dataset', true, COMPARED, /9 records \| from the start .*PASSED Two runs were not .*--time-limit/],
+  ['a comparison that more time would not help', 'dataset', true, { ...COMPARED, obstacle: 'x' }, /PASSED Two runs were not .* under "state"\. Rerun/],
+])('says what a pass has left out: %s', (_, kind, isWhole, compared, expected) => {
+  const sample = { records: 9, bytes: 90, inputBytes: 900, share: 0.1, isWhole, ...(compared && { compared }) };
   const empty = {
     job: 'job',
     seed: 's',
@@ -110,9 +117,8 @@ test.each([
     warnings: [],
   };
   const run = { wallMilliseconds: 1, rerunCommand: 'again' };
-  expect(formatCheckSummary({ ...empty, verdict: 'passed', sample }, run, TERMINAL)).toMatch(
-    expected,
-  );
+  const text = formatCheckSummary({ ...empty, kind, verdict: 'passed', sample }, run, TERMINAL);
+  expect(text.replaceAll(/\s+/g, ' ')).toMatch(expected);
 });
 
 test('states once why a check is inconclusive, and does not say PASSED', () => {

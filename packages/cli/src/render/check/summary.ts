@@ -12,7 +12,9 @@ import type { Output } from '../terminal/output.ts';
 import { functionLines } from './functions.ts';
 import { skewLines } from './skew.ts';
 
-/** What `--sample all` costs for a hand-written job, each of whose properties takes several runs. */
+/**
+ * What `--sample all` costs for a hand-written job, each of whose properties takes several runs.
+ */
 export const JOB_COST = 'about 8 minutes for a million records';
 
 type CheckedPass = CheckResult['passes'][number];
@@ -227,11 +229,7 @@ function untestedLines(result: CheckResult, output: Output): string[] {
   return [formatFailure({ ...error, verdict: 'INCONCLUSIVE' }, output)];
 }
 
-function verdictRows(
-  result: CheckResult,
-  rerunCommand: string,
-  output: Output,
-): string[] {
+function verdictRows(result: CheckResult, rerunCommand: string, output: Output): string[] {
   const { verdict, warnings } = result;
   const rerun = unwrappedRow('Rerun', rerunCommand, output);
   if (verdict !== 'passed') return [rerun];

@@ -1,0 +1,74 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { caseCount } from '@lisping/test-support/cases';
+import * as fc from 'fast-check';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import {
+  findDifferingLines,
+  type DifferenceOptions,
+  type OutputFile,
+} from './output-difference.ts';
+
+let directory: string;
+beforeAll(() => void (directory = mkdtempSync(join(tmpdir(), 'lisping-outputs-'))));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+/** Writes the lines to two parts, each with a header. */
+function write(name: string, lines: readonly string[]): OutputFile[] {
+  return [lines.slice(0, 3), lines.slice(3)].map((own, part) => {
+    const path = join(directory, `${name}-${part}`);
+    const text = [`header of ${name}`, ...own].map((line) => `${line}\n`).join('');
+    writeFileSync(path, text);
+    return { path, size: Buffer.byteLength(text), headerLines: 1 };
+  });
+}
+
+const EXACT: DifferenceOptions = { allowsRounding: false };
+const SMALL_WINDOW = { lines: 3, characters: 1000 };
+
+function differ(left: readonly string[], right: readonly string[], options: DifferenceOptions) {
+  return findDifferingLines(write('left', left), write('right', right), options);
+}
+
+function surplusOf(lines: readonly string[], others: readonly string[]): string[] {
+  const rest = [...lines];
+  for (const other of others) if (rest.includes(other)) rest.splice(rest.indexOf(other), 1);
+  return rest.sort().slice(0, 8);
+}
+
+test('finds the first lines that only one output has, however few fit in memory', () => {
+  const lines = fc.array(fc.stringMatching(/^[aé語]{0,3}$/), { maxLength: 30, size: 'max' });
+  fc.assert(
+    fc.property(lines, lines, lines, (common, ofLeft, ofRight) => {
+      const left = [...common, ...ofLeft];
+      const right = [...ofRight, ...common.toReversed()];
+      const expected = [surplusOf(left, right), surplusOf(right, left)];
+      expect(differ(left, right, { ...EXACT, window: SMALL_WINDOW })).toEqual(
+        expected.flat().length === 0 ? null : expected,
+      );
+    }),
+    { numRuns: caseCount(300, { quick: 30 }) },
+  );
+});
+
+test('compares lines that are longer than a chunk of the file', () => {
+  const long = '語'.repeat(200_000);
+  expect(differ(['a', long], [long, 'a'], EXACT)).toBeNull();
+  expect(differ([`${long}1`], [`${long}2`], EXACT)).toEqual([[`${long}1`], [`${long}2`]]);
+});
+
+test.each([
+  ['0.30000000000000004', '0.3'],
+  ['3.0000000000000004', '3'],
+  ['1234.5678901234567', '1234.5678901934567'],
+])('ignores rounding errors such as %s for %s only if asked to', (one, other) => {
+  const linesWith = (sum: string) => Array.from({ length: 50 }, (_, key) => `k${key},${sum}`);
+  const options = { allowsRounding: true, window: SMALL_WINDOW };
+  expect(differ(linesWith(one), linesWith(other), options)).toBeNull();
+  expect(differ(linesWith(one), linesWith(other), EXACT)).not.toBeNull();
+  expect(differ([...linesWith(one), 'z,1.5'], [...linesWith(other), 'z,1.6'], options)).toEqual([
+    ['z,1.5'],
+    ['z,1.6'],
+  ]);
+});
