@@ -80,7 +80,7 @@ test('states a failure once, with the outputs aligned side by side', () => {
 test('shows the difference between long lines within the width', () => {
   const line = (end: string): string => `key\t${'語x'.repeat(5000)}${end}${'y'.repeat(500)}`;
   const text = compare([line('<1>')], [line('<2>')], line(''));
-  expect(text).toMatch(/key\\t.*<1>.*│ key\\t.*<2>/);
+  expect(text).toMatch(/key\\t.*… *│ key\\t.*…\n.*<1>.*│.*<2>/);
   expect(text.split('\n').length).toBeLessThan(14);
   expect(Math.max(...text.split('\n').map((row) => stringWidth(row)))).toBeLessThanOrEqual(80);
 });

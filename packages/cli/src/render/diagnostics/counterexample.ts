@@ -194,13 +194,10 @@ function describePair([left, right]: LinePair, width: number): (string | undefin
   const context = Math.floor(width / 3);
   const isVisible =
     stringWidth(a.slice(0, Math.min(common, MAX_ROWS * width)).join('')) < (MAX_ROWS - 1) * width;
-  // Keep the start of the line, which usually holds the key.
-  return [a, b].map((line) =>
-    (isVisible || common <= 2 * context
-      ? line
-      : [...line.slice(0, context), '…', ...line.slice(common - context)]
-    ).join(''),
-  );
+  if (isVisible || common <= 2 * context) return [a, b].map((line) => line.join(''));
+  // Keep one row of the start, which usually holds the key. `fit` ends it with an ellipsis.
+  const [start = ''] = fit(a.slice(0, Math.min(common - context, width + 1)).join(''), width, 1);
+  return [a, b].map((line) => start.replace(/…?$/, '…') + line.slice(common - context).join(''));
 }
 
 const GRAPHEMES = new Intl.Segmenter('en');
