@@ -11,8 +11,8 @@ import { realNow } from './instrument/timers.ts';
 export type Limit = { readonly seconds: number } | { readonly rows: number };
 
 /**
- * The limit of the check that `lisping sim` runs. A dataset spends half of its limit or more on
- * comparing two whole runs.
+ * The limit of the check that `lisping sim` runs. A dataset spends half of its limit on comparing
+ * two whole runs.
  */
 export const SIM_ROW_LIMITS: Readonly<Record<ProgramKind, number>> = {
   job: 1_000_000,

@@ -214,8 +214,7 @@ function without(lines: readonly string[], others: readonly string[]): string[] 
   });
 }
 
-/** Returns true if two lines differ only in the last digits of long fractions. */
-export function differByRounding(left: string, right: string): boolean {
+function differByRounding(left: string, right: string): boolean {
   // Different lines can look the same, as two long byte arrays with the same start do.
   if (left === right) return false;
   if (left.replace(NUMBER, '0') !== right.replace(NUMBER, '0')) return false;

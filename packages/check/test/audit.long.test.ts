@@ -54,8 +54,8 @@ test('a cache, a timed log, a reused row and a counter are no bugs', async () =>
     warnings: [],
     sample: { records: ROWS, share: 1, isWhole: true },
     functions: [
-      { name: 'flatMapGroups', rows: 1000, unit: 'group' },
       { name: 'flatMap', rows: ROWS, unit: 'row' },
+      { name: 'flatMapGroups', rows: 1000, unit: 'group' },
     ],
   });
 });

@@ -2,7 +2,8 @@
 // has 5,000 rows with a different `id` each, so the audit repeats calls only on its first fifth,
 // and tests a fold only on its first 4,096 keys.
 import type { CheckResult } from '@lisping/check';
-import type { Dataset } from '@lisping/dataset';
+import { outputs, type Dataset } from '@lisping/dataset';
+import { jsonLines } from '@lisping/formats';
 import { describe, expect, test } from 'vitest';
 import { audit, count, failureOf, lists, ROWS, table } from './support/audit.ts';
 
@@ -66,6 +67,51 @@ describe('a wrong program fails', () => {
         ],
       },
     });
+  });
+
+  /** Puts row 1,500 on the side `a` if it follows a lower id. All other rows are on `b`. */
+  function withSide() {
+    let last = 0;
+    return table().map(({ id }) => {
+      const side = id === 1500 && last < id ? 'a' : 'b';
+      last = id;
+      return { id, side };
+    });
+  }
+
+  test.each<[string, () => unknown, string[]]>([
+    [
+      'partition',
+      () => withSide().write(jsonLines(), { partitionBy: ['side'] }),
+      ['side=a: {"id":1500}', 'side=b: {"id":1500}'],
+    ],
+    [
+      'output',
+      () => {
+        const rows = withSide().cache();
+        const on = (wanted: string) => rows.filter(({ side }) => side === wanted).select('id');
+        return outputs({ a: on('a'), b: on('b') });
+      },
+      ['a: {"id":1500}', 'b: {"id":1500}'],
+    ],
+  ])('for a row that moves to another %s', async (_, program, expected) => {
+    const { counterexample } = failedProperty(await audit(program));
+    expect(counterexample?.outputs.flatMap(({ lines }) => lines)).toEqual(expected);
+  });
+
+  test('for a rounding error on a late key', async () => {
+    const add = (sum: number, id: number) => sum + (id > 4996 ? (id - 4996) / 10 : 0);
+    const program = () =>
+      table()
+        .groupBy(({ id }) => Math.min(id, 4997))
+        .aggregate((a) => ({
+          sum: a.fold<number>({
+            start: () => 0,
+            add: (sum, { id }) => add(sum, id),
+            merge: (x, y) => x + y,
+          }),
+        }));
+    expect(failureOf(await audit(program))).toMatch(/^fold: The output depends on/);
   });
 
   test('with a list of candidates, and no place, if several functions may be at fault', async () => {

@@ -41,6 +41,9 @@ const LABELS: Readonly<Record<Cause, readonly [string, string]>> = {
 
 const SMALL_FILE_HINT =
   'To get a small counterexample, check a file that has only the input rows of the keys that differ above.';
+/** A variable carries a value from one row to another, which may have any key. */
+const NEIGHBORS_HINT =
+  'Keep the rows just before and after them too, since a variable may connect them.';
 
 /** Finds the cause of a difference between the two runs, and returns the failure to report. */
 export async function explainDifference(
@@ -59,7 +62,9 @@ export async function explainDifference(
   const hints = [
     ...(candidates.length > 1 ? [listCandidates(candidates, context)] : []),
     ...adviceFor(cause, candidates),
-    SMALL_FILE_HINT,
+    cause === 'sources' || areOnlyFolds(candidates)
+      ? SMALL_FILE_HINT
+      : `${SMALL_FILE_HINT} ${NEIGHBORS_HINT}`,
   ];
   const outputs = LABELS[cause].map((label, side) => ({ label, lines: difference[side] ?? [] }));
   const finding: Finding = {
@@ -147,6 +152,9 @@ function listCandidates(candidates: readonly UserFunction[], { check }: Context)
 function adviceFor(cause: Cause, candidates: readonly UserFunction[]): string[] {
   if (cause === 'sources') return [RETRY_HINT];
   const hasFold = candidates.some(({ isFold }) => isFold);
-  const hasOnlyFolds = hasFold && candidates.every(({ isFold }) => isFold);
-  return [...(hasFold ? [FOLD_HINT] : []), ...(hasOnlyFolds ? [] : [STATE_HINT])];
+  return [...(hasFold ? [FOLD_HINT] : []), ...(areOnlyFolds(candidates) ? [] : [STATE_HINT])];
+}
+
+function areOnlyFolds(candidates: readonly UserFunction[]): boolean {
+  return candidates.length > 0 && candidates.every(({ isFold }) => isFold);
 }

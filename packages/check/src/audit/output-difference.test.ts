@@ -4,11 +4,7 @@ import { join } from 'node:path';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import {
-  findDifferingLines,
-  type DifferenceOptions,
-  type OutputFile,
-} from './output-difference.ts';
+import { findDifferingLines, type OutputFile } from './output-difference.ts';
 
 let directory: string;
 beforeAll(() => void (directory = mkdtempSync(join(tmpdir(), 'lisping-outputs-'))));
@@ -20,15 +16,14 @@ function write(name: string, lines: readonly string[]): OutputFile[] {
     const path = join(directory, `${name}-${part}`);
     const text = [`header of ${name}`, ...own].map((line) => `${line}\n`).join('');
     writeFileSync(path, text);
-    return { path, size: Buffer.byteLength(text), headerLines: 1 };
+    return { path, size: Buffer.byteLength(text), headerLines: 1, prefix: '' };
   });
 }
 
-const EXACT: DifferenceOptions = { allowsRounding: false };
 const SMALL_WINDOW = { lines: 3, characters: 1000 };
 
-function differ(left: readonly string[], right: readonly string[], options: DifferenceOptions) {
-  return findDifferingLines(write('left', left), write('right', right), options);
+function differ(left: readonly string[], right: readonly string[], window?: typeof SMALL_WINDOW) {
+  return findDifferingLines(write('left', left), write('right', right), window);
 }
 
 function surplusOf(lines: readonly string[], others: readonly string[]): string[] {
@@ -44,7 +39,7 @@ test('finds the first lines that only one output has, however few fit in memory'
       const left = [...common, ...ofLeft];
       const right = [...ofRight, ...common.toReversed()];
       const expected = [surplusOf(left, right), surplusOf(right, left)];
-      expect(differ(left, right, { ...EXACT, window: SMALL_WINDOW })).toEqual(
+      expect(differ(left, right, SMALL_WINDOW)).toEqual(
         expected.flat().length === 0 ? null : expected,
       );
     }),
@@ -54,21 +49,6 @@ test('finds the first lines that only one output has, however few fit in memory'
 
 test('compares lines that are longer than a chunk of the file', () => {
   const long = '語'.repeat(200_000);
-  expect(differ(['a', long], [long, 'a'], EXACT)).toBeNull();
-  expect(differ([`${long}1`], [`${long}2`], EXACT)).toEqual([[`${long}1`], [`${long}2`]]);
-});
-
-test.each([
-  ['0.30000000000000004', '0.3'],
-  ['3.0000000000000004', '3'],
-  ['1234.5678901234567', '1234.5678901934567'],
-])('ignores rounding errors such as %s for %s only if asked to', (one, other) => {
-  const linesWith = (sum: string) => Array.from({ length: 50 }, (_, key) => `k${key},${sum}`);
-  const options = { allowsRounding: true, window: SMALL_WINDOW };
-  expect(differ(linesWith(one), linesWith(other), options)).toBeNull();
-  expect(differ(linesWith(one), linesWith(other), EXACT)).not.toBeNull();
-  expect(differ([...linesWith(one), 'z,1.5'], [...linesWith(other), 'z,1.6'], options)).toEqual([
-    ['z,1.5'],
-    ['z,1.6'],
-  ]);
+  expect(differ(['a', long], [long, 'a'])).toBeNull();
+  expect(differ([`${long}1`], [`${long}2`])).toEqual([[`${long}1`], [`${long}2`]]);
 });

@@ -10,20 +10,17 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { crc32 } from 'node:zlib';
 import { compareStrings, detach } from '@lisping/core';
-import { differByRounding, LINES_MAX } from '../difference.ts';
+import { LINES_MAX } from '../difference.ts';
 
 const BUCKETS = 2 ** 18;
 const CHUNK_BYTES = 256 * 2 ** 10;
 /** The most lines that one scan collects, and the most characters in them. */
 const WINDOW: WindowSize = { lines: 100_000, characters: 2 ** 24 };
 /**
- * If one output has this many lines in a row that the other lacks, the search ends without waiting
- * for their counterparts.
+ * Once one output has this many lines that the other lacks, the search ends without waiting for
+ * their counterparts.
  */
 const UNPAIRED_MAX = 1000;
-/** A number that has a fraction, and may have more digits than a sum of doubles gets right. */
-const FRACTION = /\d+\.\d+(?:e[+-]\d+)?/g;
-const LONG_NUMBER_LENGTH = 16;
 
 /** A part of an output. */
 export interface OutputFile {
@@ -31,6 +28,8 @@ export interface OutputFile {
   readonly size: number;
   /** The lines at its start that are not rows. Compared runs may have other numbers of parts. */
   readonly headerLines: number;
+  /** The text before each line. It names the output, if the program has several. */
+  readonly prefix: string;
 }
 
 type Side = readonly OutputFile[];
@@ -40,37 +39,23 @@ interface WindowSize {
   readonly characters: number;
 }
 
-export interface DifferenceOptions {
-  /** Ignores a difference in the last digits of a long fraction, as in 0.30000000000000004. */
-  readonly allowsRounding: boolean;
-  /** Only tests set it. */
-  readonly window?: WindowSize;
-}
-
 /** A line, and how many more copies the left output has of it than the right. */
-interface Surplus {
-  readonly line: string;
-  count: number;
-}
+type Surplus = readonly [line: string, count: number];
 
 /**
  * Returns the first few lines, in sorted order, that only the left output has, and those that only
- * the right one has. Returns null if the outputs have the same lines.
+ * the right one has. Returns null if the outputs have the same lines. Only tests pass `window`.
  */
 export function findDifferingLines(
   left: Side,
   right: Side,
-  options: DifferenceOptions,
+  window: WindowSize = WINDOW,
 ): readonly [string[], string[]] | null {
   const onlyLeft: string[] = [];
   const onlyRight: string[] = [];
-  for (const { line, count } of findSurpluses(left, right, options)) {
-    const copies = Array.from({ length: Math.min(Math.abs(count), UNPAIRED_MAX) }, () => line);
+  for (const [line, count] of findSurpluses(left, right, window)) {
+    const copies = Array.from({ length: Math.min(Math.abs(count), LINES_MAX) }, () => line);
     (count > 0 ? onlyLeft : onlyRight).push(...copies);
-    while (options.allowsRounding && startWithRoundingPair(onlyLeft, onlyRight)) {
-      onlyLeft.shift();
-      onlyRight.shift();
-    }
     const lengths = [onlyLeft.length, onlyRight.length];
     if (Math.min(...lengths) >= LINES_MAX || Math.max(...lengths) > UNPAIRED_MAX) break;
   }
@@ -78,39 +63,26 @@ export function findDifferingLines(
   return [onlyLeft.slice(0, LINES_MAX), onlyRight.slice(0, LINES_MAX)];
 }
 
-function startWithRoundingPair([left]: readonly string[], [right]: readonly string[]): boolean {
-  return left !== undefined && right !== undefined && differByRounding(left, right);
-}
-
 /** Yields the lines of which the outputs have different numbers, in sorted order. */
-function* findSurpluses(
-  left: Side,
-  right: Side,
-  { allowsRounding, window: size = WINDOW }: DifferenceOptions,
-): Generator<Surplus> {
-  const scan = (visit: (key: string, hash: number, surplus: Surplus) => void): void => {
-    for (const [side, count] of [[left, 1] as const, [right, -1] as const]) {
-      for (const line of readLines(side)) {
-        const key = allowsRounding ? roundFractions(line) : line;
-        visit(key, crc32(key), { line, count });
-      }
-    }
+function* findSurpluses(left: Side, right: Side, size: WindowSize): Generator<Surplus> {
+  const scan = (visit: (line: string, hash: number, count: 1 | -1) => void): void => {
+    for (const line of readLines(left)) visit(line, crc32(line), 1);
+    for (const line of readLines(right)) visit(line, crc32(line), -1);
   };
   // An `Int32Array` adds modulo 2^32. The hash is made odd, so that any number of copies counts.
   const sums = new Int32Array(BUCKETS);
-  const bucketOf = (hash: number): number => hash % BUCKETS;
-  scan((_key, hash, { count }) => {
-    sums[bucketOf(hash)]! += count * (2 * Math.floor(hash / 2) + 1);
+  scan((_line, hash, count) => {
+    sums[hash % BUCKETS]! += count * (hash | 1);
   });
   if (sums.every((sum) => sum === 0)) return;
 
   let start: string | undefined = '';
   while (start !== undefined) {
     const window: SortedWindow = new SortedWindow(start, size);
-    scan((key, hash, surplus) => {
-      if (sums[bucketOf(hash)] !== 0) window.add(key, surplus);
+    scan((line, hash, count) => {
+      if (sums[hash % BUCKETS] !== 0) window.add(line, count);
     });
-    yield* window.surpluses();
+    yield* window.sorted().filter(([, count]) => count !== 0);
     start = window.end;
   }
 }
@@ -120,11 +92,11 @@ function* findSurpluses(
  * lowers its `end`. So the counts of all lines before `end` are exact.
  */
 class SortedWindow {
-  /** The first key that was dropped, if any. */
+  /** The first line that was dropped, if any. */
   end: string | undefined;
   readonly #start: string;
   readonly #size: WindowSize;
-  #surpluses = new Map<string, Surplus>();
+  #counts = new Map<string, number>();
   #characters = 0;
 
   constructor(start: string, size: WindowSize) {
@@ -132,54 +104,39 @@ class SortedWindow {
     this.#size = size;
   }
 
-  add(key: string, { line, count }: Surplus): void {
-    if (key < this.#start || (this.end !== undefined && key >= this.end)) return;
-    const known = this.#surpluses.get(key);
+  add(line: string, count: number): void {
+    if (line < this.#start || (this.end !== undefined && line >= this.end)) return;
+    const known = this.#counts.get(line);
     if (known !== undefined) {
-      known.count += count;
+      this.#counts.set(line, known + count);
       return;
     }
-    const copy = detach(line); // a line keeps its whole chunk alive
-    this.#surpluses.set(key === line ? copy : detach(key), { line: copy, count });
-    this.#characters += key.length;
+    // A line is a slice of its chunk, and would keep all of that in memory.
+    this.#counts.set(detach(line), count);
+    this.#characters += line.length;
     const { lines, characters } = this.#size;
-    if (this.#surpluses.size > lines || this.#characters > characters) this.#dropLaterHalf();
+    if (this.#counts.size > lines || this.#characters > characters) this.#dropLaterHalf();
+  }
+
+  sorted(): Surplus[] {
+    return [...this.#counts].sort(([a], [b]) => compareStrings(a, b));
   }
 
   #dropLaterHalf(): void {
-    const entries = this.#sorted();
-    const kept = entries.splice(0, Math.ceil(entries.length / 2));
-    this.end = entries[0]?.[0] ?? this.end;
-    this.#surpluses = new Map(kept);
-    this.#characters = kept.reduce((sum, [key]) => sum + key.length, 0);
+    const dropped = this.sorted();
+    const kept = dropped.splice(0, Math.ceil(dropped.length / 2));
+    this.end = dropped[0]?.[0] ?? this.end;
+    this.#counts = new Map(kept);
+    this.#characters = kept.reduce((sum, [line]) => sum + line.length, 0);
   }
-
-  #sorted(): [string, Surplus][] {
-    return [...this.#surpluses].sort(([a], [b]) => compareStrings(a, b));
-  }
-
-  surpluses(): Surplus[] {
-    return this.#sorted().flatMap(([, surplus]) => (surplus.count === 0 ? [] : [surplus]));
-  }
-}
-
-/**
- * Rounds the long fractions in a line to 12 digits, so that most lines which differ only by a
- * rounding error become equal. `differByRounding` then recognizes the few others.
- */
-function roundFractions(line: string): string {
-  return line.replace(FRACTION, (text) => {
-    if (text.length < LONG_NUMBER_LENGTH) return text;
-    return String(Number(Number(Number(text).toPrecision(12)).toFixed(12)));
-  });
 }
 
 /** Yields the rows of some files, each as a line without its line break. */
 export function* readLines(files: readonly OutputFile[]): Generator<string> {
-  for (const { path, size, headerLines } of files) {
+  for (const { path, size, headerLines, prefix } of files) {
     let number = 0;
     for (const lines of readChunks(path, size))
-      for (const line of lines) if (number++ >= headerLines) yield line;
+      for (const line of lines) if (number++ >= headerLines) yield prefix + line;
   }
 }
 

@@ -6,7 +6,11 @@
 // variables.
 import {
   isLispingError,
+  isOutputFormat,
   passAt,
+  withOverrides,
+  type AnyJob,
+  type OutputFormat,
   type AuditedProgram,
   type LispingError,
   type PassOutline,
@@ -137,10 +141,32 @@ function createEngine(
       prepare: () => instances.prepare(change),
       createJob() {
         const instance = instanceOf?.() ?? instances.take({ auditor: monitor, isPlain }, change);
-        return unarchived(passAt(instance, index));
+        return withComparableOutput(passAt(instance, index));
       },
     }),
   });
+}
+
+/**
+ * Returns a job that writes one part of text. The files of a partitioned output lack the partition
+ * columns, so each of its lines starts with its directory, as in `day=2026-03-02: {"id":7}`.
+ */
+function withComparableOutput(archiving: AnyJob): AnyJob {
+  const directoryOf = isOutputFormat(archiving.output) ? archiving.output.directoryOf : undefined;
+  const job = unarchived(archiving);
+  const { output } = job;
+  if (directoryOf === undefined || !isOutputFormat(output)) return job;
+  const openOutput: OutputFormat['openOutput'] = (warn) => {
+    const part = output.openOutput(warn);
+    const format: typeof part.format = (key, value) => {
+      const directory = directoryOf(key, value);
+      const line = part.format(key, value);
+      if (directory === '' || line.length === 0) return line;
+      return `${directory}: ${typeof line === 'string' ? line : Buffer.from(line).toString()}`;
+    };
+    return withOverrides(part, { format });
+  };
+  return { ...job, output: withOverrides(output, { openOutput }) };
 }
 
 /**
@@ -169,8 +195,14 @@ export function describeOutputs(
     );
     const header = pass?.fileFormat.kind === 'text' ? pass.fileFormat.header : '';
     const headerLines = linesOf(Buffer.from(header)).length;
+    const prefix = outputs.length > 1 ? `${directory}: ` : '';
     return {
-      files: parts.map(({ file }) => ({ path: file.location, size: file.size, headerLines })),
+      files: parts.map(({ file }) => ({
+        path: file.location,
+        size: file.size,
+        headerLines,
+        prefix,
+      })),
       isJoined: pass?.join !== undefined,
     };
   });

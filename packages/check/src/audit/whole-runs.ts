@@ -23,6 +23,8 @@ import {
   type Unfinished,
 } from './variants.ts';
 
+/** The comparisons get at least this fraction of the limit, even if the audit has exceeded it. */
+const SHARE_MIN = 0.1;
 /** Both runs together cost about this many times as much as the audit of the same rows. */
 const COST_FACTOR = 2;
 /**
@@ -41,9 +43,16 @@ const PLANNED_SHARE = 0.85;
 const GROWTH_MIN = 1.3;
 /** After a comparison was late, the next has at most this fraction of its rows. */
 const RETREAT = 1 / 4;
+/** Until there is a result, a comparison gets this fraction of the budget, so that another fits. */
+const UNPROVEN_SHARE = 1 / 2;
+/**
+ * Finding a cause takes up to two runs. They may take this many times as long as the comparison.
+ */
+const CAUSE_FACTOR = 1.5;
 
 export type WholeRunResult =
-  | { readonly kind: 'agreed'; readonly compared: ComparedRows }
+  /** No difference was found, on rows that may be none. */
+  | { readonly kind: 'compared'; readonly compared: ComparedRows }
   | ({ readonly kind: 'differed' } & Violation)
   /** A real run could fail with this error too. */
   | ({ readonly kind: 'failed' } & TaskFailure);
@@ -53,19 +62,19 @@ export async function compareWholeRuns(
   context: Context,
   allowance: Allowance,
 ): Promise<WholeRunResult> {
-  const { budget } = allowance;
-  const sizer = new Sizer(allowance);
+  const { meter, end } = allowance.budget;
+  const budget = new Budget(meter, Math.max(end, meter.read() + SHARE_MIN * meter.limit));
+  const sizer = new Sizer({ ...allowance, budget });
   let compared: ComparedRows = { records: 0, isWhole: false };
   let obstacle: string | undefined;
   for (let rows = sizer.next(); rows !== null; rows = sizer.next()) {
-    // Until there is a result, leave time to try again with fewer rows.
-    const own = budget.part(compared.records === 0 ? 1 / 2 : 1);
+    const own = budget.part(compared.records === 0 ? UNPROVEN_SHARE : 1);
     const result = await compareOn(context, rows, own);
     switch (result.kind) {
       case 'differed':
       case 'failed':
         return result;
-      case 'agreed':
+      case 'compared':
         if (result.compared.isWhole || rows === Infinity) return result;
         compared = result.compared;
         sizer.noteAgreed(Math.min(rows, compared.records), own);
@@ -79,10 +88,16 @@ export async function compareWholeRuns(
         break;
     }
   }
-  return { kind: 'agreed', compared: { ...compared, ...(obstacle && { obstacle }) } };
+  return { kind: 'compared', compared: { ...compared, ...(obstacle && { obstacle }) } };
 }
 
-/** Chooses the number of rows of each input for the next comparison. */
+/**
+ * Chooses the number of rows of each input for the next comparison.
+ *
+ * For example, the audit has read a million rows in 5 s, and 15 s are left. Two runs are expected
+ * to take 10 s, which is too close to risk at once. So 75,000 rows are compared first. If that
+ * takes no longer than expected, all rows are next.
+ */
 class Sizer {
   readonly #allowance: Allowance;
   /** The last comparison whose runs have agreed. */
@@ -109,7 +124,7 @@ class Sizer {
     const estimate = COST_FACTOR * costPerRow;
     if (this.#agreed === undefined) {
       const rows = budget.left / estimate;
-      return fitsAll(rows / 2) ? Infinity : Math.max(1, FIRST_SHARE * rows);
+      return fitsAll(UNPROVEN_SHARE * rows) ? Infinity : Math.max(1, FIRST_SHARE * rows);
     }
     // The estimate rests on more rows than the measurement, but not on the same work.
     const measured = this.#agreed.costPerRow;
@@ -153,22 +168,24 @@ async function compareOn(
   const second = await runVariant(context, reversed, rows, budget);
   if (second.kind === 'threw' && second.error.code === 'LISPING_E_TASK_STUCK')
     return { ...second, kind: 'failed', isCertain: true };
-  const difference = compareRuns(context, first, second);
-  if (difference === 'same') return { kind: 'agreed', compared: first.extent };
+  const difference = compareRuns(first, second);
+  if (difference === 'same') return { kind: 'compared', compared: first.extent };
   if (difference === 'unknown') return second.kind === 'threw' ? second : { kind: 'late' };
 
-  // A failure is worth more than the limit. Finding its cause takes at most two more runs.
+  // A failure is worth more than the limit, so the runs that find its cause may exceed it.
   const { meter } = budget;
-  const forCause = new Budget(meter, Math.max(meter.limit, meter.read() + 1.5 * budget.spent));
+  const forCause = new Budget(
+    meter,
+    Math.max(meter.limit, meter.read() + CAUSE_FACTOR * budget.spent),
+  );
   const violation = await explainDifference(context, difference, async (variant) =>
-    compareRuns(context, first, await runVariant(context, variant, rows, forCause)),
+    compareRuns(first, await runVariant(context, variant, rows, forCause)),
   );
   return { kind: 'differed', ...violation };
 }
 
 /** Compares another run of the same rows with the first, which has finished. */
 function compareRuns(
-  { functions }: Context,
   first: Finished,
   other: Finished | Unfinished,
 ): Difference | 'same' | 'unknown' {
@@ -179,7 +196,5 @@ function compareRuns(
     return code === 'LISPING_E_JOB_THREW' ? [['(no error)'], [`error: ${message}`]] : 'unknown';
   }
   const filesOf = ({ outputs }: Finished) => outputs.flatMap(({ files }) => files);
-  // Only a custom fold can have rounding errors, and the test of its laws reports them.
-  const allowsRounding = functions.some(({ isFold }) => isFold);
-  return findDifferingLines(filesOf(first), filesOf(other), { allowsRounding }) ?? 'same';
+  return findDifferingLines(filesOf(first), filesOf(other)) ?? 'same';
 }

@@ -98,6 +98,8 @@ export interface OutputFormat<R = unknown> {
   };
   /** @internal Present if each part is an archive of files, which have this format. */
   readonly archived?: OutputFormat;
+  /** @internal Present with `archived`: returns the directory of a pair's file, or ''. */
+  readonly directoryOf?: (key: unknown, value: unknown) => string;
 }
 
 /** Returns whether a job's `output` is a format rather than a codec. */

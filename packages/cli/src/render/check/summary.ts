@@ -242,8 +242,9 @@ function verdictRows(result: CheckResult, rerunCommand: string, output: Output):
 /** Says what a check that has passed has left out, and how to test that too. */
 function caveatOf({ sample, kind }: CheckResult): string | null {
   if (!sample.isWhole) {
-    const cost = kind === 'job' ? `, which takes ${JOB_COST}` : '';
-    return `On a sample only. To test every record, add --sample all${cost}.`;
+    return kind === 'job'
+      ? `On a sample only. To test every record, add --sample all, which takes ${JOB_COST}.`
+      : 'On a sample only. To read every record, raise --time-limit or add --sample all.';
   }
   const { compared } = sample;
   if (compared === undefined || compared.isWhole) return null;
