@@ -23,8 +23,13 @@ import {
   type Unfinished,
 } from './variants.ts';
 
-/** The comparisons get at least this fraction of the limit, even if the audit has exceeded it. */
-const SHARE_MIN = 0.1;
+/**
+ * Until there is a result, the comparisons may take this fraction of the limit, even if the audit
+ * has used it all. A first comparison is then small, so it normally takes much less.
+ */
+const GRACE_SHARE = 0.2;
+/** The fewest rows for a first comparison. Starting its tasks costs more than these rows do. */
+const FIRST_ROWS_MIN = 100;
 /** Both runs together cost about this many times as much as the audit of the same rows. */
 const COST_FACTOR = 2;
 /**
@@ -62,13 +67,16 @@ export async function compareWholeRuns(
   context: Context,
   allowance: Allowance,
 ): Promise<WholeRunResult> {
-  const { meter, end } = allowance.budget;
-  const budget = new Budget(meter, Math.max(end, meter.read() + SHARE_MIN * meter.limit));
-  const sizer = new Sizer({ ...allowance, budget });
+  const { budget } = allowance;
+  const { meter } = budget;
+  const grace = new Budget(meter, meter.read() + GRACE_SHARE * meter.limit);
+  const sizer = new Sizer(allowance);
   let compared: ComparedRows = { records: 0, isWhole: false };
   let obstacle: string | undefined;
   for (let rows = sizer.next(); rows !== null; rows = sizer.next()) {
-    const own = budget.part(compared.records === 0 ? UNPROVEN_SHARE : 1);
+    const own =
+      compared.records > 0 ? budget.part(1) : longerOf(budget.part(UNPROVEN_SHARE), grace);
+    if (own.isSpent()) break;
     const result = await compareOn(context, rows, own);
     switch (result.kind) {
       case 'differed':
@@ -89,6 +97,10 @@ export async function compareWholeRuns(
     }
   }
   return { kind: 'compared', compared: { ...compared, ...(obstacle && { obstacle }) } };
+}
+
+function longerOf(a: Budget, b: Budget): Budget {
+  return new Budget(a.meter, Math.max(a.end, b.end));
 }
 
 /**
@@ -112,7 +124,7 @@ class Sizer {
 
   /** Returns Infinity for all rows, or null if no further comparison is worthwhile. */
   next(): number | null {
-    if (this.#allowance.budget.isSpent()) return null;
+    this.#allowance.budget.meter.read();
     const wanted = this.#needsAllRows ? Infinity : this.#affordableRows();
     const rows = Math.floor(Math.min(wanted, this.#rowsMax));
     return rows >= Math.max(1, GROWTH_MIN * (this.#agreed?.rows ?? 0)) ? rows : null;
@@ -124,7 +136,9 @@ class Sizer {
     const estimate = COST_FACTOR * costPerRow;
     if (this.#agreed === undefined) {
       const rows = budget.left / estimate;
-      return fitsAll(UNPROVEN_SHARE * rows) ? Infinity : Math.max(1, FIRST_SHARE * rows);
+      return fitsAll(UNPROVEN_SHARE * rows)
+        ? Infinity
+        : Math.max(FIRST_ROWS_MIN, FIRST_SHARE * rows);
     }
     // The estimate rests on more rows than the measurement, but not on the same work.
     const measured = this.#agreed.costPerRow;
