@@ -43,10 +43,12 @@ const sandbox = useSandbox({
   'project/src/globals.d.ts': 'type Status = string;',
   'project/src/unrelated.ts': "export const n: number = 'not imported';",
   'project/src/paid.ts': "export const PAID: Status = 'paid';",
-  'project/src/job.ts': program(
+  'project/src/job.ts': `${program(
     "import { some } from 'untyped';\nimport { PAID } from '@/paid';\nimport 'node:fs';",
     'some([PAID], (status) => status === order.status) && Buffer.from(PAID).length > 0',
-  ),
+  ).slice(0, -1)}
+  .map((order) => ({ isPaid: some([order.status], Boolean), list: [some([], Boolean)] }))
+  .flatMap((row) => [[row, some([], Boolean)], some([], Boolean)]);`,
 });
 
 const check = (...args: string[]) =>

@@ -54,7 +54,7 @@ type Callable = (...args: never) => unknown;
  */
 type Problems<V, Depth extends 0[] = []> = Depth['length'] extends DepthMax
   ? never
-  : unknown extends V
+  : IsUntyped<V> extends true
     ? never
     : V extends Scalar | Uint8Array
       ? never
@@ -63,6 +63,12 @@ type Problems<V, Depth extends 0[] = []> = Depth['length'] extends DepthMax
         : V extends symbol | Callable
           ? ' is a function or a symbol, which a row cannot hold'
           : ObjectProblems<V, [...Depth, 0]>;
+
+/**
+ * True for `unknown` and `any`. The brackets matter for a value from a module without declarations:
+ * without them, its special `any` would become the result of the condition.
+ */
+type IsUntyped<V> = [unknown] extends [V] ? true : false;
 
 type ObjectProblems<V, Depth extends 0[]> = V extends readonly unknown[]
   ? `[]${Problems<Item<V>, Depth>}`
