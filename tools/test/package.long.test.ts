@@ -104,6 +104,13 @@ describe('the tarball', () => {
     ]);
   });
 
+  test('has its build in its version, so that npm replaces another build', () => {
+    const manifest = readFileSync(join(home, 'node_modules/lisping/package.json'), 'utf8');
+    const { version } = JSON.parse(manifest) as { version: string };
+    expect(version).toMatch(/^\d+\.\d+\.\d+\+[\da-f]{8}$/);
+    expect(run(home, lisping, '--version')).toBe(`lisping ${version}\n`);
+  });
+
   test('is reproduced byte for byte by an installed copy', () => {
     const vendored = readFileSync(join(project, 'vendor/lisping.tgz'));
     expect(vendored.equals(readFileSync(tarball))).toBe(true);
