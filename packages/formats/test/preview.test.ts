@@ -99,3 +99,15 @@ test('says that the header may be a row, unless a column of numbers shows that i
   expect(await readNotes('ada,oslo\nbob,rome\n')).toContain('set `header: false`');
   expect(await readNotes('name,age\nbob,7\n')).not.toContain('set `header: false`');
 });
+
+test.each([
+  ['longer rows', 'a\tb\n1\t2\t\t\n3\t4\t\t\n', ['relaxColumnCount']],
+  ['one longer row', `a,b\n${'1,2\n'.repeat(9)}1,2,3\n`, ['relaxColumnCount']],
+  ['an unknown delimiter', 'a~b\n1~2\n3~4\n', ['delimiter']],
+  ['an unknown delimiter, and commas', 'a#b\n1#x,y\n3#y,z\n', ['delimiter']],
+  ['even rows', 'a,b\n1,2\n3,4\n', []],
+])('names the option for a CSV file with %s', async (_, content, options) => {
+  const { notes } = await previewSources(createSource(content));
+  const isNamed = (option: string): boolean => notes.join().includes(`\`${option}: `);
+  expect(['relaxColumnCount', 'delimiter'].filter(isNamed)).toEqual(options);
+});

@@ -30,6 +30,8 @@ export interface Candidate extends Omit<Content, 'rows'> {
   readonly show: (records: readonly unknown[]) => Content['rows'];
   /** The format that the call creates. */
   readonly reader: InputFormat<unknown>;
+  /** The options to try if the call is wrong. They are shown even if the call is not. */
+  readonly advice?: readonly string[];
 }
 
 /** @throws `LISPING_E_INPUT_NOT_TEXT` if the first file is binary. */

@@ -58,7 +58,7 @@ function tryCall(guess: () => Candidate, sample: Sample, rowCount: number, warn:
 }
 
 function checkCall(
-  { reader, show, ...guessed }: Candidate,
+  { reader, show, advice = [], ...guessed }: Candidate,
   sample: Sample,
   rowCount: number,
   warn: Warn,
@@ -80,7 +80,7 @@ function checkCall(
   const records = accepted + rejected.length;
   const bytes = excerpts.reduce((sum, excerpt) => sum + excerpt.bytes.length, 0);
   const checked = { records, bytes, files: excerpts.length, isComplete };
-  const notes = [describeChecked(checked, fileCount), ...guessed.notes];
+  const notes = [describeChecked(checked, fileCount), ...guessed.notes, ...advice];
   if ('unknown' in guessed.options)
     notes.push(
       "The rest may have other types or more fields. `unknown: 'fail'` stops a run at a field that the schema lacks. Remove it to read only some columns.",
@@ -91,7 +91,8 @@ function checkCall(
 
   const misfits = `${formatCount(rejected.length)} of ${plural(records, 'record')}, such as ${describeRejected(first)}`;
   const maxRejected = LIMITS.find((limit) => rejected.length / records < limit);
-  if (maxRejected === undefined) return { problem: `${guessed.format}() rejects ${misfits}.` };
+  if (maxRejected === undefined)
+    return { problem: [`${guessed.format}() rejects ${misfits}.`, ...advice].join(' ') };
   const note = `tryRead() rejects ${misfits}. Its \`rows\` lack such records, and its \`rejected\` has them.`;
   return { content: withNote({ ...content, maxRejected }, note) };
 }
