@@ -52,9 +52,22 @@ interface Position {
   readonly library?: Position;
 }
 
+/** Returns true if a `SourceRef` lies in a package, and no line of the user's code is known. */
+export function isOnlyInLibrary({ file, library }: Position): boolean {
+  return library?.file === file;
+}
+
+/** Formats the line of a `SourceRef`, as in `job.ts:7, in node_modules/weights/index.js`. */
+export function describeLine(where: Position): string {
+  const { file, line, library } = where;
+  const inside = library === undefined || isOnlyInLibrary(where) ? '' : `, in ${library.file}`;
+  return `${file}:${line}${inside}`;
+}
+
 /** Formats a `SourceRef`, as in `job.ts:7:40 (in node_modules/weights/index.js:2:37)`. */
-export function describeSource({ file, line, column, library }: Position): string {
+export function describeSource(where: Position): string {
+  const { file, line, column, library } = where;
   const position = `${file}:${line}:${column}`;
-  if (library === undefined || library.file === file) return position;
+  if (library === undefined || isOnlyInLibrary(where)) return position;
   return `${position} (in ${describeSource(library)})`;
 }

@@ -1,4 +1,4 @@
-import { CounterSet } from '@lisping/core';
+import { CounterSet, warningsIn } from '@lisping/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { replaceDefaultLocale } from './default-locale.ts';
 import { enterVariables, hasStandardLocale, jobEnvironment } from './environment.ts';
@@ -38,4 +38,17 @@ test.each([
   expect(host.env[name]).toBe('a');
   const counters = new CounterSet().snapshot();
   expect(reportReads(counters, () => where) !== counters).toBe(isWarning);
+});
+
+test('the warning names the package that has read a variable, beside the line that called it', () => {
+  const library = { file: 'node_modules/config/index.js', line: 9, column: 1 };
+  const host = { env: { STAGE: 'a' } };
+  const reportReads = enterVariables(host, jobEnvironment({}, host.env));
+  expect(host.env.STAGE).toBe('a');
+  const counters = reportReads({}, () => ({ file: 'job.ts', line: 3, column: 1, library }));
+  expect(warningsIn(counters)).toMatchObject([
+    {
+      message: expect.stringContaining('at job.ts:3, in node_modules/config/index.js.') as unknown,
+    },
+  ]);
 });

@@ -1,7 +1,7 @@
 // Finds the position in the user's source at which a job threw an error.
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { SourceRef } from '@lisping/core';
+import { isOnlyInLibrary, type SourceRef } from '@lisping/core';
 import {
   decodeSourceName,
   findSourceLocation,
@@ -53,7 +53,7 @@ export const CALLER_LOCATOR: SourceLocator = {
   find(error) {
     const where = locateFrames(callerFrames(error));
     // Without a frame of the user, the package may be the test runner, or one that Lisping uses.
-    return where?.file === where?.library?.file ? undefined : where;
+    return where && isOnlyInLibrary(where) ? undefined : where;
   },
 };
 

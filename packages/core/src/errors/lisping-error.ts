@@ -41,7 +41,8 @@ export interface SourceRef {
   readonly column: number;
   /**
    * The position inside an installed package at which the event happened, if the user's line has
-   * only called that package. If no line of the user is known, both positions are the same.
+   * only called that package. If no line of the user is known, both positions are the same,
+   * which `isOnlyInLibrary` tests.
    */
   readonly library?: { readonly file: string; readonly line: number; readonly column: number };
 }
