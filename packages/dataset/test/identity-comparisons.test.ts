@@ -8,10 +8,13 @@ const bills = read(
   'bills',
   csv({
     header: true,
-    schema: { id: 'int', vat: 'decimal(4,3)?', net: 'decimal(9,2)', due: 'date' },
+    schema: { id: 'int', vat: 'decimal(4,3)?', net: 'decimal(9,2)', due: 'date', units: 'bigint?' },
   }),
 );
 const pairs = bills.crossJoin(bills);
+const sums = bills
+  .groupBy('id')
+  .aggregate((a) => ({ vat: a.sum('vat'), units: a.sum('units'), ids: a.sum('id') }));
 const money = decimal;
 const isEqual = (a: Decimal | null, b: Decimal | null): boolean => String(a) === String(b);
 const ZERO = decimal(0);
@@ -111,6 +114,67 @@ test.each<[string, unknown, boolean]>([
   ['the times of two Dates', pairs.filter(([a, b]) => a.due.getTime() === b.due.getTime()), false],
   ['the result of compare()', bills.filter((b) => b.vat?.compare(money(0)) === 0), false],
   ['a default with itself', bills.filter((b) => (b.vat ?? ZERO) === ZERO), false],
+  [
+    'two columns of which one is null',
+    pairs.filter(([{ vat: a }, { vat: b }]) => {
+      if (a === null || b === null) return a !== b;
+      const gap = a.minus(b);
+      return gap.compare(0) !== 0;
+    }),
+    false,
+  ],
+  [
+    'two columns after a return for two values',
+    pairs.filter(([{ vat: a }, { vat: b }]) => {
+      const hasBoth = !!a && b !== null;
+      if (hasBoth) return Math.abs(a.toNumber() - b.toNumber()) > 1;
+      return a !== b;
+    }),
+    false,
+  ],
+  [
+    'two columns of which neither is null',
+    pairs.filter(([a, b]) => a.vat !== null && b.vat !== null && a.vat !== b.vat),
+    true,
+  ],
+  [
+    'two columns of which one may be null',
+    pairs.filter(([a, b]) => (a.vat === null || a.id > 0) && a.vat !== b.vat),
+    true,
+  ],
+  [
+    'two columns if a third is null',
+    pairs.filter(([a, b]) => a.units === null && a.vat !== b.vat),
+    true,
+  ],
+  ['a sum of Decimals and 0', sums.filter((row) => row.vat !== 0), true],
+  ['a sum of bigints and 0', sums.filter(({ units }) => units === 0), true],
+  ['a sum and 0 beside the sum', sums.map(({ vat }) => ({ vat, isSettled: vat === 0 })), true],
+  [
+    'a running sum and 0',
+    bills
+      .groupBy('id')
+      .sortBy('due')
+      .window((w) => ({ sum: w.sum('vat') }))
+      .filter(({ sum }) => sum !== 0),
+    true,
+  ],
+  ['a sum of numbers and 0', sums.filter((row) => row.ids !== 0), false],
+  [
+    'a sum and 0 before its method',
+    sums.map(({ vat }) => (vat === 0 ? '0' : vat.toFixed(2))),
+    false,
+  ],
+  ['a sum and 0 before its use', sums.map(({ units }) => (units === 0 ? 0n : units)), false],
+  ['a sum and both zeros', sums.filter(({ units }) => units === 0n || units === 0), false],
+  // oxlint-disable-next-line eqeqeq -- the loose operator compares a bigint by its value
+  ['a sum and 0 with ==', sums.filter(({ units }) => units == 0), false],
+  [
+    'the hints for a sum',
+    sums.filter((row) => money(row.vat).compare(0) === 0 && BigInt(row.units) === 0n),
+    false,
+  ],
+  ['two bigints', pairs.filter(([a, b]) => a.units === b.units), false],
   ['a column and null', bills.filter((b) => b.vat === null), false],
 ])('equality of %s', (_, program, warns) => {
   const { warnings } = compileProgram(program, { ...HOST_WITHOUT_FILES, analyzer }).facts;

@@ -1,8 +1,11 @@
 // Finds the places where a program tests a Decimal or a Date with `===` or `!==`, as in
 // `row.vat === decimal(0)` or `row.billed !== row.paid`. Both are objects, so `===` is false even
 // for equal values, and the compiler accepts it.
-import { createWarning, type SourceAnalyzer, type Warning } from '@lisping/core';
-import { findType } from './column-types.ts';
+//
+// It also finds `row.balance !== 0` for a sum of Decimals or bigints. The sum of no values is the
+// number 0, so the compiler accepts that too, but the test is true for a balance of 0.00 or 0n.
+import { createWarning, type Comparison, type SourceAnalyzer, type Warning } from '@lisping/core';
+import { findType, type ComparedType } from './column-types.ts';
 import type { Node, Plan } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
 import { nodesOf } from './traverse.ts';
@@ -14,6 +17,16 @@ const PROBLEM = 'using === or !==, which compare objects and not their values';
 const FOR_NULLS = 'If they may be null, test for that first.';
 const DECIMAL_HINT = `Use compare(), as in \`a.compare(b) === 0\`. ${FOR_NULLS}`;
 const DATE_HINT = `Compare their times, as in \`a.getTime() === b.getTime()\`. ${FOR_NULLS}`;
+const DECIMAL_ZERO_HINT =
+  'Write `decimal(total).compare(0) === 0`, which also works for the sum of no values.';
+const BIGINT_ZERO_HINT = 'Write `BigInt(total) === 0n`, which also works for the sum of no values.';
+
+/** The types that `===` can compare wrongly, as a message names them. */
+const TYPE_NAMES: Partial<Record<ComparedType, string>> = {
+  decimal: 'Decimal',
+  bigint: 'bigint',
+  date: 'Date',
+};
 
 /** Returns at most one warning, for a plan as the API has built it. */
 export function identityWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined): Warning[] {
@@ -34,22 +47,35 @@ function checkNode(node: Node, analyzer: SourceAnalyzer): Warning[] {
         );
       if (rowAt === undefined) return [];
       const typeOf = (path: Path) => findType(parent, path, analyzer);
-      const isObject = (path: Path): boolean => ['decimal', 'date'].includes(typeOf(path));
-      return analyzer.comparisonsIn(f, rowAt, isObject).flatMap(({ path, operator, other }) => {
-        // The analyzer reports `!==` as `===` too.
-        if (operator !== '===' || other.kind === 'text') return [];
-        // Beside a test of the values, `===` is there for two nulls, as in
-        // `a === null || b === null ? a === b : a.compare(b) === 0`.
-        if (other.kind === 'part' && other.hasValueTest) return [];
-        const isDate = typeOf(path) === 'date';
-        const operand = other.kind === 'part' ? `"${other.path.at(-1)}"` : 'a computed value';
-        const message = `${method}() compares the ${isDate ? 'Date' : 'Decimal'} "${path.at(-1)}" with ${operand} ${PROBLEM}`;
-        return createWarning(
-          'LISPING_W_DECIMAL_EQUALITY',
-          message,
-          isDate ? DATE_HINT : DECIMAL_HINT,
-        );
-      });
+      const isWanted = (path: Path): boolean => typeOf(path) in TYPE_NAMES;
+      return analyzer
+        .comparisonsIn(f, rowAt, isWanted)
+        .flatMap((comparison) => checkComparison(method, typeOf(comparison.path), comparison));
     }),
   );
+}
+
+function checkComparison(
+  method: string,
+  type: ComparedType,
+  { path, operator, other }: Comparison,
+): Warning[] {
+  // The analyzer reports `!==` as `===` too.
+  if (operator !== '===' || other.kind === 'text') return [];
+  const name = TYPE_NAMES[type];
+  const warn = (problem: string, hint: string): Warning[] => {
+    const message = `${method}() compares the ${name} "${path.at(-1)}" with ${problem}`;
+    return [createWarning('LISPING_W_DECIMAL_EQUALITY', message, hint)];
+  };
+  if (other.kind === 'zero') {
+    if (type === 'date') return [];
+    const problem = `0 using === or !==, but a ${name} that is zero is not the number 0`;
+    return warn(problem, type === 'bigint' ? BIGINT_ZERO_HINT : DECIMAL_ZERO_HINT);
+  }
+  // Two bigints are compared by their values.
+  if (type === 'bigint') return [];
+  // Beside a test of the values, `===` is there for two nulls, as in `a === b || isEqual(a, b)`.
+  if (other.kind === 'part' && other.hasValueTest) return [];
+  const operand = other.kind === 'part' ? `"${other.path.at(-1)}"` : 'a computed value';
+  return warn(`${operand} ${PROBLEM}`, type === 'date' ? DATE_HINT : DECIMAL_HINT);
 }

@@ -1,0 +1,88 @@
+// Finds the tests that decide whether a piece of a function runs. In
+//
+//   if (a === null || b === null) return a === b;
+//   return a.compare(b) === 0;
+//
+// the test of the `if` guards both `return` statements: the first runs only if the test is true,
+// and the second only if it is false. So one of the operands of `a === b` is certainly null.
+import type { Node } from 'estree';
+import { fixedValueOf } from './bindings.ts';
+import { childrenOf, type Script } from './script.ts';
+
+/** A test, and the outcome that it must have had. */
+export interface Guard {
+  readonly test: Node;
+  readonly isTrue: boolean;
+}
+
+const EXITS = new Set(['ReturnStatement', 'ThrowStatement', 'ContinueStatement', 'BreakStatement']);
+
+/** Calls `visit` for a node and all nodes inside it, each with the guards under which it runs. */
+export function visitWithGuards(
+  node: Node,
+  visit: (node: Node, guards: readonly Guard[]) => void,
+  guards: readonly Guard[] = [],
+): void {
+  visit(node, guards);
+  let inBlock = guards;
+  for (const child of childrenOf(node)) {
+    visitWithGuards(child, visit, [...inBlock, ...guardsOfBranch(node, child)]);
+    if (node.type === 'BlockStatement') inBlock = [...inBlock, ...guardsAfter(child)];
+  }
+}
+
+function guardsOfBranch(parent: Node, child: Node): Guard[] {
+  if (parent.type === 'IfStatement' || parent.type === 'ConditionalExpression')
+    return child === parent.test
+      ? []
+      : [{ test: parent.test, isTrue: child === parent.consequent }];
+  if (parent.type !== 'LogicalExpression' || parent.operator === '??') return [];
+  return child === parent.right ? [{ test: parent.left, isTrue: parent.operator === '&&' }] : [];
+}
+
+/** Returns the guard of the statements that follow an `if` whose first branch leaves the block. */
+function guardsAfter(statement: Node): Guard[] {
+  if (statement.type !== 'IfStatement') return [];
+  const { test, consequent } = statement;
+  const last = consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent;
+  return last !== undefined && EXITS.has(last.type) ? [{ test, isTrue: false }] : [];
+}
+
+/** Returns true if a guard shows that at least one of some operands is null. */
+export function impliesNull(
+  { test, isTrue }: Guard,
+  isOperand: (node: Node) => boolean,
+  script: Script,
+): boolean {
+  const implies = (inner: Node, outcome: boolean): boolean =>
+    impliesNull({ test: inner, isTrue: outcome }, isOperand, script);
+  // A Decimal or a Date is truthy.
+  if (isOperand(test)) return !isTrue;
+  if (test.type === 'Identifier') {
+    const variable = script.variables.get(test);
+    const value = variable && fixedValueOf(variable);
+    return value !== undefined && implies(value, isTrue);
+  }
+  if (test.type === 'UnaryExpression')
+    return test.operator === '!' && implies(test.argument, !isTrue);
+  if (test.type === 'LogicalExpression' && test.operator !== '??') {
+    // If `a && b` is true, both sides are. If it is false, we do not know which side is.
+    const knowsBoth = isTrue === (test.operator === '&&');
+    const sides = [implies(test.left, isTrue), implies(test.right, isTrue)];
+    return knowsBoth ? sides.includes(true) : !sides.includes(false);
+  }
+  if (test.type !== 'BinaryExpression') return false;
+  const operators = isTrue ? ['===', '=='] : ['!==', '!='];
+  const sides = childrenOf(test);
+  return operators.includes(test.operator) && sides.some(isOperand) && sides.some(isNull);
+}
+
+function isNull(node: Node): boolean {
+  return node.type === 'Literal' && node.raw === 'null';
+}
+
+/** Returns true if `node` is the test of a guard, or a part of that test. */
+export function isInTest({ test }: Guard, node: Node): boolean {
+  const contains = (outer: Node): boolean => outer === node || childrenOf(outer).some(contains);
+  return contains(test);
+}
