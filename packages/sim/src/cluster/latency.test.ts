@@ -29,6 +29,21 @@ test.each([
   expect(() => parseLatency(text)).toThrow(message);
 });
 
+test.each([
+  ['20ms...80ms', 'has too many dots', '20ms..80ms'],
+  ['0ms...80ms', 'has too many dots', '0ms..80ms'],
+  ['20ms....80ms', 'has too many dots', '20ms..80ms'],
+  ['80ms...20ms', 'is reversed', '20ms..80ms'],
+  ['.5ms..0ms', 'is reversed', '0ms..0.5ms'],
+])('%s %s, and the hint is %s', (text, message, range) => {
+  expect(() => parseLatency(text)).toThrow(
+    expect.objectContaining({
+      message: expect.stringContaining(message),
+      hint: expect.stringContaining(`: ${range}`),
+    }),
+  );
+});
+
 test('messages draw every latency of the range, and no other', () => {
   const network = new Network('seed', networkWithLatency(parseLatency('1ms..1.002ms')));
   const delays = new Set<number>();

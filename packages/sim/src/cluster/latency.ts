@@ -28,9 +28,18 @@ export const LATENCY_MAX: Microseconds =
 /**
  * Parses a latency such as `50ms`, `0.2s` or `20ms..80ms`.
  *
- * @throws LISPING_E_USAGE if it lacks a unit, is a reversed range, or exceeds `LATENCY_MAX`.
+ * @throws LISPING_E_USAGE if it is malformed, is a reversed range, or exceeds `LATENCY_MAX`.
  */
 export function parseLatency(text: string): Latency {
+  // A time may start with a dot, so `20ms...80ms` would otherwise end at 0.8 ms.
+  if (text.includes('...')) {
+    const range = text.replaceAll(/\.{3,}/g, '..');
+    parseLatency(range); // Reports any other mistake first, so that the hint below works.
+    throw usageError(
+      `The range of the latency ${shorten(text, 40)} has too many dots`,
+      `Put two dots between the ends: ${range}`,
+    );
+  }
   const [from = '', to = from, ...rest] = text.split('..');
   const minMicroseconds = parseTime(from);
   const maxMicroseconds = parseTime(to);
@@ -49,7 +58,7 @@ export function parseLatency(text: string): Latency {
   if (minMicroseconds > maxMicroseconds) {
     throw usageError(
       `The range of the latency ${text} is reversed`,
-      `Put the lower end first: ${to}..${from}`,
+      `Put the lower end first: ${formatTime(maxMicroseconds)}..${formatTime(minMicroseconds)}`,
     );
   }
   return { minMicroseconds, maxMicroseconds };
