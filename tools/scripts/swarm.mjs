@@ -11,7 +11,7 @@ import {
   swarmFaults,
   swarmKnobs,
 } from '@lisping/sim';
-import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
+import { CLUSTERS, optionsFor, withStragglersFromStart } from '@lisping/test-support/clusters';
 import { Marks, MARKS, noMarks } from '@lisping/test-support/marks';
 
 const USAGE = 'Usage: npm run -s swarm -- [SCHEDULES] [--seed TEXT] [--threads N]';
@@ -55,7 +55,7 @@ function runBatch({ planIndex, seed, schedules }) {
       ...optionsFor(cluster),
       seed: `${seed} ${cluster.name} ${totals.schedules}`,
       schedules: schedules - totals.schedules,
-      faults: swarmFaults,
+      faults: withStragglersFromStart(swarmFaults),
       knobs: swarmKnobs,
       observe: () => [new Marks(totals.marks)],
     });

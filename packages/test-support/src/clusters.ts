@@ -3,7 +3,7 @@
  * Tests, `npm run swarm` and `npm run mutants` share them.
  */
 import { job, sum, type AnyJob } from '@lisping/core';
-import type { SimulationOptions } from '@lisping/sim';
+import type { FaultGenerator, SimulationOptions } from '@lisping/sim';
 
 /** A cluster size together with a job and its input. */
 export type ClusterFixture = { readonly name: string } & Pick<
@@ -94,5 +94,18 @@ export function optionsFor({ name, ...cluster }: ClusterFixture): SimulationOpti
     faults: [],
     keepGoing: false,
     parameters: {},
+    checksStragglerBound: true,
+  };
+}
+
+/**
+ * Wraps a fault generator, so that a slowdown that is a schedule's only fault begins at time 0. The
+ * bound P1 applies only to such a schedule, and the swarm draws a later time.
+ */
+export function withStragglersFromStart(generate: FaultGenerator): FaultGenerator {
+  return (seed, options) => {
+    const faults = generate(seed, options);
+    const [only] = faults;
+    return faults.length === 1 && only?.kind === 'slow' ? [{ ...only, at: 0 }] : faults;
   };
 }

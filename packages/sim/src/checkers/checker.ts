@@ -31,6 +31,10 @@ export interface CheckContext {
   readonly recovery: Microseconds;
   /** The longest packet latency on a healthy network. */
   readonly latency: Microseconds;
+  /** Transfers of segments and parts take extra time, as if the data were large. */
+  readonly hasSlowTransfers: boolean;
+  /** Whether to check P1, the bound on the cost of a slow replica. */
+  readonly checksStragglerBound: boolean;
   /** How long a typical task runs before it counts as a straggler. Null if speculation is off. */
   readonly speculation: Microseconds | null;
   /** Runs the same seed without faults and returns its finish time. Call it only after the run. */

@@ -44,6 +44,7 @@ test.each(SHAPES)('no violation: $name', ({ replicas, reduces, splitBytes }) => 
     knobs: swarmKnobs,
     parameters: {},
     memo: true,
+    checksStragglerBound: true,
     taskTimeoutMs: Infinity,
   });
   const fired = result.checks.filter((check) => !check.ok);

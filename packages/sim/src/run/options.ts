@@ -80,6 +80,11 @@ export interface SimulationOptions {
    */
   readonly makespan?: Microseconds;
   /**
+   * Also checks P1, the bound on the cost of a slow replica. It tests the scheduler's speed and not
+   * the job, so it is only for Lisping's own tests. [default: false]
+   */
+  readonly checksStragglerBound?: boolean;
+  /**
    * Adds `jobTimes` to the result, which may cost up to 20 more runs, without faults. [default:
    * false]
    */

@@ -49,6 +49,8 @@ export interface ScheduleFactoryOptions {
   readonly memo: Memo;
   /** Returns the oracle's answer. Lazy, because the fault-free run precedes the oracle. */
   readonly expected: () => Expected;
+  /** Whether to check P1, the bound on the cost of a slow replica. [default: false] */
+  readonly checksStragglerBound?: boolean | undefined;
 }
 
 /** The values that distinguish one schedule from the others of its simulation. */
@@ -195,6 +197,8 @@ export class ScheduleFactory {
       isPartitioned: cluster.replicaGroups > 1,
       recovery: recoveryDelay(timing, cluster) + extraTransferBound(cluster, this.maps),
       latency: maxLatency(cluster),
+      hasSlowTransfers: cluster.extraTransferTime > 0,
+      checksStragglerBound: this.options.checksStragglerBound ?? false,
       speculation: knobs.noSpeculation === true ? null : speculationDelay(timing, cluster),
       faultFreeMakespan: () => {
         const baseline = this.schedule({ seed, faults: [], knobs }, { arena: this.baselineArena });

@@ -1,6 +1,12 @@
 /**
- * P1: a straggler has a bounded cost. With one replica up to ten times slower, a job takes at most
- * 1.5 times as long as the same seed without faults, plus the speculation delay.
+ * P1: a straggler has a bounded cost. With one replica up to ten times slower from the start, a job
+ * takes at most 1.5 times as long as the same seed without faults, plus the speculation delay.
+ *
+ * The bound rests on the scheduler's heuristic for speculation, and says nothing about the job. So
+ * this checker runs only in Lisping's own tests, which set `checksStragglerBound`.
+ *
+ * The bound does not hold for a replica that slows down later. A map that is slowed near its end
+ * may get no speculative attempt. Its duration then raises the threshold for the next straggler.
  */
 import type { JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
 import { BaseChecker } from '../base-checker.ts';
@@ -30,8 +36,11 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
     const [only, ...others] = context.faults;
     this.applies =
       only?.kind === 'slow' &&
+      only.at === 0 &&
       others.length === 0 &&
       !context.isPartitioned &&
+      // The speculation delay below assumes tasks of the usual length, without long transfers.
+      !context.hasSlowTransfers &&
       only.factor <= MAX_SLOWDOWN &&
       only.target.startsWith('replica-') &&
       context.replicas >= MIN_REPLICAS &&

@@ -6,7 +6,7 @@
  * cluster settings.
  */
 import type { Check, SimulationResult } from '@lisping/sim';
-import { CLUSTERS, optionsFor } from '../../clusters.ts';
+import { CLUSTERS, optionsFor, withStragglersFromStart } from '../../clusters.ts';
 import { buildMutant } from './build.ts';
 import type { Mutant } from './mutant.ts';
 
@@ -43,7 +43,7 @@ export async function findKill(
           ...optionsFor(cluster),
           seed: `${seed}-${done}`,
           schedules: batchEnd - done,
-          faults: swarmFaults,
+          faults: withStragglersFromStart(swarmFaults),
           knobs: swarmKnobs,
         });
         done = failing === undefined ? batchEnd : done + failing.schedule + 1;

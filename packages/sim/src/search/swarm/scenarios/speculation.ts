@@ -21,8 +21,7 @@ function straggler(
 
 export const SPECULATION_SCENARIOS: readonly Scenario[] = [
   {
-    // One replica is ten times slower, and nothing else goes wrong: the case that invariant P1
-    // bounds.
+    // One replica is ten times slower, and nothing else goes wrong.
     name: 'straggler',
     weight: 3,
     make: (draws) => [straggler(draws, draws.replica(), 10)],

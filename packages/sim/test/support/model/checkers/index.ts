@@ -48,6 +48,8 @@ export function createModelCheckers(options: ModelCheckOptions): Checks {
     expected: { kind: 'parts', parts: [] },
     recovery: recoveryDelay(timing, DEFAULT_CLUSTER_CONFIG),
     latency: maxLatency(DEFAULT_CLUSTER_CONFIG),
+    hasSlowTransfers: false,
+    checksStragglerBound: false,
     speculation: speculationDelay(timing, DEFAULT_CLUSTER_CONFIG),
     faultFreeMakespan: () => 0,
     onViolation: stop,
