@@ -3,9 +3,10 @@ import { compileJobs, job, pipeline, sum, type AnyJob } from '@lisping/core';
 import { programOf, resolveSettings } from '@lisping/driver';
 import { NO_WATCHERS } from '@lisping/host';
 import { FileSystems } from '@lisping/io';
-import type { SimulationResult } from '@lisping/sim';
+import type { SimulationResult, TraceEvent } from '@lisping/sim';
 import { assert, beforeAll, expect, test } from 'vitest';
-import { simulatePasses, type PassesResult } from './engine.ts';
+import { simulatePasses, type EngineOptions, type PassesResult } from './engine.ts';
+import { programTimes } from './job-time.ts';
 import type { PreparedSimulation } from './prepare.ts';
 import { sumResults } from './totals.ts';
 
@@ -21,8 +22,8 @@ const counting = (name: string): AnyJob =>
     },
   });
 
-function load(): PreparedSimulation {
-  const compiled = compileJobs(pipeline(['one', 'two', 'three'].map(counting)));
+function load(names: readonly string[]): PreparedSimulation {
+  const compiled = compileJobs(pipeline(names.map(counting)));
   const fileSystems = new FileSystems(() => expect.unreachable());
   return {
     compiled,
@@ -41,8 +42,13 @@ function load(): PreparedSimulation {
   };
 }
 
-function simulateSwarm(seed: string, schedules: number): Promise<PassesResult> {
-  return simulatePasses(load(), {
+function simulateSwarm(
+  seed: string,
+  schedules: number,
+  overrides: Partial<EngineOptions> = {},
+  names = ['one', 'two', 'three'],
+): Promise<PassesResult> {
+  return simulatePasses(load(names), {
     dividesSmallInput: false,
     warnings: [],
     directory: () => expect.unreachable(),
@@ -55,7 +61,9 @@ function simulateSwarm(seed: string, schedules: number): Promise<PassesResult> {
       keepGoing: false,
       memo: true,
       taskTimeoutMs: Infinity,
+      timesJob: overrides.reportsSlowest === true,
     },
+    ...overrides,
   });
 }
 
@@ -80,3 +88,23 @@ test('every pass reports the same schedule, even if a later one has ended in the
     each.passes.map(({ reported }) => reported.resolved.traceHash);
   expect(hashesOf(run)).toEqual(hashesOf(await simulateSwarm(run.last.result.resolved.seed, 1)));
 });
+
+test.each([[['one']], [['one', 'two', 'three']]])(
+  'the slowest schedule of the passes %j is reported and traced',
+  async (names) => {
+    const traces: TraceEvent[][] = [];
+    const nextTrace = () => {
+      const events: TraceEvent[] = [];
+      traces.push(events);
+      return (event: TraceEvent) => events.push(event);
+    };
+    const run = await simulateSwarm('s', 8, { reportsSlowest: true, nextTrace }, names);
+    const times = programTimes(run.passes.map(({ result }) => result))?.bySchedule;
+    assert(times !== undefined);
+    const slowest = Math.max(...times.values());
+    expect(run.schedule).toBeLessThan(7);
+    expect(times.get(run.schedule)).toBe(slowest);
+    expect(sum(run.passes.map(({ reported }) => reported.resolved.completedAt ?? 0))).toBe(slowest);
+    expect(traces.map((events) => events.length > 0)).toEqual(names.map(() => true));
+  },
+);

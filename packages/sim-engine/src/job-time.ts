@@ -34,6 +34,14 @@ export function programTimes(results: readonly Figures[]): NonNullable<Figures['
   return { bySchedule: new Map(times), faultFree };
 }
 
+/** Returns the index of the schedule with the longest of the {@link programTimes}, if any. */
+export function findSlowestSchedule(results: readonly Figures[]): number | undefined {
+  const program = programTimes(results);
+  if (program === null) return undefined;
+  const [schedule] = [...program.bySchedule].reduce((a, b) => (b[1] > a[1] ? b : a));
+  return schedule;
+}
+
 /** Summarizes the {@link programTimes}. Returns null if there are none. */
 export function sumJobTimes(results: readonly Figures[]): JobTime | null {
   const program = programTimes(results);

@@ -111,6 +111,7 @@ async function runSimulation(
     }),
     onPass,
     onSchedule,
+    reportsSlowest: request.withRecording,
     nextTrace: recorder.nextTrace,
     warnings: [
       ...request.warnings,

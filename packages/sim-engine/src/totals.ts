@@ -1,7 +1,7 @@
 // Sums the results of the passes of a simulation.
 import type { AnyJob } from '@lisping/core';
 import type { Check, SimulationResult } from '@lisping/sim';
-import type { PassesResult } from './engine.ts';
+import type { PassesResult, ReportedPass } from './engine.ts';
 import { sum, sumFaultsAndTasks } from './figures.ts';
 import { contentHash } from './files/content-hash.ts';
 
@@ -21,8 +21,17 @@ export function sumResults({ passes, last, schedule }: PassesResult): Simulation
     cancelled: sum(results, 'cancelled'),
     failedJobs: sum(results, 'failedJobs'),
     traceHash: combineHashes(results.map(({ traceHash }) => traceHash)),
-    checks: combineChecks(passes.map(({ options, result }) => [options.job, result.checks])),
+    checks: combineChecks(passes.map((pass) => [pass.options.job, reportedChecks(pass)])),
   };
+}
+
+/**
+ * Returns the checks of the reported schedule. The rerun of a nondeterministic job can get another
+ * verdict, in which case the checks of the original run count.
+ */
+function reportedChecks({ result, reported }: ReportedPass): readonly Check[] {
+  const haveBothPassed = result.verdict === 'passed' && reported.verdict === 'passed';
+  return haveBothPassed ? reported.checks : result.checks;
 }
 
 /** Returns one hash for the traces of several passes. */

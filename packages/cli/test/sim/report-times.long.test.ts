@@ -15,7 +15,7 @@ export default read('left', lines())
 
 test.each([
   [1, /^job ([\d.]+) s/m],
-  [2, /^schedule 2 .* took ([\d.]+) s/m],
+  [2, /^showing the slowest schedule .* took ([\d.]+) s/m],
 ])("the boxes of the passes add up to the job's time, with --schedules %i", async (count, fact) => {
   const flags = `--input in --replicas 3 --fail-rate 0.5 --seed 1 --schedules ${count}`;
   await sandbox.lisping('sim', 'join.ts', ...flags.split(' '), '--report', 'sim.html');

@@ -138,7 +138,8 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     expect(slowest / (100 - (await top('line.fault-free')))).toBeCloseTo(
       jobTime.slowestMicroseconds / jobTime.faultFreeMicroseconds,
     );
-    const drawn = /schedule (\d+) /.exec(await page.innerText('header .facts'))?.[1];
+    const drawn = /slowest schedule \((\d+) /.exec(await page.innerText('header .facts'))?.[1];
+    expect(timed.at(-1)).toContain(`Schedule ${drawn}:`);
     const marked = page.locator('.schedule', { hasText: `Schedule ${drawn}:` }).locator('svg');
     expect(await page.getAttribute('circle.drawn', 'cx')).toBe(await marked.getAttribute('x'));
     await page.setViewportSize({ width: 360, height: 800 });
@@ -401,8 +402,8 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     const minimal = await (
       await open('hostile.html', '#v=timeline&r=1')
     ).textContent('header .facts');
-    expect(original).toMatch(/ · 5 replicas · [\d.]+ s simulated/);
-    expect(minimal).toMatch(/ · [1-4] replicas? · [\d.]+ s simulated$/);
+    expect(original).toMatch(/ · 5 replicas · [^·]+ · [\d.]+ s simulated/);
+    expect(minimal).toMatch(/ · [1-4] replicas? · \d+ faults? · [\d.]+ s simulated$/);
   });
 
   test('escapes text that comes from the user', async () => {

@@ -1,5 +1,5 @@
 // Collects the runs that the page of `--report` draws.
-import { describePass, plural, publicCounters, type PassOutline } from '@lisping/core';
+import { describePass, formatCount, plural, publicCounters, type PassOutline } from '@lisping/core';
 import { encodeRun, type ReportRun, type ScheduleTimes } from '@lisping/report';
 import {
   formatLatency,
@@ -68,6 +68,7 @@ export class RunCollector {
       command: this.#command(replay),
       facts: factsOf(
         { seed, replicas, latency: this.#request.latency },
+        plural(faults.length, 'fault'),
         passTime(result, events),
         null,
       ),
@@ -106,7 +107,12 @@ export class RunCollector {
         minimal: this.#command(reply.shrunk?.replay ?? reply.replay),
       },
       facts: [
-        ...factsOf(reply.title, time, reply.jobTime && describeJobTime(reply.jobTime, reply)),
+        ...factsOf(
+          reply.title,
+          describeFaultSource(this.#request, reply.title),
+          time,
+          reply.jobTime && describeJobTime(reply.jobTime, reply),
+        ),
         ...scheduleFact(this.#request, reply, run, time),
       ],
       runs: runs.map(encodeRun),
@@ -175,15 +181,25 @@ function seconds(microseconds: number): string {
 
 function factsOf(
   { seed, replicas, latency }: Pick<SimHeader, 'seed' | 'replicas' | 'latency'>,
+  faults: string,
   microseconds: number,
   jobTime: readonly string[] | null,
 ): string[] {
   return [
     `seed ${seed}`,
     plural(replicas, 'replica'),
+    faults,
     ...(latency === null ? [] : [`latency ${formatLatency(latency)}`]),
     jobTime === null ? `${seconds(microseconds)} simulated` : `job ${jobTime.join(', ')}`,
   ];
+}
+
+/** Says where the faults come from. A replay has no fault file, so it counts its faults. */
+function describeFaultSource(request: SimRequest, { faults, failRate }: SimHeader): string {
+  if (request.faults.kind === 'file') return `faults from ${request.faults.path}`;
+  if (faults === 'swarm') return 'swarm';
+  if (faults !== null) return plural(faults, 'fault');
+  return failRate > 0 ? `fail rate ${failRate}` : 'no faults';
 }
 
 /** Returns the data for the plot of job times. A single schedule has no plot. */
@@ -200,13 +216,16 @@ function scheduleTimes(reply: SimReply, run: PassesResult): ScheduleTimes | unde
   };
 }
 
-/** Says which schedule the report shows and how long it has taken, if several ran. */
+/** Says which schedule the report shows, why, and how long it has taken, if several ran. */
 function scheduleFact(
   request: SimRequest,
-  { schedules }: SimReply,
+  { schedules, failing, jobTime }: SimReply,
   run: PassesResult,
   microseconds: number,
 ): string[] {
   if (request.schedules === 1) return [];
-  return [`schedule ${run.schedule + 1} (${schedules} run) took ${seconds(microseconds)}`];
+  const passing = jobTime === null ? 'last' : 'slowest';
+  const which = failing === undefined ? passing : 'first failing';
+  const number = `${formatCount(run.schedule + 1)} of ${formatCount(schedules)}`;
+  return [`showing the ${which} schedule (${number}), which took ${seconds(microseconds)}`];
 }

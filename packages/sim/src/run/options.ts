@@ -90,8 +90,13 @@ export interface SimulationOptions {
    */
   readonly timesJob?: boolean;
   /**
-   * Receives every event of the first failing schedule, or of the last schedule if all pass. That
-   * schedule is run a second time for the trace, so the others pay nothing for tracing.
+   * If all schedules pass, reports the one in which the job took longest to succeed, instead of the
+   * last. The result's `checks` and `resolved` then describe that schedule. [default: false]
+   */
+  readonly reportsSlowest?: boolean;
+  /**
+   * Receives every event of the reported schedule. That schedule is run a second time for the
+   * trace, so the others pay nothing for tracing.
    */
   readonly trace?: (event: TraceEvent) => void;
   /** Returns additional observers for the schedule with the given zero-based index. */

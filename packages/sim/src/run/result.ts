@@ -111,8 +111,13 @@ export interface SimulationResult extends Figures {
   readonly error?: LispingError;
   /** How many attempts were answered from the memo, and how many ran user code. */
   readonly memo: { readonly hits: number; readonly misses: number };
-  /** Everything needed to replay the first failing schedule, or the last one if all passed. */
+  /**
+   * Everything needed to replay the reported schedule. That is the first failing one. If all
+   * passed, it is the last one, or the slowest with the option `reportsSlowest`.
+   */
   readonly resolved: {
+    /** The zero-based index of the schedule. */
+    readonly schedule: number;
     readonly seed: string;
     readonly faults: readonly Fault[];
     readonly knobs: Knobs;

@@ -94,6 +94,18 @@ test('the loop runs only the schedules that fill the memo or are reported', () =
   expect(ranHere).toEqual([0, SCHEDULES - 1]);
 });
 
+test('the slowest schedule is reported with any number of threads, unless one fails', () => {
+  const options = optionsFor(count, { reportsSlowest: true, timesJob: true });
+  const alone = simulate(options);
+  const times = [...(alone.jobTimes?.bySchedule.values() ?? [])];
+  expect(alone.resolved.completedAt).toBe(Math.max(...times));
+  expect(alone.resolved.schedule).toBeLessThan(SCHEDULES - 1);
+  expect(simulate(options, runAhead(options))).toEqual(alone);
+
+  const failed = simulate(optionsFor(failsOnRetry, { reportsSlowest: true, keepGoing: true }));
+  expect(failed.verdict).toBe('failed');
+});
+
 test('a failure that occurs only on a helper is an error, not a pass', () => {
   const options = optionsFor(count, { faults: null, knobs: {}, memo: false });
   const helper = runAhead({ ...options, job: alwaysFails });

@@ -55,7 +55,10 @@ interface ScheduleRunner<Run extends ScheduleRun> {
   runSchedule(schedule: number): Run;
 }
 
-interface LoopOptions extends Pick<SimulationOptions, 'schedules' | 'skipped' | 'keepGoing'> {
+interface LoopOptions extends Pick<
+  SimulationOptions,
+  'schedules' | 'skipped' | 'keepGoing' | 'reportsSlowest'
+> {
   /** Called after each schedule, with its number from 1. Return false to stop. */
   readonly onSchedule?: (done: number, hasOutput: boolean, tally: Tally) => boolean;
 }
@@ -69,7 +72,7 @@ export interface Tally {
 }
 
 interface LoopResult<Run> extends Tally {
-  /** The first failing schedule, or the last one if all passed. */
+  /** The first failing schedule, or else the last one, or with `reportsSlowest` the slowest. */
   readonly reported: Run & { readonly schedule: number };
   /** The last schedule in which the job succeeded. */
   readonly succeeded: Run | null;
@@ -86,7 +89,7 @@ interface Visited<Run> {
 /** Runs schedules until one fails or all are done. */
 export function runSchedules<Run extends ScheduleRun>(
   runner: ScheduleRunner<Run>,
-  { schedules, skipped, keepGoing, onSchedule }: LoopOptions,
+  { schedules, skipped, keepGoing, reportsSlowest, onSchedule }: LoopOptions,
   pool: SchedulePool | undefined,
 ): LoopResult<Run> {
   const totals = new ScheduleTotals();
@@ -94,6 +97,7 @@ export function runSchedules<Run extends ScheduleRun>(
   const simulation = { makespan: runner.makespan, runAhead: runAheadInLoop(runner) };
   let reported: Visited<Run> | null = null;
   let succeeded: Visited<Run> | null = null;
+  let slowest: Visited<Run> | null = null;
   const successTimes = new Map<number, Microseconds>();
   let hasFailed = false;
   for (let schedule = 0; schedule < schedules; schedule++) {
@@ -109,6 +113,7 @@ export function runSchedules<Run extends ScheduleRun>(
     if (hasOutput) {
       succeeded = visited;
       successTimes.set(schedule, completedAt);
+      if (completedAt > (slowest?.summary.completedAt ?? -1)) slowest = visited;
     }
     if (!hasFailed) reported = visited;
     hasFailed ||= visited.summary.verdict !== 'passed';
@@ -117,6 +122,7 @@ export function runSchedules<Run extends ScheduleRun>(
     if (!shouldContinue || (hasFailed && !keepGoing)) break;
   }
   if (reported === null) throw new LispingError('LISPING_E_USAGE', 'schedules must be at least 1');
+  if (reportsSlowest === true && !hasFailed) reported = slowest ?? reported;
   return {
     totals,
     successTimes,

@@ -70,7 +70,7 @@ test('different seeds produce different hashes', () => {
 test('a later schedule is reproduced by its own seed', () => {
   const many = simulate({ ...options('many'), schedules: 3 });
   const third = simulate({ ...options(scheduleSeed('many', 2)), schedules: 1 });
-  expect(third.resolved).toEqual(many.resolved);
+  expect(third.resolved).toEqual({ ...many.resolved, schedule: 0 });
 });
 
 test('a generated schedule is reproduced by its fault list', () => {

@@ -42,8 +42,8 @@ export function checkLines(
     listAll || (check.ok ? reply.verdict === 'passed' && isAboutJob(check) : !isHeadline(check));
   return reply.checks.filter(isListed).map((check) => {
     const status = statusOf(check);
-    // After many schedules, the checks are those of the last one.
-    const suffix = status === 'skipped' && reply.schedules > 1 ? ' (in the last schedule)' : '';
+    // After many schedules, the checks are those of the reported one.
+    const suffix = status === 'skipped' && reply.schedules > 1 ? ' (in one of the schedules)' : '';
     const text = wrap(
       (isHeadline(check) ? check.title : describeCheck(check)) + suffix,
       4,

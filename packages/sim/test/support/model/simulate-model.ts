@@ -127,6 +127,7 @@ class ModelSimulation {
       memo,
       model: summarizeModel(workload, reported.outcome, replicas * slots, clientStart),
       resolved: {
+        schedule: reported.schedule,
         seed: reported.seed,
         faults: reported.faults,
         knobs: NO_KNOBS,
