@@ -103,6 +103,63 @@ describe('without a history server, a failed task suggests --ship-node', () => {
   });
 });
 
+/** Returns the options for a `hadoop` command that prints some lines, and fails after `end`. */
+function stubCommand(...printed: string[]) {
+  const directory = temporaryDirectory();
+  const script = `#!/bin/sh
+echo '${['Submitted application application_1_1', ...printed].join('\n')}'
+until [ -e '${directory}/end' ] || [ ! -d '${directory}' ]; do sleep 0.05; done
+echo 'Job job_1_1 failed with state KILLED'
+exit 1`;
+  writeFileSync(join(directory, 'hadoop'), script, { mode: 0o755 });
+  vi.stubEnv('HADOOP_STREAMING_JAR', '/nowhere/hadoop-streaming.jar');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  return {
+    options: { via: 'cli', environment: { PATH: directory } } as const,
+    end: () => writeFileSync(join(directory, 'end'), ''),
+  };
+}
+
+describe('a single node of 3,072 MB', () => {
+  const NODE = { activeNodes: 1, unhealthyNodes: 0, lostNodes: 0, availableMB: 1, totalMB: 3072 };
+
+  async function startSmall(): Promise<StubCluster> {
+    const cluster = await StubCluster.start({ '/in/a': 'a' });
+    cluster.intercept = ({ path }) =>
+      path === '/ws/v1/cluster/metrics' ? [200, { clusterMetrics: NODE }] : undefined;
+    return cluster;
+  }
+
+  test('runs a job without reduce tasks, whatever their size', async () => {
+    const cluster = await startSmall();
+    await cluster.submit(LENGTHS, { properties: { 'mapreduce.reduce.memory.mb': '2048' } }).result;
+    expect(cluster.applications[0]?.properties['mapreduce.map.java.opts']).toContain('-Xmx200m');
+  });
+
+  test.each(['http', 'cli'])('refuses a larger task via %s, and leaves nothing', async (via) => {
+    const cluster = await startSmall();
+    const { result } = cluster.submit(LENGTHS, {
+      ...(via === 'cli' && stubCommand().options),
+      properties: { 'mapreduce.map.memory.mb': '2048' },
+    });
+    await expect(result).rejects.toThrow('does not fit beside the application master');
+    expect([cluster.applications, cluster.remains()]).toEqual([[], []]);
+  });
+
+  test.each([
+    ['ok', {}],
+    ['warning', { 'mapreduce.reduce.memory.mb': '2048' }],
+    ['failed', { 'mapreduce.map.memory.mb': '2048' }],
+  ])("has the state %s in doctor's check of the nodes with %j", async (state, properties) => {
+    const cluster = await startSmall();
+    const checks: Check[] = [];
+    const onCheck = (check: Check) => checks.push(check);
+    const options = { inputs: [], output: null, trial: false, onCheck, onEvent() {} };
+    await checkCluster({ ...cluster.route, ...options, properties }).done;
+    expect(checks.find(({ name }) => name === 'nodes')).toMatchObject({ state });
+  });
+});
+
 describe('a job that waits', () => {
   const STATUS = /\/apps\/application_[\d_]+$/;
   const QUEUED: StubReply = [
@@ -110,9 +167,9 @@ describe('a job that waits', () => {
     { app: { state: 'ACCEPTED', finalStatus: 'UNDEFINED', diagnostics: 'No room', queue: 'etl' } },
   ];
 
-  function explanations({ events }: StubCluster): string[] {
+  function explanations({ events }: StubCluster, subject = 'still waiting'): string[] {
     const notes = events.flatMap((event) => (event.kind === 'note' ? [event.text] : []));
-    return notes.filter((text) => text.includes('still waiting'));
+    return notes.filter((text) => text.includes(subject));
   }
 
   test.each([
@@ -133,19 +190,34 @@ describe('a job that waits', () => {
   ])('behind the hadoop command has the note: %s', async (note, reply) => {
     const cluster = await StubCluster.start({ '/in/a': 'a' });
     cluster.intercept = ({ path }) => (STATUS.test(path) ? reply : undefined);
-    const directory = temporaryDirectory();
-    const script = `#!/bin/sh
-echo 'Submitted application application_1_1'
-until [ -e '${directory}/end' ] || [ ! -d '${directory}' ]; do sleep 0.05; done
-echo 'Job job_1_1 failed with state KILLED'
-exit 1`;
-    writeFileSync(join(directory, 'hadoop'), script, { mode: 0o755 });
-    vi.stubEnv('HADOOP_STREAMING_JAR', '/nowhere/hadoop-streaming.jar');
-    onTestFinished(() => void vi.unstubAllEnvs());
-    const { result } = cluster.submit(LENGTHS, { via: 'cli', environment: { PATH: directory } });
+    const command = stubCommand();
+    const { result } = cluster.submit(LENGTHS, command.options);
     await expect.poll(() => explanations(cluster)).not.toEqual([]);
-    writeFileSync(join(directory, 'end'), '');
+    command.end();
     await expect(result).rejects.toThrow('was killed');
     expect(explanations(cluster)).toEqual([expect.stringContaining(note)]);
+  });
+
+  const RUNNING = { state: 'RUNNING', finalStatus: 'UNDEFINED', queue: 'etl' };
+  const ALONE: StubReply = [200, { app: { ...RUNNING, runningContainers: 1, allocatedMB: 2048 } }];
+  const SIZES = [expect.stringMatching(/holds 2048 MB .* request 2503 MB/)];
+
+  test('for a task over HTTP has one note with the sizes, and then runs', async () => {
+    const cluster = await StubCluster.start({ '/in/a': 'a' });
+    const until = performance.now() + 70_000;
+    cluster.intercept = ({ path }) =>
+      STATUS.test(path) && performance.now() < until ? ALONE : undefined;
+    await cluster.submit(LENGTHS).result;
+    expect(explanations(cluster, 'no container')).toEqual(SIZES);
+  });
+
+  test('for a task behind the hadoop command has one note with the sizes', async () => {
+    const cluster = await StubCluster.start({ '/in/a': 'a' });
+    cluster.intercept = ({ path }) => (STATUS.test(path) ? ALONE : undefined);
+    const command = stubCommand('INFO  map 0% reduce 0%');
+    const { result } = cluster.submit(LENGTHS, command.options);
+    await expect.poll(() => explanations(cluster, 'no container')).toEqual(SIZES);
+    command.end();
+    await expect(result).rejects.toThrow('was killed');
   });
 });

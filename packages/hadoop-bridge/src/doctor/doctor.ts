@@ -33,7 +33,7 @@ import { createCheckRunner, KERBEROS, type Check, type CheckRunner } from './che
 import { checkDataNode, checkWritable, checkNameNode } from './hdfs-checks.ts';
 import { checkInputPaths, checkOutputPath, type DoctorPaths } from './path-checks.ts';
 import { startTrial, type Trial } from './trial.ts';
-import { checkHistoryServer, checkNodes, checkResourceManager } from './yarn-checks.ts';
+import { checkHistoryServer, checkNodes, checkResourceManager, checkRoom } from './yarn-checks.ts';
 
 /** Options of {@link checkCluster}. */
 export interface DoctorOptions extends Omit<RouteOptions, 'environment'> {
@@ -167,9 +167,12 @@ class Doctor {
     });
     if (usesCommand) return skip(['nodes', 'queue'], 'Skipped: requires resource-manager');
     this.#hasCheckedNodes = true;
-    await check('nodes', ['resource-manager'], () => checkNodes(yarn));
+    const options = { ...this.#options, environment: this.#environment };
+    await check('nodes', ['resource-manager'], async () => {
+      const finding = await checkNodes(yarn);
+      return (await checkRoom(yarn, options)) ?? finding;
+    });
     await check('queue', ['resource-manager'], async () => {
-      const options = { ...this.#options, environment: this.#environment };
       const { configuration } = resolveJobConfiguration(await yarn.configuration(), options);
       const configured = configuredQueue(configuration);
       checkQueue(queue, await yarn.queues(), configured);

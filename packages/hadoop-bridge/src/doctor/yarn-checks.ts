@@ -2,6 +2,10 @@
 import { isLispingError, LispingError } from '@lisping/core';
 import { asksForPassword, passwordError, redactUrl } from '@lisping/hdfs';
 import * as v from 'valibot';
+import { resolveJobConfiguration } from '../submit/job-configuration.ts';
+import { readMemoryLimits } from '../submit/memory.ts';
+import { planMemory } from '../submit/room.ts';
+import type { RouteOptions } from '../submit/route.ts';
 import type { ResourceManager } from '../yarn/resource-manager.ts';
 import {
   request,
@@ -10,6 +14,7 @@ import {
   type RestResponse,
   type Service,
 } from '../yarn/rest.ts';
+import { findSingleNode } from '../yarn/single-node.ts';
 import type { Finding } from './check.ts';
 import { withPeers, type Peer } from './peers.ts';
 
@@ -67,6 +72,32 @@ export async function checkNodes(yarn: ResourceManager): Promise<Finding> {
   }
   if (availableMB > 0) return message;
   return { message, hint: 'New jobs will wait until running jobs free some memory.' };
+}
+
+/**
+ * Checks that a single node has room for a task beside the application master, and returns null if
+ * it has. If only a reduce task does not fit, some jobs still run, so the result is a warning.
+ *
+ * @throws LISPING_E_YARN if a map task does not fit.
+ */
+export async function checkRoom(
+  yarn: ResourceManager,
+  options: RouteOptions,
+): Promise<Finding | null> {
+  const remote = await yarn.configuration();
+  const node = await findSingleNode(yarn, remote);
+  if (node === null) return null;
+  const { configuration, inherited } = resolveJobConfiguration(remote, options);
+  const { findShortage } = planMemory({
+    configuration,
+    containerMax: Math.min(node.memoryMb, readMemoryLimits(remote, configuration).schedulerMb),
+    written: { ...inherited, ...options.properties },
+    node,
+  });
+  const shortage = findShortage(['map', 'reduce']);
+  if (shortage === null) return null;
+  if (findShortage(['map']) !== null) throw shortage;
+  return { message: shortage.message, hint: shortage.hint };
 }
 
 /**

@@ -43,6 +43,7 @@ import { commandInput, type CommandInput } from './cli/command-inputs.ts';
 import { killIfRunning, submitThroughCommand } from './cli/hadoop-command.ts';
 import type { Properties } from './http/job-xml.ts';
 import { submitApplication } from './http/submit-application.ts';
+import type { Container } from './memory.ts';
 import type { HadoopCounter } from './output/counters.ts';
 import type { CommandRoute, HttpRoute } from './route.ts';
 import { prepareSubmission, stagingDirectory } from './http/prepare.ts';
@@ -64,6 +65,8 @@ export interface RunningPass {
 
 /** Progress callbacks of a pass. */
 interface PassEvents {
+  /** The containers that the pass requests for its tasks, which a note on a long wait names. */
+  readonly tasks: readonly Container[];
   /**
    * Called when the application has an id. Over HTTP, the application is submitted only after the
    * promise has resolved. The `hadoop` command cannot be made to wait.
@@ -207,10 +210,10 @@ function runThroughCommand(
   { job, hdfs, events }: PassOptions,
 ): RunningPass {
   let accepted: string | null = null;
-  /** Aborted when the job starts to run, or the command exits. */
-  const queued = new AbortController();
+  let hasStarted = false;
+  const exited = new AbortController();
   const explainWait = (application: string): Promise<void> => {
-    const stop = queued.signal;
+    const stop = exited.signal;
     const resourceManager =
       resourceManagerUrl === null
         ? null
@@ -218,7 +221,12 @@ function runThroughCommand(
             { resourceManager: resourceManagerUrl, user, failoverTimeoutMs: 0 },
             stop,
           );
-    return explainCommandWait(application, resourceManager, { onNote: events.onNote, stop });
+    return explainCommandWait(application, resourceManager, {
+      tasks: events.tasks,
+      onNote: events.onNote,
+      hasStarted: () => hasStarted,
+      stop,
+    });
   };
   const running = submitThroughCommand(command, {
     job,
@@ -237,7 +245,7 @@ function runThroughCommand(
       void explainWait(application);
     },
     onProgress(map, reduce) {
-      queued.abort();
+      hasStarted = true;
       const [phase, percent] = map < 100 ? (['map', map] as const) : (['reduce', reduce] as const);
       events.onProgress({ phase, tasks: UNKNOWN, bytes: UNKNOWN, phaseFraction: percent / 100 });
     },
@@ -246,7 +254,7 @@ function runThroughCommand(
     await running.kill();
     if (accepted !== null) await deleteUntilGone(hdfs, stagingDirectory(cluster, user, accepted));
   };
-  return { ...running, counters: running.counters.finally(() => queued.abort()), kill };
+  return { ...running, counters: running.counters.finally(() => exited.abort()), kill };
 }
 
 /**
@@ -288,6 +296,7 @@ class HttpPass implements RunningPass {
       onProgress: (progress) => reportProgress(progress, options.events),
       onQueueState: (isQueued) => reportQueueState(isQueued, options.events),
       onNote: options.events.onNote,
+      tasks: options.events.tasks,
     };
     this.counters = this.#runWithToken();
   }

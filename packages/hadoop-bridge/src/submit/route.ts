@@ -27,6 +27,7 @@ import {
   type NewApplication,
   type ResourceManager,
 } from '../yarn/resource-manager.ts';
+import { findSingleNode, type SingleNode } from '../yarn/single-node.ts';
 import { readClusterConfig, type ClusterConfig } from './cluster-config.ts';
 import { findHadoopCommand } from './cli/hadoop-command.ts';
 import type { Properties } from './http/job-xml.ts';
@@ -83,6 +84,8 @@ export interface HttpRoute extends RouteBase {
    * submissions.
    */
   readonly application: NewApplication;
+  /** The cluster's only active node, or null if it has none, several or an unknown number. */
+  readonly singleNode: SingleNode | null;
 }
 
 export interface CommandRoute extends RouteBase {
@@ -91,6 +94,8 @@ export interface CommandRoute extends RouteBase {
   /** The ResourceManagers' web URLs, or null if they are unknown or unreachable. */
   readonly resourceManagerUrl: string | null;
   readonly limits: MemoryLimits;
+  /** As for `HttpRoute`. */
+  readonly singleNode: SingleNode | null;
 }
 
 /** @throws LISPING_E_CONFIG, LISPING_E_NETWORK or LISPING_E_YARN if no route works. */
@@ -150,9 +155,10 @@ async function httpRoute(
     });
   });
   if (options.resourceManager === null) assertAssumedCluster(remote, local);
-  const [application, ofNameNode] = await Promise.all([
+  const [application, ofNameNode, singleNode] = await Promise.all([
     resourceManager.newApplication(),
     configurationOfNameNode(options),
+    findSingleNode(resourceManager, remote),
   ]);
   const known = await routeBase(
     'http',
@@ -162,7 +168,7 @@ async function httpRoute(
     reason,
   );
   const warning = known.warning ?? mismatchWarning(remote ?? local, ofNameNode, options);
-  return { ...known, warning, via: 'http', resourceManager, application };
+  return { ...known, warning, via: 'http', resourceManager, application, singleNode };
 }
 
 /** Builds the route through the `hadoop` command. */
@@ -179,7 +185,7 @@ async function commandRoute(
     });
   }
   assertCommandKeepsRecords(local);
-  const remote = url === null ? null : await configurationAt(url, options);
+  const { remote, singleNode } = await askResourceManager(url, options);
   if (options.resourceManager === null) assertAssumedCluster(remote, local);
   else assertSameCluster(remote, local);
   const warning = mismatchWarning(local ?? remote, await configurationOfNameNode(options), options);
@@ -193,6 +199,7 @@ async function commandRoute(
     command,
     resourceManagerUrl: url,
     limits: readMemoryLimits(remote, ofJob.configuration),
+    singleNode,
   };
 }
 
@@ -255,12 +262,19 @@ function mismatchWarning(
   return `The NameNode at ${redactUrl(url)} serves ${other}, but the cluster uses ${cluster}. If these are different file systems, the job will not find its files`;
 }
 
-async function configurationAt(url: string, options: RouteRequest): Promise<Configuration | null> {
+/** Returns what the REST API tells of the cluster. The `hadoop` command also works without it. */
+async function askResourceManager(
+  url: string | null,
+  options: RouteRequest,
+): Promise<{ remote: Configuration | null; singleNode: SingleNode | null }> {
+  const unknown = { remote: null, singleNode: null };
+  if (url === null) return unknown;
   try {
     const yarn = createResourceManager({ ...options, resourceManager: url }, options.stop);
-    return await yarn.configuration();
+    const remote = await yarn.configuration();
+    return { remote, singleNode: await findSingleNode(yarn, remote) };
   } catch (error) {
-    if (isLispingError(error)) return null;
+    if (isLispingError(error)) return unknown;
     throw error;
   }
 }

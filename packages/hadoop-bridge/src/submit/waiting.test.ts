@@ -1,8 +1,8 @@
-// When the diagnostics of a waiting application are worth a note.
+// When the wait of an application or of its tasks is worth a note.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { skipSleeps } from '../../test/support/stub-server.ts';
-import { QueueWait } from './waiting.ts';
+import { QueueWait, TaskWait } from './waiting.ts';
 
 const at = (second: number): string => `[Sun Jan 03 15:25:${second} +0000 2027]`;
 const INACTIVE = 'Application is added to the scheduler and is not yet activated.';
@@ -56,4 +56,27 @@ test.each([
   for (const diagnostics of updates) wait.update(diagnostics);
   expect(notes.filter((text) => text.includes('still waiting'))).toHaveLength(count);
   expect(notes.filter((text) => text.includes('lisping doctor'))).toHaveLength(1);
+});
+
+test.each([
+  [0, 'the master is alone for less than a minute', [1, 1], 5],
+  [1, 'the master is alone for a minute', [1, 1, 1], 5],
+  [0, 'a task runs in between', [1, 1, 2, 1, 1], 5],
+  [1, 'the master is alone twice', [1, 1, 1, 2, 1, 1, 1], 50],
+  [0, 'the master commits the job', [1, 1, 1], 95],
+])('reports the lack of tasks %i times if %s', async (count, _, containers, progress) => {
+  skipSleeps();
+  const notes: string[] = [];
+  const wait = new TaskWait('application_1_1', [], (text) => notes.push(text));
+  const status = {
+    state: 'RUNNING',
+    finalStatus: 'UNDEFINED',
+    diagnostics: '',
+    queue: '',
+  } as const;
+  for (const runningContainers of containers) {
+    wait.update({ ...status, runningContainers, progress });
+    await sleep(30_000);
+  }
+  expect(notes.filter((text) => text.includes('no container'))).toHaveLength(count);
 });

@@ -1,5 +1,5 @@
-// Tells the user why YARN keeps an application waiting. A full queue is normal, so the wait has no
-// time limit.
+// Tells the user why YARN keeps an application or its tasks waiting. A full queue is normal, so the
+// wait has no time limit.
 //
 // YARN's diagnostics of a waiting application consist of a time, a reason and details:
 //
@@ -10,12 +10,16 @@
 // The time and the details change all the time on a busy cluster, so only a new reason is reported.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError } from '@lisping/core';
-import type { ResourceManager } from '../yarn/resource-manager.ts';
+import type { Application, ResourceManager } from '../yarn/resource-manager.ts';
+import type { Container } from './memory.ts';
 
 /** How long an application may wait before the user is told why. */
 const QUIET_MS = 60_000;
-/** How often to ask for the diagnostics of an application that the `hadoop` command follows. */
+/** How often to ask for the status of an application that the `hadoop` command follows. */
 const POLL_MS = 5_000;
+
+/** The progress, in percent, that a MapReduce job has once all its tasks have finished. */
+const COMMIT_PROGRESS = 95;
 
 const ADVICE =
   'Lisping keeps waiting. To check the nodes and the queue, run `lisping doctor --no-trial`.';
@@ -65,24 +69,76 @@ export class QueueWait {
 }
 
 /**
- * Explains the wait of an application that the `hadoop` command has submitted, until the
- * application starts or `stop` is aborted. The command does not print the diagnostics, so they come
- * from the REST API, which a site may block. `resourceManager` is null if its address is unknown.
+ * The wait of a running application for the container of a task. YARN has no diagnostics for that
+ * wait, which never ends if the application master leaves too little room.
+ */
+export class TaskWait {
+  readonly #application: string;
+  readonly #tasks: readonly Container[];
+  readonly #onNote: (text: string) => void;
+  /** Null unless the application is waiting. */
+  #startedAt: number | null = null;
+  #isReported = false;
+
+  constructor(application: string, tasks: readonly Container[], onNote: (text: string) => void) {
+    this.#application = application;
+    this.#tasks = tasks;
+    this.#onNote = onNote;
+  }
+
+  /** Takes the application's latest status. */
+  update({ state, runningContainers, allocatedMB, progress = 0 }: Application): void {
+    const needsTasks = state === 'RUNNING' && Math.round(progress) < COMMIT_PROGRESS;
+    if (!needsTasks || runningContainers !== 1) {
+      this.#startedAt = null;
+      return;
+    }
+    this.#startedAt ??= performance.now();
+    if (this.#isReported || performance.now() - this.#startedAt < QUIET_MS) return;
+    this.#isReported = true;
+    const requests = this.#tasks.map(({ property, sizeMb }) => `${sizeMb} MB (${property})`);
+    const sentences = [
+      `${this.#application} has had no container for a task for a minute.`,
+      allocatedMB !== undefined &&
+        `Its application master holds ${allocatedMB} MB (yarn.app.mapreduce.am.resource.mb).`,
+      requests.length > 0 && `Its tasks request ${requests.join(' and ')}.`,
+      'Either other jobs are using the memory, or the nodes or the queue have no room for a task beside the master.',
+    ];
+    this.#onNote(sentences.filter(Boolean).join(' '));
+    this.#onNote(ADVICE);
+  }
+}
+
+interface CommandWaitOptions {
+  readonly tasks: readonly Container[];
+  readonly onNote: (text: string) => void;
+  /** Returns true once the command has printed the job's progress. */
+  readonly hasStarted: () => boolean;
+  readonly stop: AbortSignal;
+}
+
+/**
+ * Explains the waits of an application that the `hadoop` command has submitted, until `stop` is
+ * aborted. The command prints neither diagnostics nor containers, so they come from the REST API,
+ * which a site may block. `resourceManager` is null if its address is unknown.
  */
 export async function explainCommandWait(
   application: string,
   resourceManager: Pick<ResourceManager, 'application'> | null,
-  { onNote, stop }: { readonly onNote: (text: string) => void; readonly stop: AbortSignal },
+  { tasks, onNote, hasStarted, stop }: CommandWaitOptions,
 ): Promise<void> {
-  const wait = new QueueWait(application, onNote);
+  const queueWait = new QueueWait(application, onNote);
+  const taskWait = new TaskWait(application, tasks, onNote);
   while (!stop.aborted) {
     await sleep(POLL_MS, undefined, { signal: stop }).catch(() => undefined); // aborted
-    if (stop.aborted || !wait.isLong()) continue;
+    if (stop.aborted || !(hasStarted() || queueWait.isLong())) continue;
     const found = await resourceManager?.application(application).catch((error: unknown) => {
       if (isLispingError(error)) return null; // the command follows the job without the REST API
       throw error;
     });
-    if (stop.aborted || (found && found.state !== 'ACCEPTED')) return;
-    wait.update(found?.diagnostics ?? '');
+    if (stop.aborted || (!found && hasStarted())) return;
+    if (found) taskWait.update(found);
+    const isQueued = !hasStarted() && (!found || found.state === 'ACCEPTED');
+    if (isQueued) queueWait.update(found?.diagnostics ?? '');
   }
 }

@@ -20,6 +20,12 @@ export interface Application {
   readonly finalStatus: 'UNDEFINED' | 'SUCCEEDED' | 'FAILED' | 'KILLED' | 'ENDED';
   readonly diagnostics: string;
   readonly queue: string;
+  /** The number of its containers, including that of the application master. */
+  readonly runningContainers?: number | undefined;
+  /** The total size of these containers. */
+  readonly allocatedMB?: number | undefined;
+  /** In percent. */
+  readonly progress?: number | undefined;
 }
 
 type ApplicationState = (typeof STATES)[number];
@@ -219,6 +225,9 @@ const APPLICATION = v.object({
     finalStatus: v.picklist(['UNDEFINED', 'SUCCEEDED', 'FAILED', 'KILLED', 'ENDED']),
     diagnostics: v.optional(v.string(), ''),
     queue: v.string(),
+    runningContainers: v.optional(v.number()),
+    allocatedMB: v.optional(v.number()),
+    progress: v.optional(v.number()),
   }),
 });
 

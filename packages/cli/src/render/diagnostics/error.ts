@@ -35,10 +35,12 @@ export function formatError(error: ErrorReport, stack: string, output: Output): 
   if (record !== undefined) lines.push(field(...describeRecord(record)));
   for (const [index, line] of printed?.split(/\r?\n/).entries() ?? [])
     lines.push(field(index === 0 ? 'printed' : '', line));
-  // A command on a line of its own is not wrapped, so that it can be copied.
+  // A command or flags on a line of their own are not wrapped, so that they can be copied.
   const hint = error.hint
     .split('\n')
-    .map((line) => wrap(line, LABEL_WIDTH + 2, line.startsWith('lisping ') ? Infinity : width));
+    .map((line) =>
+      wrap(line, LABEL_WIDTH + 2, /^(lisping|--property) /.test(line) ? Infinity : width),
+    );
   lines.push(field('hint', hint.join(`\n${' '.repeat(LABEL_WIDTH + 2)}`)));
   return `${[...lines, ...stackLines(stack, output)].join('\n')}\n`;
 }

@@ -46,9 +46,19 @@ export function hintForWebAssembly(
 /**
  * Returns the flags for a container that has exceeded its virtual memory. They state a ratio, and
  * not a size, since Node's heap, and with it its virtual memory, would grow with a size that the
- * user requests.
+ * user requests. If the node has no room for a larger container, they shrink the master instead.
  */
 export function flagsForMoreVirtualMemory(container: Container, diagnostics: string): string {
+  const forRatio = flagsForObservedRatio(container, diagnostics);
+  if (container.limitedByNode === undefined) return forRatio;
+  const { nodeMb, flags } = container.limitedByNode;
+  return (
+    flags ??
+    `${forRatio} (an administrator must first raise yarn.nodemanager.resource.memory-mb from ${nodeMb})`
+  );
+}
+
+function flagsForObservedRatio(container: Container, diagnostics: string): string {
   const [size, used, limit] = USAGE.exec(diagnostics)?.slice(1).map(parseMegabytes) ?? [];
   if (size === undefined || used === undefined || limit === undefined) return flagsForRatio(1);
   const ratio = limit / size;

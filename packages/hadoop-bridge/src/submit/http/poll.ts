@@ -3,7 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
 import { jobIdOf, fetchProgress, runningJob, type JobProgress } from '../../yarn/mapreduce-job.ts';
 import type { Application, ResourceManager } from '../../yarn/resource-manager.ts';
-import { QueueWait } from '../waiting.ts';
+import type { Container } from '../memory.ts';
+import { QueueWait, TaskWait } from '../waiting.ts';
 
 const POLL_MS = 300;
 /** How long to keep retrying an unreachable ResourceManager. */
@@ -19,8 +20,10 @@ export interface TrackedApplication {
   readonly onProgress: (progress: JobProgress) => void;
   /** Called when the application starts to wait in its queue, and when it starts to run. */
   readonly onQueueState?: (isQueued: boolean) => void;
-  /** Receives the notes that explain a long wait in the queue. */
+  /** Receives the notes that explain a long wait. */
   readonly onNote: (text: string) => void;
+  /** The containers of the tasks. They are unknown if another client has submitted the job. */
+  readonly tasks?: readonly Container[];
 }
 
 /**
@@ -58,12 +61,14 @@ export async function waitUntilEnded(tracked: TrackedApplication): Promise<Appli
   const { application, onProgress, onQueueState, onNote } = tracked;
   let wasQueued: boolean | undefined;
   let wait: QueueWait | null = null;
+  const taskWait = new TaskWait(application, tracked.tasks ?? [], onNote);
   for (;;) {
     const found = await fetchStatus(tracked);
     if (found === null) throw expiredApplicationError(application);
     if (found.state === 'FINISHED' || found.state === 'FAILED' || found.state === 'KILLED') {
       return found;
     }
+    taskWait.update(found);
     const isQueued = found.state !== 'RUNNING';
     if (isQueued !== wasQueued) onQueueState?.(isQueued);
     wasQueued = isQueued;

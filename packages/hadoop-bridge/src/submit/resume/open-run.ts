@@ -7,7 +7,8 @@ import { restartWith, type OutputPlan, type ResolvedInputs } from '@lisping/driv
 import { newEvaluationConditions } from '@lisping/host';
 import { childOf, splitOrigin } from '@lisping/io';
 import { runsNear, type Context } from '../context.ts';
-import { dataBytesOfTask, type TaskMemory } from '../memory.ts';
+import { dataBytesOfTask } from '../memory.ts';
+import type { PlannedMemory } from '../room.ts';
 import { endRun, LOG_PREFIX } from './clean-up.ts';
 import { isIdempotent } from './earlier-commit.ts';
 import { findChangedSource, identifyCommand, identifyInputs } from './identity.ts';
@@ -24,7 +25,7 @@ export interface Run {
 export interface PlannedRun {
   readonly plan: OutputPlan;
   readonly inputs: ResolvedInputs;
-  readonly memory: TaskMemory;
+  readonly memory: PlannedMemory;
   /** The warnings about an earlier run of the command. */
   readonly warnings: readonly Warning[];
 }
