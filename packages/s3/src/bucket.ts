@@ -279,7 +279,7 @@ export class Bucket {
         const query = { partNumber: String(etags.length + 1), uploadId };
         const request = { method: 'PUT', key, query, body, accept: [404] } as const;
         const { status, headers } = await this.client.send(request);
-        if (status === 404) throw this.#takenError(key);
+        if (status === 404) throw this.#abortedError(key);
         etags.push(unquote(headers.etag));
         size += body.length;
       }
@@ -308,6 +308,7 @@ export class Bucket {
     };
     try {
       const { status, text } = await this.client.send(request);
+      if (status === 404) throw this.#abortedError(key);
       if (status >= 400) throw this.#takenError(key);
       if (!text.includes('</CompleteMultipartUploadResult>')) throw this.client.unexpected(request);
     } catch (error) {
@@ -339,8 +340,15 @@ export class Bucket {
     return parsed;
   }
 
+  #abortedError(key: string): LispingError {
+    const message = `The upload of ${this.client.locationOf(key)} was aborted, by a lifecycle rule of the bucket or by another client`;
+    return new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
+      hint: 'Repeat the command. If another job writes to the same output, let it finish first.',
+    });
+  }
+
   #takenError(key: string): LispingError {
-    const message = `Another client has aborted the upload of ${this.client.locationOf(key)}, or written that object`;
+    const message = `Another client has written ${this.client.locationOf(key)}`;
     return new LispingError('LISPING_E_OUTPUT_TAKEN', message);
   }
 }

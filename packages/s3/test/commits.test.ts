@@ -86,12 +86,23 @@ describe('a staged file', () => {
     return staging;
   };
 
+  test('says to repeat the command if its upload was aborted', async () => {
+    const staging = await stagePart();
+    bucket.uploads.clear();
+    await expect(staging.publish('a')).rejects.toMatchObject({
+      hint: expect.stringContaining('Repeat the command'),
+    });
+  });
+
   test.each(['ours', 'theirs'])('does not replace an object with the text "%s"', async (text) => {
     const staging = await stagePart();
     const other = await files.stage(ROOT);
     await other.add({ name: 'a', content: contentOf(text) });
     await other.publish('a');
-    await expect(staging.publish('a')).rejects.toEqual(TAKEN);
+    await expect(staging.publish('a')).rejects.toMatchObject({
+      code: 'LISPING_E_OUTPUT_TAKEN',
+      hint: expect.stringContaining('its own output'),
+    });
     await staging.discard();
     expect(await treeOf(files, ROOT)).toEqual({ a: text });
     expect(bucket.uploads.size).toBe(0);
