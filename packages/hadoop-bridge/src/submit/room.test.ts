@@ -44,6 +44,16 @@ test.each<[number, Properties, Properties]>([
   [2048, UNCHECKED, { [MASTER]: '1024' }],
   [3072, { ...UNCHECKED, [MAP]: '2048' }, { [MASTER]: '1024' }],
   [3072, { [MAP]: '3072' }, { [MAP]: '1024' }],
+  [
+    3072,
+    { [MAP]: '3072', 'mapreduce.map.java.opts': '-Xmx2458m' },
+    { [MAP]: '1024', 'mapreduce.map.java.opts': '-Xmx512m' },
+  ],
+  [
+    2048,
+    { ...UNCHECKED, [MASTER]: '2048', [MASTER_OPTIONS]: '-Xmx1638m' },
+    { [MASTER]: '1024', [MASTER_OPTIONS]: '-Xmx700m' },
+  ],
   [2048, { ...UNCHECKED, [MAP]: '2048' }, { [MASTER]: '1024', [MAP]: '1024' }],
   [
     2048,

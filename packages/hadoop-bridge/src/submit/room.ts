@@ -7,7 +7,7 @@ import { LispingError, shellQuote } from '@lisping/core';
 import type { Configuration } from '@lisping/hdfs';
 import { roomBesideMaster, roundRequest, type SingleNode } from '../yarn/single-node.ts';
 import type { Properties } from './http/job-xml.ts';
-import { masterMemory, taskMemory, type Side, type TaskMemory } from './memory.ts';
+import { masterMemory, parseMaxHeap, taskMemory, type Side, type TaskMemory } from './memory.ts';
 
 /** What decides the sizes of a job's containers. */
 export interface MemoryRequest {
@@ -31,6 +31,8 @@ const MASTER_OPTIONS = 'yarn.app.mapreduce.am.command-opts';
 const SMALL_MASTER = { containerMb: 1024, heapMb: 700 };
 /** Hints suggest no smaller task, since the JVM and Node need this much. */
 const SMALL_TASK_MB = 512;
+/** The part of a smaller task that hints give to the JVM's heap. Node needs the rest. */
+const SMALL_HEAP_SHARE = 0.5;
 
 /** Sizes a job's containers. On a single node, no task is enlarged beyond the room that it has. */
 export function planMemory(request: MemoryRequest): PlannedMemory {
@@ -76,11 +78,8 @@ function findShortage(
 
   const withSmallerTasks = (changes: Properties): Properties => {
     const sizeMb = Math.max(fitToNode(request, node, changes).roomMb, SMALL_TASK_MB);
-    const sizes = findTooLarge(changes).map((each): [string, string] => [
-      `mapreduce.${each}.memory.mb`,
-      String(sizeMb),
-    ]);
-    return { ...changes, ...Object.fromEntries(sizes) };
+    const smaller = findTooLarge(changes).map((each) => shrinkTask(request, each, sizeMb));
+    return smaller.reduce((all, each) => ({ ...all, ...each }), changes);
   };
   const smallMaster = shrinkMaster(request);
   // A smaller master comes first, since the tasks may need the memory that they request.
@@ -105,9 +104,30 @@ function shrinkMaster({ configuration, containerMax, written }: MemoryRequest): 
   const container = { [MASTER_MEMORY]: String(SMALL_MASTER.containerMb) };
   // Under a limit on virtual memory, Lisping would enlarge the container again for its heap.
   const options = written[MASTER_OPTIONS] ?? configuration.get(MASTER_OPTIONS) ?? '';
-  const heap = `${options.replaceAll(/-Xm[sx]\S+\s*/g, '').trim()} -Xmx${SMALL_MASTER.heapMb}m`;
-  const candidates: Properties[] = [{}, container, { ...container, [MASTER_OPTIONS]: heap.trim() }];
+  const withHeap = { ...container, [MASTER_OPTIONS]: withMaxHeap(options, SMALL_MASTER.heapMb) };
+  const heapFits = (parseMaxHeap(options) ?? 0) <= SMALL_MASTER.containerMb;
+  const candidates: Properties[] = [{}, ...(heapFits ? [container] : []), withHeap];
   return candidates.find(isSmall) ?? {};
+}
+
+/** Returns the properties for a smaller task. A heap that the user has set must shrink with it. */
+function shrinkTask(
+  { configuration, written }: MemoryRequest,
+  side: Side,
+  sizeMb: number,
+): Properties {
+  const size = { [`mapreduce.${side}.memory.mb`]: String(sizeMb) };
+  const name = `mapreduce.${side}.java.opts`;
+  const options =
+    written[name] ?? configuration.get(name) ?? configuration.get('mapred.child.java.opts') ?? '';
+  const heapMb = Math.floor(SMALL_HEAP_SHARE * sizeMb);
+  return (parseMaxHeap(options) ?? 0) <= heapMb
+    ? size
+    : { ...size, [name]: withMaxHeap(options, heapMb) };
+}
+
+function withMaxHeap(options: string, heapMb: number): string {
+  return `${options.replaceAll(/-Xm[sx]\S+\s*/g, '').trim()} -Xmx${heapMb}m`.trim();
 }
 
 function formatFlags(properties: Properties): string {
