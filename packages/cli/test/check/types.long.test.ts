@@ -48,7 +48,10 @@ const sandbox = useSandbox({
     'some([PAID], (status) => status === order.status) && Buffer.from(PAID).length > 0',
   ).slice(0, -1)}
   .map((order) => ({ isPaid: some([order.status], Boolean), list: [some([], Boolean)] }))
-  .flatMap((row) => [[row, some([], Boolean)], some([], Boolean)]);`,
+  .flatMap((row) => [[row, some([], Boolean)], some([], Boolean)])
+  .map((row) => ({ ...some([row], Boolean), key: 1 }))
+  .groupBy('key')
+  .aggregate((a) => ({ n: a.count() }));`,
 });
 
 const check = (...args: string[]) =>

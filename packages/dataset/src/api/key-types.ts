@@ -26,8 +26,10 @@ export type Listed<Union> = [Union][0];
  */
 export type Column<T, V = Key> = Listed<keyof ColumnsOf<T, V> & string>;
 type ColumnsOf<T, V> = T extends Scalar | readonly unknown[]
-  ? {}
+  ? ColumnsOfNonObject<T>
   : { [C in keyof T & string as NameOf<C, T[C], V> | GenericNameOf<C, T[C], V>]: unknown };
+/** `any` takes both branches of `ColumnsOf`, and may have any column. */
+type ColumnsOfNonObject<T> = unknown extends T ? Record<string, unknown> : {};
 /**
  * The name `C` if its column holds a `V`. For a column that may also be undefined, it is a sentence
  * instead, which the compiler shows among the valid names when it rejects `C`.
