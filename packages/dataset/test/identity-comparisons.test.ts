@@ -166,6 +166,14 @@ test.each<[string, unknown, boolean]>([
     false,
   ],
   ['a sum and 0 before its use', sums.map(({ units }) => (units === 0 ? 0n : units)), false],
+  [
+    'a sum and 0 in a constant before its method',
+    sums.map(({ vat }) => {
+      const isEmpty = vat === 0;
+      return isEmpty ? '' : vat.toFixed(2);
+    }),
+    false,
+  ],
   ['a sum and both zeros', sums.filter(({ units }) => units === 0n || units === 0), false],
   // oxlint-disable-next-line eqeqeq -- the loose operator compares a bigint by its value
   ['a sum and 0 with ==', sums.filter(({ units }) => units == 0), false],

@@ -58,11 +58,8 @@ export function impliesNull(
     impliesNull({ test: inner, isTrue: outcome }, isOperand, script);
   // A Decimal or a Date is truthy.
   if (isOperand(test)) return !isTrue;
-  if (test.type === 'Identifier') {
-    const variable = script.variables.get(test);
-    const value = variable && fixedValueOf(variable);
-    return value !== undefined && implies(value, isTrue);
-  }
+  const value = constantValueOf(test, script);
+  if (value !== undefined) return implies(value, isTrue);
   if (test.type === 'UnaryExpression')
     return test.operator === '!' && implies(test.argument, !isTrue);
   if (test.type === 'LogicalExpression' && test.operator !== '??') {
@@ -81,8 +78,18 @@ function isNull(node: Node): boolean {
   return node.type === 'Literal' && node.raw === 'null';
 }
 
-/** Returns true if `node` is the test of a guard, or a part of that test. */
-export function isInTest({ test }: Guard, node: Node): boolean {
-  const contains = (outer: Node): boolean => outer === node || childrenOf(outer).some(contains);
-  return contains(test);
+/** Returns true if `node` is a part of a guard's test, directly or through a constant. */
+export function isInTest({ test }: Guard, node: Node, script: Script): boolean {
+  const isIn = (outer: Node): boolean => outer === node || childrenOf(outer).some(isIn);
+  const usesIt = (outer: Node): boolean => {
+    const value = constantValueOf(outer, script);
+    return value === undefined ? childrenOf(outer).some(usesIt) : isIn(value);
+  };
+  return isIn(test) || usesIt(test);
+}
+
+/** Returns `a === null` for the name `isNull`, after `const isNull = a === null`. */
+function constantValueOf(node: Node, script: Script): Node | undefined {
+  const variable = node.type === 'Identifier' ? script.variables.get(node) : undefined;
+  return variable && fixedValueOf(variable);
 }

@@ -18,8 +18,9 @@ const FOR_NULLS = 'If they may be null, test for that first.';
 const DECIMAL_HINT = `Use compare(), as in \`a.compare(b) === 0\`. ${FOR_NULLS}`;
 const DATE_HINT = `Compare their times, as in \`a.getTime() === b.getTime()\`. ${FOR_NULLS}`;
 const DECIMAL_ZERO_HINT =
-  'Write `decimal(total).compare(0) === 0`, which also works for the sum of no values.';
-const BIGINT_ZERO_HINT = 'Write `BigInt(total) === 0n`, which also works for the sum of no values.';
+  'Put `decimal(total).compare(0)` in place of the sum, and keep your `=== 0` or `!== 0`. That also works for the sum of no values.';
+const BIGINT_ZERO_HINT =
+  'Compare `BigInt(total)` with `0n` instead. That also works for the sum of no values.';
 
 /** The types that `===` can compare wrongly, as a message names them. */
 const TYPE_NAMES: Partial<Record<ComparedType, string>> = {

@@ -67,7 +67,8 @@ export interface ModelResult extends SimulationResult {
  * const tasks = (count: number) => ({ count, durations: [5_000_000] });
  * const job = { id: 'one', after: 0, maps: tasks(100), reduces: tasks(4), inputBytes: 1e9,
  *   shuffleBytes: 1e8, outputBytes: 1e7 };
- * const result = simulateModel({ workload: { name: 'example', jobs: [job] }, replicas: 50, slots: 2,
+ * const result = simulateModel({ workload: { name: 'example', jobs: [job] }, replicas: 50, slots:
+ * 2,
  *   failRate: 0.1, seed: 'a', schedules: 10, keepGoing: false, faults: null });
  */
 export function simulateModel(options: ModelOptions): ModelResult {
