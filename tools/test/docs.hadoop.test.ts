@@ -8,11 +8,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
 import { hadoopCluster, STARTING_MS, type HadoopCluster } from '@lisping/test-support/hadoop';
 import { blocksIn } from './markdown.ts';
-import { patternOf, searchPath, withoutFigures } from './snippets.ts';
+import { isShownBy } from './output-pattern.ts';
+import { searchPath } from './snippets.ts';
 
 const blocks = blocksIn(join(ROOT, 'docs/deploy/hadoop.md'));
 const readme = blocksIn(join(ROOT, 'README.md'));
-const commands = blocks.filter(({ language, info }) => language === 'sh' && !info.has('yours'));
+const commands = blocks.filter(({ language, info }) => language === 'sh' && !info.has('fragment'));
 
 describe('on a real cluster', () => {
   let cluster: HadoopCluster;
@@ -62,6 +63,6 @@ describe('on a real cluster', () => {
     );
     const input = readme.flatMap(({ text }) => text.match(/^printf .*\n/gm) ?? []).join('');
     const printed = execute(input + script.text, { HADOOP_CONF_DIR: cluster.conf });
-    expect(withoutFigures(printed)).toMatch(patternOf(shown.text));
+    expect(isShownBy(shown.text, printed), printed).toBe(true);
   });
 });

@@ -6,6 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
 import { blocksIn } from './markdown.ts';
+import { isShownBy } from './output-pattern.ts';
 
 export interface PageOptions {
   /** The first working directory, and the base of `file=` paths. */
@@ -74,18 +75,21 @@ export function testPage(path: string, options: PageOptions): void {
   }
 
   async function compare(expected: string): Promise<void> {
-    const pattern = patternOf(expected);
     const file = log;
     if (file !== null) {
-      const read = (): string => withoutFigures(readFileSync(file, 'utf8'));
-      await expect.poll(read, { timeout: 120_000 }).toMatch(pattern);
-    } else if (!pattern.test(withoutFigures(printed))) {
+      const read = (): string => readFileSync(file, 'utf8');
+      await expect
+        .poll(read, { timeout: 120_000 })
+        .toSatisfy((text: string) => isShownBy(expected, text));
+    } else if (!isShownBy(expected, printed)) {
       if (isRewriting && !expected.includes('…')) rewrite(path, expected, printed);
       else expect(printed).toBe(expected);
     }
   }
 
-  const blocks = blocksIn(join(ROOT, path)).filter(({ info }) => !info.has('hadoop'));
+  const blocks = blocksIn(join(ROOT, path)).filter(
+    ({ info }) => !info.has('hadoop') && !info.has('fragment'),
+  );
   test.each(blocks)('line $line: $language', async (block) => {
     const { language, info } = block;
     const text = adapt(block.text);
@@ -102,34 +106,9 @@ export function testPage(path: string, options: PageOptions): void {
     } else if (info.has('output')) {
       await compare(text);
     } else {
-      expect(language, 'a code block must be executable').toBe('text');
+      expect(language, 'a code block must be executable, or be marked as a fragment').toBe('text');
     }
   });
-}
-
-/** Masks durations and simulation statistics, which vary between runs and versions. */
-export function withoutFigures(text: string): string {
-  return text
-    .split('\n')
-    .map((line) =>
-      /^ +(Faults|Maps|Reduces|Trace|Duration) /.test(line)
-        ? line.replaceAll(/\d[\d., ]*/g, '# ')
-        : line,
-    )
-    .map((line) =>
-      line
-        .replaceAll(/\b[0-9a-f]{16}\b/g, '#')
-        .replaceAll(/ +/g, ' ')
-        .trimEnd(),
-    )
-    .join('\n')
-    .trim();
-}
-
-/** Converts expected output to a pattern in which … matches any text. */
-export function patternOf(text: string): RegExp {
-  const literal = (part: string): string => part.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  return new RegExp(`^${withoutFigures(text).split('…').map(literal).join('[^]*')}$`);
 }
 
 function rewrite(path: string, before: string, after: string): void {
