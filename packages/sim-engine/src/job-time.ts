@@ -65,7 +65,6 @@ export function describeJobTime(
   { schedules, faults }: Pick<SimulationResult, 'schedules' | 'faults'>,
 ): string[] {
   const hasFaults = sum(Object.values(faults)) > 0;
-  const seconds = (microseconds: number): string => `${(microseconds / 1e6).toFixed(1)} s`;
   const describe = (microseconds: number): string => {
     const ratio = (microseconds / time.faultFreeMicroseconds).toFixed(2);
     return hasFaults ? `${seconds(microseconds)} (${ratio}×)` : seconds(microseconds);
@@ -82,4 +81,9 @@ export function describeJobTime(
 
 function sum(values: readonly number[]): number {
   return values.reduce((a, b) => a + b, 0);
+}
+
+/** Formats a simulated time, as in `27.0 s`. */
+export function seconds(microseconds: number): string {
+  return `${(microseconds / 1e6).toFixed(1)} s`;
 }

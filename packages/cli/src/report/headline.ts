@@ -1,6 +1,6 @@
 // The sentence on which the report of a passed simulation opens: what the faults did and cost.
 import { formatCount, plural } from '@lisping/core';
-import type { SimReply } from '@lisping/sim-engine';
+import { seconds, type SimReply } from '@lisping/sim-engine';
 
 type Figures = Pick<
   SimReply,
@@ -43,8 +43,4 @@ function describeEnd({ schedules, cancelled, failedJobs, jobTime }: Figures): st
   if (jobTime === null) return successes;
   const took = `took ${seconds(jobTime.meanMicroseconds)} on average`;
   return succeeded === schedules ? took : `${successes}, where it ${took}`;
-}
-
-function seconds(microseconds: number): string {
-  return `${(microseconds / 1e6).toFixed(1)} s`;
 }

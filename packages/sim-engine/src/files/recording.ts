@@ -9,7 +9,7 @@ import {
   type SimulationResult,
   type TraceEvent,
 } from '@lisping/sim';
-import { describeJobTime, programTimes } from '../job-time.ts';
+import { describeJobTime, programTimes, seconds } from '../job-time.ts';
 import type { Recording, SimHeader, SimReply, SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { replayCommand } from '../replay/command.ts';
@@ -173,10 +173,6 @@ function totalsOf({ resolved }: SimulationResult): Pick<ReportRun, 'counters' | 
  */
 function passTime({ resolved }: SimulationResult, events: readonly TraceEvent[]): number {
   return resolved.completedAt ?? events.at(-1)?.at ?? 0;
-}
-
-function seconds(microseconds: number): string {
-  return `${(microseconds / 1e6).toFixed(1)} s`;
 }
 
 function factsOf(
