@@ -101,8 +101,8 @@ function round(total: ExactTotal): number {
  * As a job's `combine`, it passes opaque accumulators to `reduce`. Call `exactSum(values)` there to
  * get the number.
  *
- * @throws `LISPING_E_VALUE` for NaN, an infinity or a non-number; `LISPING_E_SUM` if the
- * total exceeds `Number.MAX_VALUE`.
+ * @throws `LISPING_E_VALUE` for NaN, an infinity or a non-number; `LISPING_E_SUM` if the total
+ * exceeds `Number.MAX_VALUE`.
  * @example
  * exactSum([0.1, 0.2, 0.3]); // 0.6, whereas 0.1 + 0.2 + 0.3 is 0.6000000000000001
  */

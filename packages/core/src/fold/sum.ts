@@ -36,8 +36,8 @@ function sumError(total: unknown, value: unknown): InvalidValueError {
  * Adds integers exactly. Use it as a job's `combine`, or call it on the values in `reduce`. For
  * fractions, use `exactSum`.
  *
- * @throws `LISPING_E_SUM` for a fraction, or if the total leaves
- * ±(2^53 - 1); `LISPING_E_VALUE` for NaN, an infinity or a non-number.
+ * @throws `LISPING_E_SUM` for a fraction, or if the total leaves ±(2^53 - 1); `LISPING_E_VALUE` for
+ * NaN, an infinity or a non-number.
  * @example
  * job({
  *   map(line, emit) { emit(line, 1); },

@@ -58,8 +58,7 @@ export class RowCodec {
   /**
    * Returns an encoded row as a line without its line break.
    *
-   * @throws `LISPING_E_VALUE` for an
-   * invalid row.
+   * @throws `LISPING_E_VALUE` for an invalid row.
    */
   toText(row: unknown): string {
     const { decode = decodeUtf8 } = this.#accelerators;

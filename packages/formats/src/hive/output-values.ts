@@ -46,8 +46,7 @@ interface Rebase {
 /**
  * Rebases `time`, the milliseconds of `value`.
  *
- * @throws `LISPING_E_VALUE` if Hive has no such day or
- * time.
+ * @throws `LISPING_E_VALUE` if Hive has no such day or time.
  */
 type RebaseValue = (time: number, value: string | Date, path: string) => number;
 

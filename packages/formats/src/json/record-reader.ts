@@ -94,8 +94,7 @@ export type OpenReader<R> = (
 /**
  * Returns null without a schema.
  *
- * @throws `LISPING_E_FORMAT` for an unknown option or an invalid
- * schema.
+ * @throws `LISPING_E_FORMAT` for an unknown option or an invalid schema.
  */
 export function checkJsonOptions(
   format: string,

@@ -17,8 +17,7 @@ export interface UnknownOption {
 /**
  * Returns true for `unknown: 'fail'`.
  *
- * @throws `LISPING_E_FORMAT` if the option is invalid, or lacks
- * a schema.
+ * @throws `LISPING_E_FORMAT` if the option is invalid, or lacks a schema.
  */
 export function refusesUnknown(
   format: string,

@@ -31,8 +31,7 @@ export function discardTemporary(path: string): void {
 /**
  * Opens the file immediately. `what` names it in errors.
  *
- * @throws LISPING_E_FILE,
- * LISPING_E_DISK_FULL
+ * @throws LISPING_E_FILE, LISPING_E_DISK_FULL
  */
 export function createAtomicFile(path: string, what: 'trace' | 'report'): AtomicFile {
   const naming = <T>(action: () => T): T => withFileErrors(`the ${what} ${path}`, action);

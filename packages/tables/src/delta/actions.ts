@@ -204,8 +204,7 @@ const CHECKPOINT_COLUMNS = [
 /**
  * Reads a commit, or a file of a checkpoint.
  *
- * @throws `LISPING_E_TABLE_FORMAT` or
- * `LISPING_E_INPUT_MISSING`.
+ * @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_INPUT_MISSING`.
  */
 export async function readActions(
   files: ReadableFiles,

@@ -42,8 +42,7 @@ type Type = Pick<TableColumn, 'type' | 'children'>;
 /**
  * Returns null unless an Avro schema defines the table's columns.
  *
- * @throws `LISPING_E_TABLE_FORMAT`
- * if it is invalid.
+ * @throws `LISPING_E_TABLE_FORMAT` if it is invalid.
  */
 export async function readAvroColumns(
   files: ReadableFiles,

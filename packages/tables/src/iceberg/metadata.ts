@@ -166,8 +166,7 @@ const MetadataJson = v.object({
 /**
  * Reads a metadata file, which may be compressed.
  *
- * @throws `LISPING_E_TABLE_FORMAT` or
- * `LISPING_E_INPUT_MISSING`.
+ * @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_INPUT_MISSING`.
  */
 export async function readMetadata(
   files: Omit<ReadableFiles, 'list'>,

@@ -30,8 +30,7 @@ export const FRAME_BYTES = 8;
 /**
  * Returns the vector within its frame.
  *
- * @throws `LISPING_E_TABLE_FORMAT` if the length or the
- * checksum is wrong.
+ * @throws `LISPING_E_TABLE_FORMAT` if the length or the checksum is wrong.
  */
 export function unframe(framed: Buffer, file: string): Buffer {
   const vector = framed.subarray(4, -4);

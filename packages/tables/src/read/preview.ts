@@ -61,8 +61,7 @@ export type Row = Preview['rows'][number];
 /**
  * Returns the schema of all columns that Lisping can read.
  *
- * @throws `LISPING_E_TABLE_FORMAT` if
- * there are none.
+ * @throws `LISPING_E_TABLE_FORMAT` if there are none.
  */
 export function declareReadable({ columns, root }: Table): Schema {
   const schema = schemaOf(columns);

@@ -60,8 +60,7 @@ export class LoadedPartitions {
   /**
    * Checks the partitions that the flags replace, whichever rows the run writes.
    *
-   * @throws As
-   * `planRegistration`.
+   * @throws As `planRegistration`.
    */
   async assertReplaceable(): Promise<void> {
     await this.planRegistration([]);
