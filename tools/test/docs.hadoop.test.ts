@@ -1,5 +1,5 @@
-// Runs the examples of docs/deploy/hadoop.md and of the README on a real cluster. They start three
-// YARN applications.
+// Runs the examples of the Hadoop pages and of the README on a real cluster. They start three YARN
+// applications.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,7 +11,9 @@ import { blocksIn } from './markdown.ts';
 import { isShownBy } from './output-pattern.ts';
 import { searchPath } from './snippets.ts';
 
-const blocks = blocksIn(join(ROOT, 'docs/deploy/hadoop.md'));
+const PAGES = ['hadoop.md', 'hadoop-resuming.md', 'hadoop-reference.md'];
+
+const blocks = PAGES.flatMap((page) => blocksIn(join(ROOT, 'docs/deploy', page)));
 const readme = blocksIn(join(ROOT, 'README.md'));
 const commands = blocks.filter(({ language, info }) => language === 'sh' && !info.has('fragment'));
 
@@ -49,7 +51,7 @@ describe('on a real cluster', () => {
     return stdout;
   }
 
-  test('the commands in docs/deploy/hadoop.md succeed', () => {
+  test('the commands in the Hadoop pages succeed', () => {
     expect(commands.length).toBeGreaterThan(1);
     execute(commands.map(({ text }) => text).join('\n'), {
       RM: cluster.resourceManager,
