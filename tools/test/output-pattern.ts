@@ -10,6 +10,13 @@
 
 /** The values that vary between runs, machines or builds, each with the text that replaces it. */
 const MASKS: readonly (readonly [RegExp, string])[] = [
+  [/^\[(\d+\.\d{3}s|\d+m \d\ds)\] .*/g, ''], // a line of progress, which only a slow command prints
+  [/\b\d+\.\d{3}s\b/g, '# s'], // a measured duration
+  [/# m # s/g, '# s'], // a duration of a minute or more, in a row of figures
+  [/\d{4}-\d\d-\d\dT[\d:.]{12}Z(?= +(append|overwrite) )/g, '#'], // the time of a commit
+  // A file that a vacuum lists. The random name of its directory also decides the order of days.
+  [/lisping-[0-9a-f-]{36}\/day=[\d-]{10}/g, 'lisping-#'],
+  [/(?<=TypeScript |"version": ")\d+\.\d+\.\d+[\w.-]*/g, '#'], // a version
   [/\b[0-9a-f]{16}\b/g, '#'], // a hash
   [/ +/g, ' '], // the padding of a column, which depends on the other values
 ];
