@@ -1,14 +1,14 @@
 // Parses the fenced blocks of a Markdown file. The info string says how to test each block:
 //
 //   ```ts file=PATH       written to PATH, and type-checked if it is TypeScript
-//   ```diff file=PATH     replaces the text after `-` by that after `+`, in the page's last version
-//   of PATH ```sh                 executed; `exit=N` sets the expected exit code ```text output
-//   what the previous block prints; output-pattern.ts says what may differ ```sh background
-//   one command that runs until the page ends; its output block waits for it ```sh checkout
-//   commands for a clone of the repository, which are not executed ```sh hadoop          executed
-//   by docs.hadoop.test.ts, which expects the block `text output hadoop` ```ts fragment        code
-//   in any language that cannot run by itself, and is not executed ```text               text that
-//   is not code, and is ignored
+//   ```diff file=PATH     replaces the text after `-` by that after `+`, in the last PATH
+//   ```sh                 executed; `exit=N` sets the expected exit code
+//   ```text output        what the previous block prints; output-pattern.ts says what may differ
+//   ```sh background      one command that runs until the page ends; its output block waits for it
+//   ```sh checkout        commands for a clone of the repository, which are not executed
+//   ```sh hadoop          executed by docs.hadoop.test.ts, which expects `text output hadoop`
+//   ```ts fragment        code in any language that cannot run by itself, and is not executed
+//   ```text               text that is not code, and is ignored
 import { readFileSync } from 'node:fs';
 
 /** One fenced block. */
