@@ -18,6 +18,12 @@ const MASKS: readonly (readonly [RegExp, string])[] = [
   [/lisping-[0-9a-f-]{36}\/day=[\d-]{10}/g, 'lisping-#'],
   [/(?<=TypeScript |"version": ")\d+\.\d+\.\d+[\w.-]*/g, '#'], // a version
   [/\b[0-9a-f]{16}\b/g, '#'], // a hash
+  [/(?<=^\d+ +)\d{4}-\d\d-\d\dT[\d:.]+Z/g, '#'], // the time of a version in a table's history
+  [/(?<=TypeScript )\d+\.\d+\.\d+/g, '#'], // the version of the project's compiler
+  [/(?<=prepared in |records \| )\d+\.\d{3}s/g, '#'], // the duration of a pass
+  [/# m # s/g, '# s'], // a duration of more than a minute, in a row of figures
+  [/^\[\d{4}-\d\d-\d\d [\d:.]+\]/g, '[#]'], // the time of a line of a log
+  [/"replica":"[0-9a-f]{12}","address":"127\.0\.0\.1:\d+"/g, '#'], // a replica's id and port
   [/ +/g, ' '], // the padding of a column, which depends on the other values
 ];
 
