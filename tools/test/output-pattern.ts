@@ -13,15 +13,11 @@ const MASKS: readonly (readonly [RegExp, string])[] = [
   [/^\[(\d+\.\d{3}s|\d+m \d\ds)\] .*/g, ''], // a line of progress, which only a slow command prints
   [/\b\d+\.\d{3}s\b/g, '# s'], // a measured duration
   [/# m # s/g, '# s'], // a duration of a minute or more, in a row of figures
-  [/\d{4}-\d\d-\d\dT[\d:.]{12}Z(?= +(append|overwrite) )/g, '#'], // the time of a commit
   // A file that a vacuum lists. The random name of its directory also decides the order of days.
   [/lisping-[0-9a-f-]{36}\/day=[\d-]{10}/g, 'lisping-#'],
   [/(?<=TypeScript |"version": ")\d+\.\d+\.\d+[\w.-]*/g, '#'], // a version
   [/\b[0-9a-f]{16}\b/g, '#'], // a hash
-  [/(?<=^\d+ +)\d{4}-\d\d-\d\dT[\d:.]+Z/g, '#'], // the time of a version in a table's history
-  [/(?<=TypeScript )\d+\.\d+\.\d+/g, '#'], // the version of the project's compiler
-  [/(?<=prepared in |records \| )\d+\.\d{3}s/g, '#'], // the duration of a pass
-  [/# m # s/g, '# s'], // a duration of more than a minute, in a row of figures
+  [/(?<=^\d+ +)\d{4}-\d\d-\d\dT[\d:.]+Z(?= +(append|overwrite|restore) )/g, '#'], // a commit's time
   [/^\[\d{4}-\d\d-\d\d [\d:.]+\]/g, '[#]'], // the time of a line of a log
   [/"replica":"[0-9a-f]{12}","address":"127\.0\.0\.1:\d+"/g, '#'], // a replica's id and port
   [/ +/g, ' '], // the padding of a column, which depends on the other values
@@ -31,7 +27,7 @@ const MASKS: readonly (readonly [RegExp, string])[] = [
 const ROW_OF_FIGURES = /^ +(Faults|Maps|Reduces|Trace|Duration) /;
 
 /** Masks the values that vary. */
-export function withoutFigures(text: string): string {
+function withoutFigures(text: string): string {
   const maskLine = (line: string): string => {
     const start = ROW_OF_FIGURES.test(line) ? line.replaceAll(/\d[\d., ]*/g, '# ') : line;
     return MASKS.reduce((masked, [value, mask]) => masked.replaceAll(value, mask), start).trimEnd();

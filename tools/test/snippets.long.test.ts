@@ -21,8 +21,11 @@ function linksIn(page: string, pattern: RegExp): string[] {
   return Array.from(links, ([, link = '']) => posix.join(posix.dirname(page), link));
 }
 
-/** Other tests run these pages, which need an installation or a metastore. */
-const TESTED_ELSEWHERE = /tutorial|install|hive-warehouse/;
+/**
+ * These pages need an installation or a metastore. `package.long.test.ts` runs the tutorial. The
+ * other two are not run, but tests of the tarball and of a real metastore have similar commands.
+ */
+const NEEDS_SETUP = /tutorial|install|hive-warehouse/;
 
 /** The numbered pages in reading order, since later ones use the files of earlier ones. */
 const numbered = linksIn('docs/README.md', /^\d+\. \[.*?\]\((.*?)\)/gm);
@@ -33,7 +36,7 @@ const linkedByReadme = linksIn('README.md', /\((docs\/.*?\.md)/g);
 const pages = [
   'README.md',
   ...linksIn('docs/README.md', /\(((?:guide|jobs)\/.*?\.md)/g).filter(
-    (path) => !TESTED_ELSEWHERE.test(path),
+    (path) => !NEEDS_SETUP.test(path),
   ),
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));
