@@ -34,7 +34,13 @@ export type {
 } from '@lisping/tables';
 
 // The types of the members of results and errors.
-export type { CheckedFunction, CheckedPass, PropertyName, Skew } from '@lisping/check';
+export type {
+  CheckedFunction,
+  CheckedPass,
+  ComparedRows,
+  PropertyName,
+  Skew,
+} from '@lisping/check';
 export type {
   PassRef,
   PassRole,
