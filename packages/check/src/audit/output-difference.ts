@@ -3,8 +3,8 @@
 //
 // A first scan hashes each line into one of many buckets. It adds the hashes of the left output,
 // and subtracts those of the right. Equal outputs leave every bucket at 0, which ends the search.
-// Otherwise a second scan collects the lines of the other buckets. If a million lines differ in
-// three, it collects only those and the few that share their buckets. If it finds more than fit in
+// Otherwise a second scan collects the lines of the other buckets. If three of a million lines
+// differ, it collects only those and the few that share their buckets. If it finds more than fit in
 // memory, it keeps those that come first in sorted order, and a further scan can go on from there.
 import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
