@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import {
   blockOf,
   ByteWriter,
+  classOf,
   cloneValue,
   estimateBytes,
   isDate,
@@ -29,6 +30,8 @@ const HELD_BYTES_MAX = 8 * 2 ** 20;
 const BLOCK_BYTES = 256 * 2 ** 10;
 /** A deeper record is probably circular. */
 const DEPTH_MAX = 100;
+/** The `typeof` of the primitive values that a row can have. That of null is `object`. */
+const ENCODED_TYPES = new Set(['string', 'number', 'boolean', 'bigint', 'object']);
 
 export type Direction = 'forward' | 'backward';
 
@@ -64,6 +67,7 @@ export class Spool {
   readonly #writer: RowWriter;
   readonly #blocks: Block[] = [];
   readonly #files: string[] = [];
+  readonly #heldBytesMax: number;
   #heldBytes = 0;
   /** The origin of the block that is being filled. */
   #origin: RecordOrigin | undefined;
@@ -71,7 +75,9 @@ export class Spool {
   #held: Entry[] = [];
   readonly #encoded = new ByteWriter();
 
-  constructor(directory: string, codec: RowCodec) {
+  /** Only tests pass `heldBytesMax`. */
+  constructor(directory: string, codec: RowCodec, heldBytesMax: number = HELD_BYTES_MAX) {
+    this.#heldBytesMax = heldBytesMax;
     this.#directory = directory;
     this.#codec = codec;
     this.#writer = codec.createWriter();
@@ -80,7 +86,7 @@ export class Spool {
   /**
    * Appends a copy of a record, since a parser may reuse the original.
    *
-   * @throws `LISPING_E_VALUE` if the memory is full, and the record cannot be written to a file.
+   * @throws `LISPING_E_FORMAT` if the memory is full, and the record cannot be written to a file.
    */
   add(record: unknown, offset: number, origin: RecordOrigin): void {
     if (origin.path !== this.#origin?.path || origin.base !== this.#origin.base) {
@@ -88,7 +94,7 @@ export class Spool {
       this.#origin = origin;
     }
     this.length++;
-    if (this.#heldBytes < HELD_BYTES_MAX) this.#hold(record, offset);
+    if (this.#heldBytes < this.#heldBytesMax) this.#hold(record, offset);
     else this.#encode(record, offset);
   }
 
@@ -96,13 +102,13 @@ export class Spool {
     const entry = { record: cloneValue(record), offset };
     this.#held.push(entry);
     this.#heldBytes += estimateBytes(entry);
-    if (this.#heldBytes >= HELD_BYTES_MAX) this.flush();
+    if (this.#heldBytes >= this.#heldBytesMax) this.flush();
   }
 
   #encode(record: unknown, offset: number): void {
     if (!survivesEncoding(record, 0)) {
       const message = 'The records of a format are not plain rows, so only a few can be reversed';
-      throw new LispingError('LISPING_E_VALUE', message);
+      throw new LispingError('LISPING_E_FORMAT', message);
     }
     this.#writer.write(this.#encoded, offset);
     this.#writer.write(this.#encoded, record);
@@ -193,11 +199,17 @@ function asMapFile(
  * as a `Uint8Array`.
  */
 function survivesEncoding(value: unknown, depth: number): boolean {
-  if (typeof value !== 'object' || value === null) return value !== undefined;
+  if (typeof value !== 'object' || value === null) return ENCODED_TYPES.has(typeof value);
   if (depth === DEPTH_MAX) return false;
-  const prototype: unknown = Object.getPrototypeOf(value);
+  // Some rows of a CSV file without a schema inherit from a proxy of `Object.prototype`, which
+  // `classOf` sees through.
+  const prototype = classOf(value);
   if (prototype !== Object.prototype && prototype !== Array.prototype)
-    return prototype === Uint8Array.prototype || isDecimal(value) || isDate(value);
+    return prototype === Uint8Array.prototype || isDecimal(value) || isValidDate(value);
   for (const name in value) if (!survivesEncoding(value[name as never], depth + 1)) return false;
   return true;
+}
+
+function isValidDate(value: object): boolean {
+  return isDate(value) && !Number.isNaN(value.getTime());
 }
