@@ -244,6 +244,14 @@ export function counterexampleOf({
   return { records: describeRecords(records), outputs: outputsOf(kind, labels, outcomes) };
 }
 
+/** The lines that a counterexample shows of one output. */
+export type Excerpt = Omit<Counterexample['outputs'][number], 'label'>;
+
+/** Returns an excerpt of `count` lines, of which `lines` are the first. */
+export function toExcerpt(lines: readonly string[], count: number): Excerpt {
+  return count > lines.length ? { lines, omitted: count - lines.length } : { lines };
+}
+
 /** Labels two outputs. Of long outputs, it keeps the lines that differ. */
 export function outputsOf(
   kind: Kind,
@@ -256,13 +264,14 @@ export function outputsOf(
     if (kind === 'order') return lines.filter((line, i) => line !== other.lines[i]);
     return without(lines, other.lines);
   };
-  const linesOf = (outcome: Outcome, other: Outcome): string[] =>
-    outcome.error === null
-      ? show(outcome, select(outcome, other).slice(0, LINES_MAX))
-      : [`error: ${outcome.error.message}`];
+  const excerptOf = (outcome: Outcome, other: Outcome): Excerpt => {
+    if (outcome.error !== null) return { lines: [`error: ${outcome.error.message}`] };
+    const selected = select(outcome, other);
+    return toExcerpt(show(outcome, selected.slice(0, LINES_MAX)), selected.length);
+  };
   const [left, right] = outcomes;
   return [
-    { label: labels[0], lines: linesOf(left, right) },
-    { label: labels[1], lines: linesOf(right, left) },
+    { label: labels[0], ...excerptOf(left, right) },
+    { label: labels[1], ...excerptOf(right, left) },
   ];
 }

@@ -3,6 +3,7 @@ import {
   errorAt,
   passAt,
   type CompiledPass,
+  type ErrorCode,
   type JobFunction,
   type LispingError,
   type SourceRef,
@@ -11,6 +12,34 @@ import type { Check } from './request.ts';
 import type { PropertyResult } from './result.ts';
 
 const IN_REDUCE: readonly JobFunction[] = ['reduceSetup', 'reduce', 'reduceCleanup'];
+
+/**
+ * The errors that the user's code causes, by throwing or by giving an invalid result. Others, such
+ * as a lack of memory, may come from a limit of the check, and so prove nothing about the program.
+ */
+const PROGRAM_ERRORS: ReadonlySet<ErrorCode> = new Set([
+  'LISPING_E_JOB_THREW',
+  'LISPING_E_ROW',
+  'LISPING_E_KEY',
+  'LISPING_E_VALUE',
+  'LISPING_E_CODEC',
+  'LISPING_E_RECORD',
+  'LISPING_E_SUM',
+  'LISPING_E_COUNTER',
+  'LISPING_E_PARTITION',
+  'LISPING_E_MERGE',
+  'LISPING_E_COMBINE_KEY',
+  'LISPING_E_COMBINE_RETURNED',
+  'LISPING_E_FOLD_SHARED',
+  'LISPING_E_VALUES_TWICE',
+  'LISPING_E_ASYNC',
+  'LISPING_E_TASK_DIED',
+]);
+
+/** Whether an error is the program's own, and not a limit of Lisping or of this machine. */
+export function isFromProgram({ code }: LispingError): boolean {
+  return PROGRAM_ERRORS.has(code);
+}
 
 /** Whether `partition` threw, or returned an invalid partition. */
 export function isFromPartition({ code, functionName }: LispingError): boolean {

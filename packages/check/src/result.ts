@@ -52,7 +52,12 @@ export interface Counterexample {
     readonly count: number;
   };
   /** None, or the two outputs that differ, with labels such as "as one split". */
-  readonly outputs: readonly { readonly label: string; readonly lines: readonly string[] }[];
+  readonly outputs: readonly {
+    readonly label: string;
+    readonly lines: readonly string[];
+    /** Present if `lines` are only the first few. At least this many more were left out. */
+    readonly omitted?: number;
+  }[];
 }
 
 /** The outcome of testing one property on one pass. */

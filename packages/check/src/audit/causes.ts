@@ -8,20 +8,27 @@
 // 3. Otherwise the cause is the order of the rows.
 //
 // No single call was seen to go wrong, so the function at fault is known only if no other can be.
-import { errorAt, type UserFunction } from '@lisping/core';
+import { errorAt, plural, type UserFunction } from '@lisping/core';
 import type { Source } from '../instrument/conditions.ts';
 import type { Finding } from '../properties/invariance.ts';
 import type { PropertyName } from '../result.ts';
 import { FOLD_HINT, withSortedLists } from './groups.ts';
+import type { DifferingLines } from './output-difference.ts';
+import { withSortedProperties } from './property-order.ts';
 import { STATE_HINT } from './rules.ts';
 import { CAUSES, RETRY_HINT } from './shadow-instances.ts';
 import { otherSources, type Context, type Variant } from './variants.ts';
 
-/** The lines that only the first run has written, and those that only the other one has. */
-export type Difference = readonly [readonly string[], readonly string[]];
+/** What the compared runs have left out. Both fields are undefined for runs on everything. */
+export interface Scope {
+  /** The rows that they have read, such as "the first 100 rows of each input". */
+  readonly rowsRead: string | undefined;
+  /** The rounds after which they have ended a loop. */
+  readonly rounds: number | undefined;
+}
 
 /** Runs a variant on the same rows, and compares its output with that of the first run. */
-export type CompareWithFirst = (variant: Variant) => Promise<Difference | 'same' | 'unknown'>;
+export type CompareWithFirst = (variant: Variant) => Promise<DifferingLines | 'same' | 'unknown'>;
 
 /** The cause is `unknown` if a further run could not finish. */
 type Cause = 'sources' | 'division' | 'order' | 'unknown';
@@ -48,25 +55,37 @@ const NEIGHBORS_HINT =
 /** Finds the cause of a difference between the two runs, and returns the failure to report. */
 export async function explainDifference(
   context: Context,
-  reversed: Difference,
+  reversed: DifferingLines,
+  scope: Scope,
   compareWithFirst: CompareWithFirst,
 ): Promise<Violation> {
   const { cause, difference } = await findCause(context, reversed, compareWithFirst);
   const { unorderedFold } = context.findings;
-  if (cause !== 'sources' && unorderedFold !== undefined && differsInOrderOfLists(difference))
+  // The pending failure of a fold explains lines that differ only as `[1, 2]` and `[2, 1]` do.
+  if (
+    cause !== 'sources' &&
+    unorderedFold !== undefined &&
+    countAlike(difference, withSortedLists) > 0
+  )
     return { name: 'fold', finding: unorderedFold };
 
   const candidates = candidatesFor(cause, context);
   const [only] = candidates.length === 1 ? candidates : [];
   const where = only && context.check.locate(errorAt(only.site));
   const hints = [
+    ...propertyOrderHints(difference),
     ...(candidates.length > 1 ? [listCandidates(candidates, context)] : []),
     ...adviceFor(cause, candidates),
     cause === 'sources' || areOnlyFolds(candidates)
       ? SMALL_FILE_HINT
       : `${SMALL_FILE_HINT} ${NEIGHBORS_HINT}`,
+    ...scopeHints(scope),
   ];
-  const outputs = LABELS[cause].map((label, side) => ({ label, lines: difference[side] ?? [] }));
+  const [usual, changed] = LABELS[cause];
+  const outputs = [
+    { label: usual, ...difference[0] },
+    { label: changed, ...difference[1] },
+  ];
   const finding: Finding = {
     status: 'failed',
     message: `The output depends on ${describeCause(cause, context)}`,
@@ -77,6 +96,27 @@ export async function explainDifference(
   return { name: propertyFor(cause, candidates), finding };
 }
 
+/** Says what the runs have left out, since a full run may then write other rows. */
+function scopeHints({ rowsRead, rounds }: Scope): string[] {
+  const hints: string[] = [];
+  if (rowsRead !== undefined)
+    hints.push(
+      `Both runs read only ${rowsRead}, so a full run may write other rows than those above. Take the rows for your file only from that part, since later rows may hide the bug.`,
+    );
+  if (rounds !== undefined) hints.push(`Both runs ended a loop after ${plural(rounds, 'round')}.`);
+  return hints;
+}
+
+/** Returns a hint if lines differ only as `{"a":1,"b":2}` and `{"b":2,"a":1}` do. */
+function propertyOrderHints(difference: DifferingLines): string[] {
+  const alike = countAlike(difference, withSortedProperties);
+  if (alike === 0) return [];
+  const isOnlyCause = difference.every(({ lines }) => lines.length === alike);
+  return [
+    `${isOnlyCause ? 'These rows' : 'Some of these rows'} differ only in the order of an object's properties, which is the order in which they were added. Sort them before you write the object, as in \`Object.fromEntries(Object.entries(counts).sort())\`.`,
+  ];
+}
+
 function propertyFor(cause: Cause, candidates: readonly UserFunction[]): PropertyName {
   if (cause === 'sources') return 'retry';
   return candidates.some(({ isFold }) => isFold) ? 'fold' : 'state';
@@ -85,9 +125,9 @@ function propertyFor(cause: Cause, candidates: readonly UserFunction[]): Propert
 /** Returns the cause, with the difference that this cause alone makes. */
 async function findCause(
   context: Context,
-  reversed: Difference,
+  reversed: DifferingLines,
   compareWithFirst: CompareWithFirst,
-): Promise<{ cause: Cause; difference: Difference }> {
+): Promise<{ cause: Cause; difference: DifferingLines }> {
   const tests: [Cause, Variant][] = [['division', { layout: 'many-tasks' }]];
   if (context.monitor.hasReadSource || sourcesRead(context).length > 0)
     tests.unshift(['sources', { layout: 'one-task', change: otherSources(context.monitor) }]);
@@ -99,10 +139,10 @@ async function findCause(
   return { cause: 'order', difference: reversed };
 }
 
-/** Returns true if the lines differ only as `[1, 2]` and `[2, 1]` do. */
-function differsInOrderOfLists(difference: Difference): boolean {
-  const [left, right] = difference.map((lines) => new Set(lines.map(withSortedLists)));
-  return [...(left ?? [])].some((line) => right?.has(line));
+/** Counts the lines of the first run that equal one of the other run once both are normalized. */
+function countAlike([left, right]: DifferingLines, normalize: (line: string) => string): number {
+  const others = new Set(right.lines.map(normalize));
+  return left.lines.filter((line) => others.has(normalize(line))).length;
 }
 
 /** Returns the sources that the functions or the top level of the job file have read. */

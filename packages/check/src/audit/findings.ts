@@ -39,6 +39,11 @@ export class Findings {
    * failure only if reversing the rows changes an output.
    */
   unorderedFold: Finding | undefined;
+  /**
+   * The pending warning for an `a.fold()` whose result depends on the order of the rows, in a pass
+   * that writes no output. Only the two whole runs can tell whether that reaches an output.
+   */
+  intermediateOrder: Finding | undefined;
   /** True if a function has got more than `REPEATED_ROWS` rows in a pass. */
   hasUnrepeatedRows = false;
   readonly #check: Check;

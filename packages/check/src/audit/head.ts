@@ -5,7 +5,7 @@
 // the same rows go to six tasks, which end after the rows 3, 21, 50, 88, 97 and 100. With
 // `reversed`, these six tasks come in the opposite order, and each reads its rows backward. A
 // correct program gives the same rows in all three cases.
-import type { TaskSlices } from '@lisping/core';
+import { plural, type TaskSlices } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import { spread } from '../sample/read.ts';
 import type { RecordRange } from './spool.ts';
@@ -18,12 +18,14 @@ export interface Head {
   /** The number of rows of each input, or Infinity for all. */
   readonly rows: number;
   /**
-   * `files` takes the rows from the starts of several files, with one task for each file. The
-   * other layouts all take the first rows of the input, so their runs can be compared.
+   * Where the rows come from. `first-rows` takes them from the start of the input. `several-files`
+   * takes them from the starts of several files, and gives each file its own tasks.
    */
-  readonly layout: 'files' | 'one-task' | 'many-tasks' | 'reversed';
+  readonly selection: 'first-rows' | 'several-files';
+  /** How the selected rows are divided and ordered. Runs that differ only in this must agree. */
+  readonly layout: 'one-task' | 'many-tasks' | 'reversed';
   /**
-   * The locations of the files that the optimizer skips. With the layout `files`, a run without the
+   * The locations of the files that the optimizer skips. With `several-files`, a run without the
    * optimizer also reads rows from some of these, so that a wrongly skipped file changes its
    * output.
    */
@@ -47,12 +49,20 @@ const CHEAP_SIDE_BYTES = 2 ** 20;
 
 /** Returns true if the layout gives the rows of each input to several tasks. */
 export function isDivided(layout: Head['layout']): boolean {
-  return layout === 'many-tasks' || layout === 'reversed';
+  return layout !== 'one-task';
+}
+
+/** Describes the rows of a head for a message, as in "the first 100 rows of each input". */
+export function describeHead({ rows, selection }: Pick<Head, 'rows' | 'selection'>): string {
+  const first = `the first ${plural(rows, 'row')} of each input`;
+  return selection === 'first-rows'
+    ? first
+    : `${first}, shared among up to ${FILES_MAX} of its files`;
 }
 
 /**
  * Returns the map tasks for the splits of one input. The output of an earlier pass is read
- * completely. If the layout `isDivided`, the engine divides the one task once it knows its rows.
+ * completely. If the layout `isDivided`, the engine divides each task once it knows its rows.
  */
 export function headTasks(
   head: Head,
@@ -63,7 +73,7 @@ export function headTasks(
   const slices = splits.flat();
   const [first, ...rest] = slices;
   if (first === undefined) return [];
-  if (head.layout !== 'files') return [mapTask([first, ...rest], rows)];
+  if (head.selection === 'first-rows') return [mapTask([first, ...rest], rows)];
   if (!isProgramInput) return splits.map((split) => mapTask(split));
   const starts = slices.filter(({ file }, at) => file !== slices[at - 1]?.file);
   const isSkipped = ({ file }: Split[0]): boolean => head.skipped?.has(file.location) ?? false;

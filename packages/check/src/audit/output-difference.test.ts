@@ -23,7 +23,8 @@ function write(name: string, lines: readonly string[]): OutputFile[] {
 const SMALL_WINDOW = { lines: 3, characters: 1000 };
 
 function differ(left: readonly string[], right: readonly string[], window?: typeof SMALL_WINDOW) {
-  return findDifferingLines(write('left', left), write('right', right), window);
+  const found = findDifferingLines(write('left', left), write('right', right), window);
+  return found && found.map(({ lines }) => lines);
 }
 
 function surplusOf(lines: readonly string[], others: readonly string[]): string[] {
@@ -45,6 +46,18 @@ test('finds the first lines that only one output has, however few fit in memory'
     }),
     { numRuns: caseCount(300, { quick: 30 }) },
   );
+});
+
+test('counts the differing lines that it does not return', () => {
+  const side = (name: string, length: number) =>
+    write(
+      name,
+      Array.from({ length }, (_, at) => `${at} ${name}`),
+    );
+  expect(findDifferingLines(side('left', 3000), side('right', 2000))).toMatchObject([
+    { omitted: 2992 },
+    { omitted: 1992 },
+  ]);
 });
 
 test('compares lines that are longer than a chunk of the file', () => {

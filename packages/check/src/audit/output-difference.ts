@@ -10,7 +10,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 import { crc32 } from 'node:zlib';
 import { compareStrings, detach } from '@lisping/core';
-import { LINES_MAX } from '../difference.ts';
+import { LINES_MAX, toExcerpt, type Excerpt } from '../difference.ts';
 
 const BUCKETS = 2 ** 18;
 const CHUNK_BYTES = 256 * 2 ** 10;
@@ -42,29 +42,51 @@ interface WindowSize {
 /** A line, and how many more copies the left output has of it than the right. */
 type Surplus = readonly [line: string, count: number];
 
+/** The lines that only the left output has, and those that only the right one has. */
+export type DifferingLines = readonly [Excerpt, Excerpt];
+
 /**
- * Returns the first few lines, in sorted order, that only the left output has, and those that only
- * the right one has. Returns null if the outputs have the same lines. Only tests pass `window`.
+ * Returns the first few lines, in sorted order, that only one of two outputs has, or null if the
+ * outputs have the same lines. The search ends once it has enough lines to show, so it may count
+ * fewer than there are. Only tests pass `window`.
  */
 export function findDifferingLines(
   left: Side,
   right: Side,
   window: WindowSize = WINDOW,
-): readonly [string[], string[]] | null {
-  const onlyLeft: string[] = [];
-  const onlyRight: string[] = [];
-  for (const [line, count] of findSurpluses(left, right, window)) {
-    const copies = Array.from({ length: Math.min(Math.abs(count), LINES_MAX) }, () => line);
-    (count > 0 ? onlyLeft : onlyRight).push(...copies);
-    const lengths = [onlyLeft.length, onlyRight.length];
-    if (Math.min(...lengths) >= LINES_MAX || Math.max(...lengths) > UNPAIRED_MAX) break;
+): DifferingLines | null {
+  const onlyLeft = new LineTally();
+  const onlyRight = new LineTally();
+  for (const surpluses of findSurpluses(left, right, window)) {
+    for (const [line, count] of surpluses)
+      (count > 0 ? onlyLeft : onlyRight).add(line, Math.abs(count));
+    const counts = [onlyLeft.count, onlyRight.count];
+    if (Math.min(...counts) >= LINES_MAX || Math.max(...counts) > UNPAIRED_MAX) break;
   }
-  if (onlyLeft.length + onlyRight.length === 0) return null;
-  return [onlyLeft.slice(0, LINES_MAX), onlyRight.slice(0, LINES_MAX)];
+  if (onlyLeft.count + onlyRight.count === 0) return null;
+  return [onlyLeft.excerpt, onlyRight.excerpt];
 }
 
-/** Yields the lines of which the outputs have different numbers, in sorted order. */
-function* findSurpluses(left: Side, right: Side, size: WindowSize): Generator<Surplus> {
+/** Counts lines, and keeps the first few. */
+class LineTally {
+  count = 0;
+  readonly #first: string[] = [];
+
+  get excerpt(): Excerpt {
+    return toExcerpt(this.#first, this.count);
+  }
+
+  add(line: string, copies: number): void {
+    this.count += copies;
+    while (this.#first.length < Math.min(this.count, LINES_MAX)) this.#first.push(line);
+  }
+}
+
+/**
+ * Yields the lines of which the outputs have different numbers, in sorted order. Each list holds
+ * the lines that one scan has found.
+ */
+function* findSurpluses(left: Side, right: Side, size: WindowSize): Generator<Surplus[]> {
   const scan = (visit: (line: string, hash: number, count: 1 | -1) => void): void => {
     for (const line of readLines(left)) visit(line, crc32(line), 1);
     for (const line of readLines(right)) visit(line, crc32(line), -1);
@@ -82,7 +104,7 @@ function* findSurpluses(left: Side, right: Side, size: WindowSize): Generator<Su
     scan((line, hash, count) => {
       if (sums[hash % BUCKETS] !== 0) window.add(line, count);
     });
-    yield* window.sorted().filter(([, count]) => count !== 0);
+    yield window.sorted().filter(([, count]) => count !== 0);
     start = window.end;
   }
 }

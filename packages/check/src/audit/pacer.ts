@@ -19,6 +19,8 @@ const SLOW_ROW_MS = 0.02;
 
 /** How an attempt selects its rows. */
 export type Pace =
+  /** Takes every row until the budget is spent, however slow the rows are. */
+  | { readonly kind: 'only-attempt' }
   | { readonly kind: 'first-attempt' }
   /** `total` is the number of the task's rows, or null if they could not be counted in time. */
   | { readonly kind: 'second-attempt'; readonly first: Pacer; readonly total: number | null };
@@ -106,7 +108,7 @@ export class Pacer {
     if (left === 0) return 'spent';
     this.#spentOnRows = spent - this.#spentOnStart;
     if (pace.kind === 'first-attempt') return this.#needsSecondAttempt() ? 'slow' : 'take';
-    if (pace.total === null) return 'take';
+    if (pace.kind === 'only-attempt' || pace.total === null) return 'take';
     // The sampling rate is the fraction of the remaining rows that the remaining budget can cover.
     const cost = (pace.first.#spentOnRows + this.#spentOnRows) / this.takenInAll;
     this.#credit += Math.min(1, left / (cost * (pace.total - this.#seen)));

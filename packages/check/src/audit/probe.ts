@@ -13,6 +13,7 @@ import {
 import { createRowCodec } from '@lisping/formats';
 import { hashText, mixKey } from '@lisping/host/instruments';
 import { isOutOfBudget } from '../budget.ts';
+import { LINES_MAX, toExcerpt, type Excerpt } from '../difference.ts';
 
 /**
  * The result of a probe. `hash` covers all rows that the function has yielded, and `lines` shows
@@ -20,11 +21,10 @@ import { isOutOfBudget } from '../budget.ts';
  */
 export interface ProbeResult {
   readonly hash: number;
-  readonly lines: readonly string[];
+  readonly excerpt: Excerpt;
   readonly hasThrown: boolean;
 }
 
-const LINES_MAX = 8;
 const SHOWN_LENGTH = 200;
 const VALUE_BYTES_MAX = 8 * 2 ** 20;
 const CLIPPED_LENGTH = 10_000;
@@ -42,17 +42,18 @@ export function runProbe(
   onResult: () => void = () => {},
 ): ProbeResult {
   const lines: string[] = [];
+  let count = 0;
   let hash = 0;
   try {
     probe(invocation, (result) => {
       onResult();
       hash = mixKey(hash, hashText(fingerprintOf(result)));
-      if (lines.length < LINES_MAX) lines.push(show(result));
+      if (++count <= LINES_MAX) lines.push(show(result));
     });
-    return { hash, lines, hasThrown: false };
+    return { hash, excerpt: toExcerpt(lines, count), hasThrown: false };
   } catch (error) {
     if (isOutOfBudget(error)) throw error;
-    return { hash: 0, lines: [`error: ${errorMessage(error)}`], hasThrown: true };
+    return { hash: 0, excerpt: { lines: [`error: ${errorMessage(error)}`] }, hasThrown: true };
   }
 }
 

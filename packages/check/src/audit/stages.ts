@@ -21,6 +21,8 @@ const PHASE_FRACTION = 0.6;
  * with a combiner, and no later pass reads an input of the program.
  */
 const FINAL_PHASE_FRACTION = 0.85;
+/** Replaces both fractions in a run that `isGreedy`. */
+export const GREEDY_PHASE_FRACTION = 0.95;
 /**
  * The smallest fraction of the remaining budget that a task gets. With less, startup would use most
  * of it.

@@ -217,6 +217,11 @@ export class TaskRunner {
     return { path, openPart: () => (keepsParts ? createTemporaryFile(path) : DISCARD) };
   }
 
+  /** Runs a task on every row, and stops if the budget is spent before the last. */
+  runFromStart(task: Task, budget: Budget): Coverage {
+    return this.#coverageOf(task, this.#attempt(task, budget, { kind: 'only-attempt' }), null);
+  }
+
   /** Runs a task, on a sample of its rows if the budget does not cover them all. */
   run(task: Task, budget: Budget): Coverage {
     const first = this.#attempt(task, budget, { kind: 'first-attempt' });

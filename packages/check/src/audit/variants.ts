@@ -51,7 +51,9 @@ export interface Variant {
   readonly isPlain?: boolean;
   /** [default: the inputs of the audit] */
   readonly inputs?: ResolvedInputs;
-  /** How the rows are divided into tasks. [default: `files`] */
+  /** Which rows are read, if not all are. [default: `first-rows`] */
+  readonly selection?: Head['selection'];
+  /** How the rows are divided into tasks. [default: `one-task`] */
   readonly layout?: Head['layout'];
   /** Overrides the clock, the random numbers, the locale or the host. */
   readonly change?: Change;
@@ -70,6 +72,8 @@ export interface Finished {
   readonly kind: 'finished';
   readonly outputs: readonly Output[];
   readonly extent: ComparedRows;
+  /** True if the run has read every input to its end. It may still have ended a loop early. */
+  readonly hasReadAll: boolean;
 }
 
 /** A run that has no output to compare. */
@@ -92,9 +96,9 @@ export async function runVariant(
 ): Promise<Finished | Unfinished> {
   if (budget.isSpent()) return { kind: 'late' };
   const { check } = context;
-  const { layout = 'files', inputs = check.request.inputs } = variant;
+  const { selection = 'first-rows', layout = 'one-task', inputs = check.request.inputs } = variant;
   const skipped = variant.isPlain ? filesBeyond(check.optimizedInputs, inputs) : new Set<string>();
-  const engine = createEngine(context, variant, { rows, layout, skipped }, budget);
+  const engine = createEngine(context, variant, { rows, selection, layout, skipped }, budget);
   let rounds: number | undefined;
   const endsLoop: EndsLoop = ({ round, isLast }) => {
     if (!isLast && (rows === Infinity || round < ROUNDS_MAX)) return false;
@@ -113,9 +117,14 @@ export async function runVariant(
     const { outputs } = await runPasses(program, request, engine);
     if (outputs === null)
       return engine.failure ? { kind: 'threw', ...engine.failure } : { kind: 'late' };
-    const records = [...engine.inputs.values()].reduce((sum, input) => sum + input.rows, 0);
-    const extent = { records, isWhole: !engine.isPartial, ...(rounds && { rounds }) };
-    return { kind: 'finished', outputs: describeOutputs(outputs, program.passes), extent };
+    const read = [...engine.inputs.values()];
+    const records = read.reduce((sum, input) => sum + input.rows, 0);
+    return {
+      kind: 'finished',
+      outputs: describeOutputs(outputs, program.passes),
+      extent: { records, isWhole: !engine.isPartial, ...(rounds && { rounds }) },
+      hasReadAll: read.every(({ isWhole }) => isWhole),
+    };
   } catch (error) {
     if (isLispingError(error)) return threw(error);
     throw error;
@@ -141,10 +150,32 @@ function createEngine(
       prepare: () => instances.prepare(change),
       createJob() {
         const instance = instanceOf?.() ?? instances.take({ auditor: monitor, isPlain }, change);
-        return withComparableOutput(passAt(instance, index));
+        const job = withComparableOutput(passAt(instance, index));
+        return isDivided(head.layout) ? mergingEveryKey(job) : job;
       },
     }),
   });
+}
+
+/**
+ * Returns a job that calls the `merge` of its custom fold for every key. If the rows of a key lie
+ * together, as those of a day do in a log, one task gets them all, and there is nothing to merge.
+ *
+ * So the reducer also gets a `start()` before and after the key's accumulators. A correct fold is
+ * not changed by that, but a `merge` that loses a part of its left or right argument is.
+ */
+function mergingEveryKey(job: AnyJob): AnyJob {
+  const { combine, reduce } = job;
+  if (combine.kind !== 'fold' || combine.isBuiltIn === true || reduce === null) return job;
+  const betweenStarts = function* (totals: Iterable<unknown>): Generator<unknown, undefined> {
+    yield combine.fold.start();
+    yield* totals;
+    yield combine.fold.start();
+  };
+  return {
+    ...job,
+    reduce: (key, totals, emit, context) => reduce(key, betweenStarts(totals), emit, context),
+  };
 }
 
 /**

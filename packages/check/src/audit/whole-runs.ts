@@ -10,17 +10,19 @@
 // large input, a first comparison takes only a few rows. Its cost tells how many the next one can
 // afford, and its result stands if the next one is late.
 import { Budget } from '../budget.ts';
+import { isFromProgram } from '../error-origin.ts';
 import type { ComparedRows } from '../result.ts';
-import { explainDifference, type Difference, type Violation } from './causes.ts';
-import type { Allowance } from './comparisons.ts';
+import { explainDifference, type Violation } from './causes.ts';
 import type { TaskFailure } from './engine.ts';
-import { findDifferingLines } from './output-difference.ts';
+import { describeHead } from './head.ts';
+import { findDifferingLines, type DifferingLines } from './output-difference.ts';
 import {
   otherSources,
   runVariant,
   type Context,
   type Finished,
   type Unfinished,
+  type Variant,
 } from './variants.ts';
 
 /**
@@ -55,6 +57,17 @@ const UNPROVEN_SHARE = 1 / 2;
  */
 const CAUSE_FACTOR = 1.5;
 
+/** What a later phase may spend, and what the audit has shown of the input. */
+export interface Allowance {
+  readonly budget: Budget;
+  /** What the audit has spent for each of its `auditedRows`. */
+  readonly costPerRow: number;
+  /** The most rows that the audit has read of one input. */
+  readonly auditedRows: number;
+  /** True if the audit has left nothing out, so that no input has more than `auditedRows`. */
+  readonly isAuditWhole: boolean;
+}
+
 export type WholeRunResult =
   /** No difference was found, on rows that may be none. */
   | { readonly kind: 'compared'; readonly compared: ComparedRows }
@@ -82,10 +95,10 @@ export async function compareWholeRuns(
       case 'differed':
       case 'failed':
         return result;
-      case 'compared':
-        if (result.compared.isWhole || rows === Infinity) return result;
-        compared = result.compared;
-        sizer.noteAgreed(Math.min(rows, compared.records), own);
+      case 'agreed':
+        compared = result.extent;
+        if (compared.isWhole || rows === Infinity) return { kind: 'compared', compared };
+        sizer.noteAgreed(Math.min(rows, compared.records), own, result.hasReadAll);
         break;
       case 'late':
         sizer.noteUnfinished(rows);
@@ -117,6 +130,11 @@ class Sizer {
   /** It falls whenever a comparison does not finish. */
   #rowsMax = Infinity;
   #needsAllRows = false;
+  /**
+   * True if a comparison has read every row, but has ended a loop early. Any limit on the rows ends
+   * a loop after the same round, so a higher limit would only repeat that comparison.
+   */
+  #hasReadAll = false;
 
   constructor(allowance: Allowance) {
     this.#allowance = allowance;
@@ -127,6 +145,7 @@ class Sizer {
     this.#allowance.budget.meter.read();
     const wanted = this.#needsAllRows ? Infinity : this.#affordableRows();
     const rows = Math.floor(Math.min(wanted, this.#rowsMax));
+    if (this.#hasReadAll && rows !== Infinity) return null;
     return rows >= Math.max(1, GROWTH_MIN * (this.#agreed?.rows ?? 0)) ? rows : null;
   }
 
@@ -147,8 +166,9 @@ class Sizer {
   }
 
   /** `budget` is the part with which the comparison began. */
-  noteAgreed(rows: number, budget: Budget): void {
+  noteAgreed(rows: number, budget: Budget, hasReadAll: boolean): void {
     budget.meter.read();
+    this.#hasReadAll = hasReadAll;
     this.#agreed = { rows, costPerRow: Math.max(1, budget.spent) / rows };
   }
 
@@ -167,23 +187,31 @@ class Sizer {
   }
 }
 
-/** Compares the two runs on the first `rows` rows of each input. */
-async function compareOn(
+/** Two runs that have given the same output. */
+type Agreed = { readonly kind: 'agreed' } & Pick<Finished, 'extent' | 'hasReadAll'>;
+
+/**
+ * Compares the two runs on `rows` rows of each input. `base` says what both runs have in common, if
+ * they are not to take the first rows and the optimized plan.
+ */
+export async function compareOn(
   context: Context,
   rows: number,
   budget: Budget,
-): Promise<WholeRunResult | Unfinished> {
+  base: Pick<Variant, 'selection' | 'isPlain' | 'inputs'> = {},
+): Promise<Agreed | Exclude<WholeRunResult, { kind: 'compared' }> | Unfinished> {
+  const run = (variant: Variant, within: Budget): Promise<Finished | Unfinished> =>
+    runVariant(context, { ...base, ...variant }, rows, within);
   // The first run is the cheaper one, so if it needs half of the budget, the second would be late.
-  const first = await runVariant(context, { layout: 'one-task' }, rows, budget.part(1 / 2));
+  const first = await run({ layout: 'one-task' }, budget.part(1 / 2));
   if (first.kind === 'threw' && first.isCertain) return { ...first, kind: 'failed' };
   if (first.kind !== 'finished') return first;
 
-  const reversed = { layout: 'reversed', change: otherSources(context.monitor) } as const;
-  const second = await runVariant(context, reversed, rows, budget);
+  const second = await run({ layout: 'reversed', change: otherSources(context.monitor) }, budget);
   if (second.kind === 'threw' && second.error.code === 'LISPING_E_TASK_STUCK')
     return { ...second, kind: 'failed', isCertain: true };
   const difference = compareRuns(first, second);
-  if (difference === 'same') return { kind: 'compared', compared: first.extent };
+  if (difference === 'same') return { ...first, kind: 'agreed' };
   if (difference === 'unknown') return second.kind === 'threw' ? second : { kind: 'late' };
 
   // A failure is worth more than the limit, so the runs that find its cause may exceed it.
@@ -192,8 +220,13 @@ async function compareOn(
     meter,
     Math.max(meter.limit, meter.read() + CAUSE_FACTOR * budget.spent),
   );
-  const violation = await explainDifference(context, difference, async (variant) =>
-    compareRuns(first, await runVariant(context, variant, rows, forCause)),
+  const { selection = 'first-rows' } = base;
+  const scope = {
+    rowsRead: first.hasReadAll ? undefined : describeHead({ rows, selection }),
+    rounds: first.extent.rounds,
+  };
+  const violation = await explainDifference(context, difference, scope, async (variant) =>
+    compareRuns(first, await run(variant, forCause)),
   );
   return { kind: 'differed', ...violation };
 }
@@ -202,12 +235,11 @@ async function compareOn(
 function compareRuns(
   first: Finished,
   other: Finished | Unfinished,
-): Difference | 'same' | 'unknown' {
+): DifferingLines | 'same' | 'unknown' {
   if (other.kind === 'late') return 'unknown';
   if (other.kind === 'threw') {
-    // Another error, such as a lack of memory, need not be the program's fault.
-    const { code, message } = other.error;
-    return code === 'LISPING_E_JOB_THREW' ? [['(no error)'], [`error: ${message}`]] : 'unknown';
+    if (!isFromProgram(other.error)) return 'unknown';
+    return [{ lines: ['(no error)'] }, { lines: [`error: ${other.error.message}`] }];
   }
   const filesOf = ({ outputs }: Finished) => outputs.flatMap(({ files }) => files);
   return findDifferingLines(filesOf(first), filesOf(other)) ?? 'same';

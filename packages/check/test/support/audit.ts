@@ -10,6 +10,7 @@ import { resolveSettings } from '@lisping/driver';
 import { csv } from '@lisping/formats';
 import { compileExport } from '@lisping/host';
 import { expect } from 'vitest';
+import type { CheckHost } from '../../src/request.ts';
 
 export const ROWS = 5000;
 /** No program here hangs. On a very busy machine, the default would take a slow step for a hang. */
@@ -22,8 +23,13 @@ export const analyzer = createAnalyzer();
 
 interface Options {
   readonly rows?: number;
+  /** Replaces the limit in rows. The test must then control the meter's time. */
+  readonly seconds?: number;
+  readonly host?: Partial<CheckHost>;
   readonly sample?: 'all';
   readonly inputs?: readonly string[];
+  /** How often each input repeats the rows of the table. [default: 1] */
+  readonly copies?: number;
   readonly analyzer?: SourceAnalyzer;
   /** The program stands for a job file with top-level `await`. */
   readonly isAsync?: boolean;
@@ -36,7 +42,10 @@ export function audit(program: () => unknown, options: Options = {}): Promise<Ch
     expect.unreachable();
   const inputs = (options.inputs ?? ['t']).map((name) => ({
     name,
-    source: { path: `${name}.csv`, bytes: Buffer.from(`id,group\n${text}`) },
+    source: {
+      path: `${name}.csv`,
+      bytes: Buffer.from(`id,group\n${text.repeat(options.copies ?? 1)}`),
+    },
   }));
   return checkProgram(
     options.isAsync ? instantiate() : { ...instantiate(), instantiate },
@@ -45,10 +54,14 @@ export function audit(program: () => unknown, options: Options = {}): Promise<Ch
       seed: 's',
       sample: options.sample,
       run: resolveSettings(),
-      limit: { rows: options.rows ?? 1e9 },
+      limit: options.seconds ? { seconds: options.seconds } : { rows: options.rows ?? 1e9 },
       taskTimeoutMs: TASK_TIMEOUT_MS,
     },
-    { evaluateInstance: async () => instantiate(), locate: (error) => CALLER_LOCATOR.find(error) },
+    {
+      evaluateInstance: async () => instantiate(),
+      locate: (error) => CALLER_LOCATOR.find(error),
+      ...options.host,
+    },
   );
 }
 

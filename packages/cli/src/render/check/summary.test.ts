@@ -152,3 +152,13 @@ test('counts the differences that it omits', () => {
   const lines = (value: number): string[] => Array.from({ length: 100 }, (_, i) => `${i}=${value}`);
   expect(compare(lines(1), lines(2))).toMatch(/5=1 +│ 5=2\n +… 94 more differences\n$/);
 });
+
+test('counts the differences that the counterexample has omitted too', () => {
+  const outputs = [1, 2].map((value) => ({
+    label: `run ${value}`,
+    lines: Array.from({ length: 8 }, (_, i) => `${i}=${value}`),
+    omitted: 4992,
+  }));
+  const text = summarize({ ...failure([], []), counterexample: { records: [], outputs } });
+  expect(text).toContain('… at least 4,994 more differences\n');
+});

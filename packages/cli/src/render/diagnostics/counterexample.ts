@@ -74,7 +74,7 @@ interface OutputTable {
     readonly cells: readonly { readonly text: string; readonly isPlaceholder?: true }[];
     readonly differs: boolean;
   }[];
-  /** Such as `3 more differences`, or empty. */
+  /** Such as `3 more differences` or `at least 4,994 more differences`, or empty. */
   readonly omitted: string;
 }
 
@@ -85,7 +85,7 @@ export function tabulateOutputs(outputs: Counterexample['outputs'], width: numbe
     const shown = left.slice(0, MAX_DIFFERENCES);
     return {
       rows: shown.map((line) => ({ cells: [{ text: escapeRecord(line) }], differs: false })),
-      omitted: shown.length < left.length ? plural(left.length - shown.length, 'more line') : '',
+      omitted: describeOmitted(outputs, left.length - shown.length, 'more line'),
     };
   }
   const { shown, hidden } = selectDifferences(alignLines(left, right));
@@ -99,7 +99,14 @@ export function tabulateOutputs(outputs: Counterexample['outputs'], width: numbe
     });
     return { cells, differs: pair[0] !== pair[1] };
   });
-  return { rows, omitted: hidden > 0 ? plural(hidden, 'more difference') : '' };
+  return { rows, omitted: describeOmitted(outputs, hidden, 'more difference') };
+}
+
+/** Counts the `hidden` rows of a table, and the lines that the outputs had already left out. */
+function describeOmitted(outputs: Counterexample['outputs'], hidden: number, unit: string): string {
+  const unlisted = Math.max(0, ...outputs.map(({ omitted = 0 }) => omitted));
+  if (unlisted > 0) return `at least ${plural(hidden + unlisted, unit)}`;
+  return hidden > 0 ? plural(hidden, unit) : '';
 }
 
 export function outputLines(outputs: Counterexample['outputs'], output: Output): string[] {
