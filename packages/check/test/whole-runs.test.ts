@@ -167,6 +167,15 @@ describe('a wrong program fails', () => {
     });
   });
 
+  test('for an expectation that only the reversed run breaks', async () => {
+    const program = () =>
+      count(forwardFill().expect('filled', (id) => id !== 1501, { maxFailed: 1.5 / ROWS }));
+    expect(failedProperty(await audit(program)).counterexample?.outputs).toMatchObject([
+      { lines: ['(no error)'] },
+      { lines: [expect.stringContaining('filled')] },
+    ]);
+  });
+
   type Counts = { rows: number; rare: number };
 
   test.each<[string, (left: Counts, right: Counts) => Counts]>([
@@ -198,7 +207,7 @@ describe('a wrong program fails', () => {
     const counted = () =>
       countByName(table().map(({ id, group }) => ({ group, name: `n${id % 3}` })));
     const { hint, counterexample } = failedProperty(await audit(counted));
-    expect(hint).toMatch(/^These rows differ only in the order of an object's properties/);
+    expect(hint).toMatch(/^The rows shown differ only in the order of an object's properties/);
     expect(counterexample?.outputs).toMatchObject([{ omitted: 492 }, { omitted: 492 }]);
     const sorted = () =>
       counted().map(({ counts }) => Object.fromEntries(Object.entries(counts).sort(byName)));

@@ -46,6 +46,8 @@ const LABELS: Readonly<Record<Cause, readonly [string, string]>> = {
   unknown: ['in order, in one task', 'reversed, in several tasks'],
 };
 
+const AFTER_FOLD_HINT =
+  'The properties of an object that a fold has built are in the order of the rows. So a function that uses Object.keys() or Object.entries() must sort them, and break ties by their names.';
 const SMALL_FILE_HINT =
   'To get a small counterexample, check a file that has only the input rows of the keys that differ above.';
 /** A variable carries a value from one row to another, which may have any key. */
@@ -113,7 +115,7 @@ function propertyOrderHints(difference: DifferingLines): string[] {
   if (alike === 0) return [];
   const isOnlyCause = difference.every(({ lines }) => lines.length === alike);
   return [
-    `${isOnlyCause ? 'These rows' : 'Some of these rows'} differ only in the order of an object's properties, which is the order in which they were added. Sort them before you write the object, as in \`Object.fromEntries(Object.entries(counts).sort())\`.`,
+    `${isOnlyCause ? 'The rows shown' : 'Some of the rows shown'} differ only in the order of an object's properties, which is the order in which they were added. Sort them before you write the object, as in \`Object.fromEntries(Object.entries(counts).sort())\`.`,
   ];
 }
 
@@ -191,8 +193,9 @@ function listCandidates(candidates: readonly UserFunction[], { check }: Context)
 
 function adviceFor(cause: Cause, candidates: readonly UserFunction[]): string[] {
   if (cause === 'sources') return [RETRY_HINT];
+  if (areOnlyFolds(candidates)) return [FOLD_HINT];
   const hasFold = candidates.some(({ isFold }) => isFold);
-  return [...(hasFold ? [FOLD_HINT] : []), ...(areOnlyFolds(candidates) ? [] : [STATE_HINT])];
+  return hasFold ? [FOLD_HINT, AFTER_FOLD_HINT, STATE_HINT] : [STATE_HINT];
 }
 
 function areOnlyFolds(candidates: readonly UserFunction[]): boolean {

@@ -6,6 +6,7 @@
 // `reversed`, these six tasks come in the opposite order, and each reads its rows backward. A
 // correct program gives the same rows in all three cases.
 import { plural, type TaskSlices } from '@lisping/core';
+import type { ResolvedInputs } from '@lisping/driver';
 import type { FileRef } from '@lisping/io';
 import { spread } from '../sample/read.ts';
 import type { RecordRange } from './spool.ts';
@@ -53,11 +54,14 @@ export function isDivided(layout: Head['layout']): boolean {
 }
 
 /** Describes the rows of a head for a message, as in "the first 100 rows of each input". */
-export function describeHead({ rows, selection }: Pick<Head, 'rows' | 'selection'>): string {
-  const first = `the first ${plural(rows, 'row')} of each input`;
-  return selection === 'first-rows'
-    ? first
-    : `${first}, shared among up to ${FILES_MAX} of its files`;
+export function describeHead(
+  { rows, selection }: Pick<Head, 'rows' | 'selection'>,
+  { files }: ResolvedInputs,
+): string {
+  const hasSeveralFiles = [...files.values()].some(({ length }) => length > 1);
+  return selection === 'several-files' && hasSeveralFiles
+    ? `${plural(rows, 'row')} of each input, in equal parts from the starts of up to ${FILES_MAX} of its files`
+    : `the first ${plural(rows, 'row')} of each input`;
 }
 
 /**

@@ -90,7 +90,7 @@ export async function compareWholeRuns(
     const own =
       compared.records > 0 ? budget.part(1) : longerOf(budget.part(UNPROVEN_SHARE), grace);
     if (own.isSpent()) break;
-    const result = await compareOn(context, rows, own);
+    const result = await compareWithReversed(context, rows, own);
     switch (result.kind) {
       case 'differed':
       case 'failed':
@@ -194,7 +194,7 @@ type Agreed = { readonly kind: 'agreed' } & Pick<Finished, 'extent' | 'hasReadAl
  * Compares the two runs on `rows` rows of each input. `base` says what both runs have in common, if
  * they are not to take the first rows and the optimized plan.
  */
-export async function compareOn(
+export async function compareWithReversed(
   context: Context,
   rows: number,
   budget: Budget,
@@ -222,7 +222,9 @@ export async function compareOn(
   );
   const { selection = 'first-rows' } = base;
   const scope = {
-    rowsRead: first.hasReadAll ? undefined : describeHead({ rows, selection }),
+    rowsRead: first.hasReadAll
+      ? undefined
+      : describeHead({ rows, selection }, context.check.request.inputs),
     rounds: first.extent.rounds,
   };
   const violation = await explainDifference(context, difference, scope, async (variant) =>
