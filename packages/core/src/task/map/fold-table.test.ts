@@ -1,6 +1,6 @@
 // Keys are equal if their encoded bytes are, for every codec and with or without a fold.
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { runMap, runRecords } from '../../../test/support/run-records.ts';
 import { bytesCodec } from '../../codec/bytes.ts';
@@ -149,12 +149,40 @@ test('is full sooner if one key has all the values', () => {
     const { table } = tableOf(list);
     // The fold keeps a tenth of each value, so the table measures its accumulators well below the
     // limit.
-    return Array.from({ length: 1000 }).some((_, at) => {
+    return Array.from({ length: 1200 }).some((_, at) => {
       table.add(`${at % keys}`, 'x'.repeat(500));
       return table.isFull(1_000_000);
     });
   };
   expect([isEverFull(1), isEverFull(100)]).toEqual([true, false]);
+});
+
+describe('a table of accumulators that are much larger than their values is full in time', () => {
+  const LIMIT = 1_000_000;
+  /** A histogram takes about 800 bytes, and a value only 8. */
+  const createHistogram = (): number[] => Array.from({ length: 92 }, () => 0);
+
+  /** Returns the number of values after which the table is full. Each adds one histogram. */
+  function valuesUntilFull<A>(fold: FoldDefinition<number, A>, keys: number): number {
+    const { table } = tableOf(fold);
+    let values = 0;
+    while (!table.isFull(LIMIT)) table.add(`${values++ % keys}`, 0);
+    return values;
+  }
+
+  test('if each key starts with a histogram', () => {
+    const fold = { start: createHistogram, add: (h: number[]) => h, merge: (h: number[]) => h };
+    expect(valuesUntilFull(fold, Infinity)).toBeLessThan(LIMIT / 800);
+  });
+
+  test('if each value adds a small one', () => {
+    const fold: FoldDefinition<number, number[][]> = {
+      start: () => [],
+      add: (all) => [...all, createHistogram().slice(0, 17)], // 200 bytes
+      merge: (a, b) => [...a, ...b],
+    };
+    expect(valuesUntilFull(fold, 100)).toBeLessThan((1.1 * LIMIT) / 200);
+  });
 });
 
 /** Returns the segments of a map task, or its error. */
