@@ -10,7 +10,7 @@ const MASTER_OPTIONS = 'yarn.app.mapreduce.am.command-opts';
 const UNCHECKED = { 'yarn.nodemanager.vmem-check-enabled': 'false' };
 
 function plan(memoryMb: number, properties: Properties, isCertain = true) {
-  const node = { memoryMb, minimumMb: 1024, incrementMb: 1024, isCertain };
+  const node = { memoryMb, minimumMb: 1024, incrementMb: 1024, maximumMb: Infinity, isCertain };
   const configuration = new Map(Object.entries(properties));
   return planMemory({ configuration, containerMax: memoryMb, written: {}, node });
 }

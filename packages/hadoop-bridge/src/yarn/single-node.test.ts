@@ -2,9 +2,10 @@
 import { expect, test } from 'vitest';
 import { serveStub } from '../../test/support/stub-server.ts';
 import { createResourceManager } from './resource-manager.ts';
-import { findSingleNode, roomBesideMaster } from './single-node.ts';
+import { findSingleNode, roomBesideMaster, roundRequest } from './single-node.ts';
 
 const MINIMUM = 'yarn.scheduler.minimum-allocation-mb';
+const MAXIMUM = 'yarn.scheduler.maximum-allocation-mb';
 const FAIR = { 'yarn.resourcemanager.scheduler.class': 'fair.FairScheduler', [MINIMUM]: '128' };
 
 async function find(metrics: object, site: Record<string, string> | null = {}) {
@@ -32,8 +33,17 @@ test.each([
   [1024, {}],
   [1536, { [MINIMUM]: '128' }],
   [0, { [MINIMUM]: '2048' }],
+  [1536, { [MAXIMUM]: '1536' }],
+  [1024, { [MAXIMUM]: '1792' }],
   [1024, FAIR],
   [1536, { ...FAIR, 'yarn.scheduler.increment-allocation-mb': '512' }],
 ])('a default master leaves %i MB with %j', async (roomMb, site) => {
   expect(roomBesideMaster((await find({}, site)) ?? expect.unreachable(), 1536)).toBe(roomMb);
+});
+
+test('the rounding of a request stops at the maximum', async () => {
+  const node = (await find({}, { [MAXIMUM]: '1536' })) ?? expect.unreachable();
+  expect([1000, 1226, 1536].map((sizeMb) => roundRequest(node, sizeMb))).toEqual([
+    1024, 1536, 1536,
+  ]);
 });

@@ -14,6 +14,8 @@ export interface SingleNode {
   readonly minimumMb: number;
   /** The scheduler rounds a request up to a multiple of this size. */
   readonly incrementMb: number;
+  /** The size of the scheduler's largest container, or Infinity if it is unknown. */
+  readonly maximumMb: number;
   /** False if the rounding is only assumed, or if YARN knows of other nodes, which may return. */
   readonly isCertain: boolean;
 }
@@ -46,19 +48,28 @@ export async function findSingleNode(
     memoryMb: totalMB,
     minimumMb,
     incrementMb: isFair === true ? read(...FAIR_INCREMENT) : minimumMb,
+    maximumMb: Number(remote?.get('yarn.scheduler.maximum-allocation-mb')) || Infinity,
     isCertain: remote !== null && Object.values(otherNodes).every((count) => count === 0),
   };
 }
 
-/** Returns the size of the container that YARN grants for a request. */
+/**
+ * Returns the size of the container that YARN grants for a request. The rounding stops at the
+ * maximum: with steps of 1,024 MB and a maximum of 1,536 MB, a request of 1,226 MB gets 1,536 MB. A
+ * request above the maximum, which YARN rejects, keeps its size.
+ */
 export function roundRequest(node: SingleNode, requestMb: number): number {
-  return Math.ceil(Math.max(requestMb, node.minimumMb) / node.incrementMb) * node.incrementMb;
+  const { minimumMb, incrementMb, maximumMb } = node;
+  const roundedMb = Math.ceil(Math.max(requestMb, minimumMb) / incrementMb) * incrementMb;
+  return Math.max(requestMb, Math.min(roundedMb, maximumMb));
 }
 
 /** Returns the largest request that fits beside an application master, or 0 if none does. */
 export function roomBesideMaster(node: SingleNode, masterMb: number): number {
   const freeMb = node.memoryMb - roundRequest(node, masterMb);
   const roomMb = Math.floor(freeMb / node.incrementMb) * node.incrementMb;
+  // If the largest container fits, so does every request that YARN accepts.
+  if (freeMb >= node.maximumMb) return Math.max(roomMb, node.maximumMb);
   return roomMb >= node.minimumMb ? roomMb : 0;
 }
 
