@@ -1,6 +1,7 @@
 // Extracts the settings that a submission needs from the job's configuration, falling back to
 // Hadoop's defaults.
 import { historyServerUrl, parseCommaList, type Configuration } from '@lisping/hdfs';
+import { readSize } from './container-sizes.ts';
 import {
   applicationAcls,
   applicationFields,
@@ -89,7 +90,7 @@ export function readClusterConfig(
       .join(':'),
     taskClassPath,
     taskJars: streamingJar.files,
-    masterMemoryMb: Number(get('yarn.app.mapreduce.am.resource.mb', '1536')),
+    masterMemoryMb: readSize(configuration, 'master') ?? 1536,
     masterCores: Number(get('yarn.app.mapreduce.am.resource.cpu-vcores', '1')),
     masterOptions: [
       get('yarn.app.mapreduce.am.admin-command-opts', ''),

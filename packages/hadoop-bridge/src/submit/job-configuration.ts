@@ -14,6 +14,7 @@ import {
   unexpandedConfiguration,
   type Configuration,
 } from '@lisping/hdfs';
+import { sizeOverrides } from './container-sizes.ts';
 import type { Properties } from './http/job-xml.ts';
 import { isInheritable } from './reserved-properties.ts';
 import { createSecretTest } from './secret-properties.ts';
@@ -49,7 +50,9 @@ export function resolveJobConfiguration(
   const expanded = [...expandConfiguration(client, environment, variables)].filter(
     ([name, value]) => !(needsSystemProperty(name, value) && remote?.has(name)),
   );
-  const configuration = new Map([...(remote ?? []), ...expanded, ...given]);
+  const site = new Map([...(remote ?? []), ...expanded]);
+  const sizes = Object.entries(sizeOverrides(site, options.properties));
+  const configuration = new Map([...site, ...given, ...sizes]);
   const isSecret = createSecretTest(configuration);
   const inherited = [...client].filter(([name]) => isInheritable(name) && !isSecret(name));
   return { configuration, inherited: Object.fromEntries(inherited), warning };

@@ -6,6 +6,7 @@
 import { LispingError, shellQuote } from '@lisping/core';
 import type { Configuration } from '@lisping/hdfs';
 import { roomBesideMaster, roundRequest, type SingleNode } from '../yarn/single-node.ts';
+import { sizeProperty } from './container-sizes.ts';
 import type { Properties } from './http/job-xml.ts';
 import { masterMemory, parseMaxHeap, taskMemory, type Side, type TaskMemory } from './memory.ts';
 
@@ -25,7 +26,6 @@ export interface PlannedMemory extends TaskMemory {
 }
 
 const NODE_MEMORY = 'yarn.nodemanager.resource.memory-mb';
-const MASTER_MEMORY = 'yarn.app.mapreduce.am.resource.mb';
 const MASTER_OPTIONS = 'yarn.app.mapreduce.am.command-opts';
 /** The application master that hints suggest. Its heap also fits the limit on virtual memory. */
 const SMALL_MASTER = { containerMb: 1024, heapMb: 700 };
@@ -101,7 +101,7 @@ function shrinkMaster({ configuration, containerMax, written }: MemoryRequest): 
   const isSmall = (changes: Properties): boolean =>
     masterMemory(new Map([...configuration, ...Object.entries(changes)]), containerMax).container
       .sizeMb <= SMALL_MASTER.containerMb;
-  const container = { [MASTER_MEMORY]: String(SMALL_MASTER.containerMb) };
+  const container = { [sizeProperty(configuration, 'master')]: String(SMALL_MASTER.containerMb) };
   // Under a limit on virtual memory, Lisping would enlarge the container again for its heap.
   const options = written[MASTER_OPTIONS] ?? configuration.get(MASTER_OPTIONS) ?? '';
   const withHeap = { ...container, [MASTER_OPTIONS]: withMaxHeap(options, SMALL_MASTER.heapMb) };
@@ -116,7 +116,7 @@ function shrinkTask(
   side: Side,
   sizeMb: number,
 ): Properties {
-  const size = { [`mapreduce.${side}.memory.mb`]: String(sizeMb) };
+  const size = { [sizeProperty(configuration, side)]: String(sizeMb) };
   const name = `mapreduce.${side}.java.opts`;
   const options =
     written[name] ?? configuration.get(name) ?? configuration.get('mapred.child.java.opts') ?? '';

@@ -2,7 +2,7 @@
 import { LispingError } from '@lisping/core';
 import type { Configuration } from '@lisping/hdfs';
 import type { Queue } from '../yarn/resource-manager.ts';
-import { requestedMemory } from './memory.ts';
+import { readSize, sizeProperty } from './container-sizes.ts';
 
 /**
  * Checks that the queue exists and is running. Does nothing if the scheduler does not list its
@@ -37,12 +37,12 @@ export function checkQueue(
  */
 export function checkMemory(configuration: Configuration, memoryMax: number): void {
   for (const side of ['map', 'reduce'] as const) {
-    const requested = requestedMemory(configuration, side) ?? 0;
+    const requested = readSize(configuration, side) ?? 0;
     if (requested <= memoryMax) continue;
     throw new LispingError(
       'LISPING_E_YARN',
       `A ${side} task requests ${requested} MB, but the maximum container size is ${memoryMax} MB`,
-      { hint: `Request less: --property mapreduce.${side}.memory.mb=${memoryMax}.` },
+      { hint: `Request less: --property ${sizeProperty(configuration, side)}=${memoryMax}.` },
     );
   }
 }

@@ -7,8 +7,9 @@ interface Symptom {
   /** The cause, in plain words. */
   readonly cause: string;
   /**
-   * The fix. `KIND` is replaced by `map` or `reduce`, and `MORE_MEMORY` and `MORE_VIRTUAL_MEMORY`
-   * by flags for the failed container. Defaults to the hint of the error code.
+   * The fix. `JVM_PROPERTY` and `SIZE_PROPERTY` are replaced by the properties that set the failed
+   * container's JVM options and size, and `MORE_MEMORY` and `MORE_VIRTUAL_MEMORY` by flags for that
+   * container. Defaults to the hint of the error code.
    */
   readonly hint?: string;
 }
@@ -80,7 +81,7 @@ const ROWS: readonly Row[] = [
       code: 'LISPING_E_TASK_DIED',
       cause:
         "The task's JVM ran out of memory, usually because of one very long line, key or value",
-      hint: 'Shorten them, or give the JVM more memory: --property mapreduce.KIND.java.opts=-Xmx2g --property mapreduce.KIND.memory.mb=3072.',
+      hint: 'Shorten them, or give the JVM more memory: --property JVM_PROPERTY=-Xmx2g --property SIZE_PROPERTY=3072.',
     },
   ],
   [
