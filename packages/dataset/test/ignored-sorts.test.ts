@@ -1,7 +1,8 @@
 // The warning about a sortBy() whose order nothing uses.
+import { WARNINGS } from '@lisping/core';
 import { jsonLines } from '@lisping/formats';
-import { expect, test } from 'vitest';
-import { fromRows, outputs } from '../src/index.ts';
+import { describe, expect, test } from 'vitest';
+import { fromRows, outputs, type Dataset } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const rows = fromRows([{ id: 1, n: 2 }]);
@@ -53,4 +54,45 @@ test.each<[string, unknown]>([
   ['one of two uses of the groups', groups.flatMapGroups(all).union(groups.aggregate((a) => ({ n: a.count() })))],
 ])('an order is used by %s', async (_, program) => {
   expect(await warningsOf(program)).toEqual([]);
+});
+
+describe('the methods that the hint lists are those that keep an order', () => {
+  const byN = fromRows([1, 2, 3].map((id) => ({ id, n: id % 3, extra: 0 }))).sortBy('n');
+  const isNone = (): boolean => false;
+  /** Every method that takes one row at a time, with arguments that keep each row. */
+  const STEPS: Record<string, (rows: typeof byN) => Dataset<{ id: number }>> = {
+    map: (rows) => rows.map((row) => row),
+    tryMap: (rows) => rows.tryMap((row) => row).rows,
+    flatMap: (rows) => rows.flatMap((row) => [row]),
+    filter: (rows) => rows.filter(() => true),
+    select: (rows) => rows.select('id'),
+    drop: (rows) => rows.drop('extra'),
+    dropNulls: (rows) => rows.dropNulls('n'),
+    sample: (rows) => rows.sample(1, { by: 'id' }),
+    updateWhere: (rows) => rows.updateWhere(isNone, (row) => row),
+    deleteWhere: (rows) => rows.deleteWhere(isNone),
+    limit: (rows) => rows.limit(9),
+    cache: (rows) => rows.cache(),
+    distinct: (rows) => rows.distinct(),
+    expect: (rows) => rows.expect('any', () => true),
+    expectUnique: (rows) => rows.expectUnique('id'),
+    expectCount: (rows) => rows.expectCount({ min: 1 }),
+  };
+  const [, list = ''] =
+    /keep an order are (.*?)\. /.exec(WARNINGS.LISPING_W_SORT_IGNORED.hint) ?? [];
+  const listed = list
+    .replace('the expectations', 'expect(), expectUnique(), expectCount()')
+    .match(/\w+(?=\(\))/g);
+
+  test('each of them is tested', () => {
+    expect(Object.keys(STEPS)).toEqual(expect.arrayContaining(listed ?? expect.unreachable()));
+  });
+
+  test.each(Object.entries(STEPS))('%s', async (name, step) => {
+    const program = step(byN).map(({ id }) => id);
+    const isListed = listed?.includes(name) ?? false;
+    expect((await warningsOf(program)).length === 0).toBe(isListed);
+    if (isListed)
+      expect(Object.values((await runInMemory(program)).parts).join('')).toBe('3\n1\n2\n');
+  });
 });
