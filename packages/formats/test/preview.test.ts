@@ -102,6 +102,8 @@ test('says that the header may be a row, unless a column of numbers shows that i
 
 test.each([
   ['longer rows', 'a\tb\n1\t2\t\t\n3\t4\t\t\n', ['relaxColumnCount']],
+  ['a log whose first misfit is short', 'up, ok\nslow\na, b, c\na, b, c, d\n', []],
+  ['a log whose misfits are mostly short', 'up, ok\na, b, c\nslow\ndone\n', []],
   ['one longer row', `a,b\n${'1,2\n'.repeat(9)}1,2,3\n`, ['relaxColumnCount']],
   ['an unknown delimiter', 'a~b\n1~2\n3~4\n', ['delimiter']],
   ['an unknown delimiter, and commas', 'a#b\n1#x,y\n3#y,z\n', ['delimiter']],

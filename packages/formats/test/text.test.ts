@@ -37,6 +37,7 @@ function read(format: InputFormat<unknown>, file: Buffer, host: 'local' | 'hadoo
 describe.each(['local', 'hadoop'] as const)('%s', (host) => {
   test.each([
     ['Parquet', raw('PAR1\x15\x04\x15\x2a')],
+    ['Parquet', raw('PAR1\x05\x02\x04\x05\x04\x2a')],
     ['Parquet', raw('PARE\x80\0\0\0\x06G')], // encrypted
     ['ORC', raw('ORC\n\x06\x12\x04\x08\x03P\0')],
     ['Avro', raw('Obj\x01\x04\x16avro.schema')],

@@ -20,8 +20,11 @@ const readWith = (format: string): string =>
 const AS_BYTES = 'To get the bytes of each file, use `wholeFiles({ bytes: true })`.';
 const EXCLUDE = `Choose an input pattern that matches only the text files. ${AS_BYTES}`;
 
-/** The first page starts with its header or, if that is encrypted, with the header's length. */
-export const PARQUET: RegExp = /^PAR[1E](\x15|[^]{2}\0\0)/;
+/**
+ * The first page starts with its header or, if that is encrypted, with the header's length. Thrift
+ * writes the header's first field as 0x15, or in its long form as 0x05 0x02.
+ */
+export const PARQUET: RegExp = /^PAR[1E](\x15|\x05\x02|[^]{2}\0\0)/;
 export const ORC: RegExp = /^ORC[^]*[\0\x04-\x08]/;
 export const AVRO: RegExp = /^Obj\x01[^]*(\x16avro\.schema|\0)/;
 export const SEQUENCE_FILE: RegExp = /^SEQ[\x04-\x06]/;
