@@ -109,6 +109,26 @@ describe('the tarball', () => {
     const { version } = JSON.parse(manifest) as { version: string };
     expect(version).toMatch(/^\d+\.\d+\.\d+\+[\da-f]{8}$/);
     expect(run(home, lisping, '--version')).toBe(`lisping ${version}\n`);
+    expect(JSON.parse(run(home, lisping, 'version', '--json'))).toMatchObject({ build: version });
+    expect(lispingJson('version')).toMatchObject({ build: version });
+  });
+
+  test('gets another version if a file outside the bundle changes', () => {
+    const copy = join(home, 'node_modules/changed');
+    cpSync(join(home, 'node_modules/lisping'), copy, { recursive: true });
+    const script = `import('./dist/package/contents.js').then((m) => console.log(m.computeBuildId()))`;
+    const hashCopy = (): string => run(copy, process.execPath, '-e', script).trim();
+    const hashes = [hashCopy()];
+    expect(run(home, lisping, '--version')).toContain(`+${hashes[0]}`);
+    for (const path of [
+      'dist/index.d.ts',
+      'dist/node_modules/@lisping/report/dist/assets/viewer/main.js',
+      'dist/node_modules/@lisping/hadoop-bridge/dist/streaming/child.js',
+    ]) {
+      writeFileSync(join(copy, path), `${readFileSync(join(copy, path), 'utf8')}\n`);
+      hashes.push(hashCopy());
+    }
+    expect(new Set(hashes).size).toBe(4);
   });
 
   test('is reproduced byte for byte by an installed copy', () => {
