@@ -175,6 +175,14 @@ describe('a table of accumulators that are much larger than their values is full
     expect(valuesUntilFull(fold, Infinity)).toBeLessThan(LIMIT / 800);
   });
 
+  test.each([
+    ['a number', { 300: 1 }, 3600],
+    ['many names', Object.fromEntries(createHistogram().map((n, at) => [`day ${at}`, n])), 4800],
+  ])('if each key counts by %s in an object', (_, counts, heapBytes) => {
+    const fold = { start: () => ({ ...counts }), add: (c: object) => c, merge: (c: object) => c };
+    expect(valuesUntilFull(fold, Infinity)).toBeLessThan(LIMIT / heapBytes);
+  });
+
   test('if each value adds a small one', () => {
     const fold: FoldDefinition<number, number[][]> = {
       start: () => [],
