@@ -70,6 +70,10 @@ test.each<[string, Properties, Properties, number]>([
   });
 });
 
+test('two spellings of a resource name are refused, as by Hadoop', () => {
+  expect(() => configure({}, { [RESOURCE]: '600', [SHORT]: '512' })).toThrow('only one of');
+});
+
 test('the master of a submission over HTTP has the size of its resource name', () => {
   const configuration = configure({ 'yarn.app.mapreduce.am.resource.mb': '1536', [MASTER]: '512' });
   expect(readClusterConfig(configuration, 'http://rm:8088').masterMemoryMb).toBe(512);
@@ -79,7 +83,9 @@ describe.each<[string, (sizes: Properties) => [Properties, Properties]]>([
   ["the site's files", (sizes) => [sizes, {}]],
   ['flags', (sizes) => [{}, sizes]],
 ])('if %s have resource names, the flags of a hint take effect', (_, place) => {
-  /** Returns the configuration with these sizes, to which the user has added the flags of a hint. */
+  /**
+   * Returns the configuration with these sizes, to which the user has added the flags of a hint.
+   */
   const withHint = (sizes: Properties, hint = '') => {
     const [site, flags] = place(sizes);
     return configure(site, { ...flags, ...parseFlags(hint) });

@@ -16,14 +16,14 @@ interface SizeNames {
   readonly resource: readonly string[];
 }
 
-function namesOf(classic: string, prefix: string): SizeNames {
+function listNames(classic: string, prefix: string): SizeNames {
   return { classic, resource: [`${prefix}.resource.memory-mb`, `${prefix}.resource.memory`] };
 }
 
 const NAMES: Readonly<Record<ContainerKind, SizeNames>> = {
-  map: namesOf('mapreduce.map.memory.mb', 'mapreduce.map'),
-  reduce: namesOf('mapreduce.reduce.memory.mb', 'mapreduce.reduce'),
-  master: namesOf('yarn.app.mapreduce.am.resource.mb', 'yarn.app.mapreduce.am'),
+  map: listNames('mapreduce.map.memory.mb', 'mapreduce.map'),
+  reduce: listNames('mapreduce.reduce.memory.mb', 'mapreduce.reduce'),
+  master: listNames('yarn.app.mapreduce.am.resource.mb', 'yarn.app.mapreduce.am'),
 };
 
 const MIB = 2 ** 20;
@@ -105,12 +105,30 @@ export function hasResourceName(configuration: Configuration | null, kind: Conta
  * `--property mapreduce.map.memory.mb=2048`. Hadoop would ignore that flag, so its value is also
  * given to the site's name. If the flags have both names, Hadoop's rule stands.
  */
-export function sizeOverrides(site: Configuration, flags: Properties): Properties {
+export function overrideSiteSizes(site: Configuration, flags: Properties): Properties {
   const overrides = Object.values(NAMES).flatMap(({ classic, resource }) => {
     const value = flags[classic];
-    const decides = Number(value) > 0 && resource.every((name) => !Object.hasOwn(flags, name));
-    if (value === undefined || !decides) return [];
+    const isDecisive = Number(value) > 0 && resource.every((name) => !Object.hasOwn(flags, name));
+    if (value === undefined || !isDecisive) return [];
     return resource.filter((name) => site.has(name)).map((name) => [name, value] as const);
   });
   return Object.fromEntries(overrides);
+}
+
+/**
+ * Checks that no flag adds the second spelling of a resource name, for which Hadoop would fail the
+ * job. `files` are the client's files, which every job inherits.
+ *
+ * @throws LISPING_E_CONFIG if a flag does.
+ */
+export function assertOneSpelling(files: Configuration, flags: Properties): void {
+  for (const { resource } of Object.values(NAMES)) {
+    const isFlag = (name: string): boolean => Object.hasOwn(flags, name);
+    const flag = resource.find((name) => isFlag(name) && !files.has(name));
+    const other = resource.find((name) => name !== flag && (isFlag(name) || files.has(name)));
+    if (flag === undefined || other === undefined) continue;
+    throw new LispingError('LISPING_E_CONFIG', `Hadoop allows only one of ${flag} and ${other}`, {
+      hint: `Remove the flag for ${flag}, and pass --property ${other}=${flags[flag]}.`,
+    });
+  }
 }

@@ -14,7 +14,7 @@ import {
   unexpandedConfiguration,
   type Configuration,
 } from '@lisping/hdfs';
-import { sizeOverrides } from './container-sizes.ts';
+import { assertOneSpelling, overrideSiteSizes } from './container-sizes.ts';
 import type { Properties } from './http/job-xml.ts';
 import { isInheritable } from './reserved-properties.ts';
 import { createSecretTest } from './secret-properties.ts';
@@ -45,13 +45,14 @@ export function resolveJobConfiguration(
   const { environment } = options;
   const warning = otherClusterWarning(remote, options);
   const client = new Map(warning === null ? unexpandedConfiguration(environment) : null);
+  assertOneSpelling(client, options.properties);
   const given = Object.entries(options.properties);
   const variables = new Map([...(remote ?? []), ...client, ...given]);
   const expanded = [...expandConfiguration(client, environment, variables)].filter(
     ([name, value]) => !(needsSystemProperty(name, value) && remote?.has(name)),
   );
   const site = new Map([...(remote ?? []), ...expanded]);
-  const sizes = Object.entries(sizeOverrides(site, options.properties));
+  const sizes = Object.entries(overrideSiteSizes(site, options.properties));
   const configuration = new Map([...site, ...given, ...sizes]);
   const isSecret = createSecretTest(configuration);
   const inherited = [...client].filter(([name]) => isInheritable(name) && !isSecret(name));
