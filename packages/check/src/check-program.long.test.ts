@@ -18,10 +18,10 @@ import { MemoryFileSystem, type FileRef } from '@lisping/io';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { checkProgram } from './check-program.ts';
-import { createSubject } from './harness.ts';
-import { runs } from './properties/runs.ts';
-import { readRecords } from './sample/read.ts';
-import { samplePass } from './sample/sample.ts';
+import { createSubject } from './harness/harness.ts';
+import { readRecords } from './harness/read.ts';
+import { runs } from './job/properties/runs.ts';
+import { samplePass } from './job/sample.ts';
 
 const memory = new MemoryFileSystem();
 const { open } = memory;

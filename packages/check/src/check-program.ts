@@ -24,9 +24,9 @@ import { FileSystems, localFileSystem } from '@lisping/io';
 import { auditDataset } from './audit/audit.ts';
 import { Budget, Meter } from './budget.ts';
 import { guardPartitionFilters, interceptExit } from './guard.ts';
+import { checkSamples } from './job/sampling-engine.ts';
 import type { Check, CheckHost, CheckSettings } from './request.ts';
 import type { CheckResult } from './result.ts';
-import { checkSamples } from './sample/engine.ts';
 import { failOnProvenBugs } from './verdict.ts';
 
 /**

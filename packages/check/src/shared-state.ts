@@ -1,6 +1,6 @@
 // The warning for a job file that cannot be evaluated again for each task.
 import { createWarning, type CompiledProgram, type Warning } from '@lisping/core';
-import { keepsTaskState } from './harness.ts';
+import { keepsTaskState } from './harness/harness.ts';
 
 /**
  * Warns that tasks will share variables, if one of the file's jobs has setup or cleanup functions

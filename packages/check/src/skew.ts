@@ -1,6 +1,6 @@
 // Measures how evenly a pass spreads its sample over keys and reduce tasks.
 import { recordText } from '@lisping/core';
-import { encodedText, type Subject } from './harness.ts';
+import { encodedText, type Subject } from './harness/harness.ts';
 import type { Skew } from './result.ts';
 
 export const HEAVIEST_KEYS = 5;

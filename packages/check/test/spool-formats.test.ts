@@ -9,7 +9,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { createSource, previewSources } from '../../formats/test/support/preview.ts';
 import { readSplits } from '../../formats/test/support/read-splits.ts';
 import { SCHEMA_FORMATS, type Content } from '../../formats/test/support/schema-formats.ts';
-import { Spool } from '../src/audit/spool.ts';
+import { Spool } from '../src/engine/spool.ts';
 
 const { avro, bytes, csv, json, jsonLines, keyValue, lines, orc, parquet } = formats;
 const { sequenceFile, wholeFiles } = formats;

@@ -12,10 +12,10 @@ import {
   type UserFunction,
 } from '@lisping/core';
 import type { PassSummary, RunSummary } from '@lisping/driver';
+import type { Coverage } from '../engine/tasks.ts';
 import { locatePass } from '../error-origin.ts';
 import { totalBytes, type Check } from '../request.ts';
 import type { CheckedFunction, CheckedPass, CheckResult } from '../result.ts';
-import type { Coverage } from './tasks.ts';
 
 const SOURCE_LENGTH_MAX = 60;
 

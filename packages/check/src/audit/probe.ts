@@ -13,7 +13,7 @@ import {
 import { createRowCodec } from '@lisping/formats';
 import { hashText, mixKey } from '@lisping/host/instruments';
 import { isOutOfBudget } from '../budget.ts';
-import { LINES_MAX, toExcerpt, type Excerpt } from '../difference.ts';
+import { LINES_MAX, toExcerpt, type Excerpt } from '../harness/difference.ts';
 
 /**
  * The result of a probe. `hash` covers all rows that the function has yielded, and `lines` shows

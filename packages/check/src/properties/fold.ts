@@ -7,8 +7,14 @@
 // it is merged with `start()`.
 import { isDeepStrictEqual } from 'node:util';
 import { cloneValue, json, type AnyJob, type FoldDefinition } from '@lisping/core';
-import { cut, findDifference, randomCuts, type Comparisons, type Variant } from '../difference.ts';
-import { roundTrip, type Subject } from '../harness.ts';
+import {
+  cut,
+  findDifference,
+  randomCuts,
+  type Comparisons,
+  type Variant,
+} from '../harness/difference.ts';
+import { roundTrip, type Subject } from '../harness/harness.ts';
 import type { InputRecord } from '../records.ts';
 import {
   isRounding,

@@ -6,9 +6,9 @@ import {
   findDifference,
   type Comparisons,
   type Difference,
-} from '../difference.ts';
-import { changesFinalLines, compareFinalOutputs } from '../downstream.ts';
-import type { Subject } from '../harness.ts';
+} from '../harness/difference.ts';
+import { changesFinalLines, compareFinalOutputs } from '../harness/downstream.ts';
+import type { Subject } from '../harness/harness.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
 
 const ROUNDING_HINT =

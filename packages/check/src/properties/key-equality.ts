@@ -2,8 +2,8 @@
 // groups by bytes, so they are reduced separately. Two keys are suspect if a rule, such as
 // lowercasing, makes them equal, or if `reduce` itself writes both with the same spelling.
 import { compareStrings, isStruct, parseJson } from '@lisping/core';
-import { finalOutcome } from '../downstream.ts';
-import { keyText, watchingReduce, type Pair, type Subject } from '../harness.ts';
+import { finalOutcome } from '../harness/downstream.ts';
+import { keyText, watchingReduce, type Pair, type Subject } from '../harness/harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
 import { passed, property, skipped, type Finding, type Property } from './invariance.ts';
 

@@ -1,18 +1,7 @@
-// Tests that a retried task gives the same output. The job runs once while its use of the clock,
-// the locale and random numbers is recorded, and then again with one condition changed at a time.
-// For example, a job that has called `Date.now()` runs again with the clock about a year ahead.
-import { keepsTaskState, type Outcome, type Subject } from '../harness.ts';
-import {
-  usualConditions,
-  withConditions,
-  type Conditions,
-  type Source,
-} from '../instrument/conditions.ts';
+// The ways in which a retry may differ from a task's first attempt, and what to tell the user if
+// one of them changes the output. The property `retry` tries them on a job and on a dataset.
+import type { Conditions, Source } from '../instrument/conditions.ts';
 import { LARGE_HOST, SMALL_HOST } from '../instrument/host.ts';
-import type { InputRecord } from '../records.ts';
-import type { Counterexample } from '../result.ts';
-import { differing, findCounterexample } from './counterexample.ts';
-import { oncePerSubject, passed, property, skipped, type Property } from './invariance.ts';
 
 const DAY_MS = 86_400_000;
 const YEAR_MS = 365 * DAY_MS;
@@ -20,7 +9,7 @@ const YEAR_MS = 365 * DAY_MS;
 export const NEXT_YEAR_MS: number = YEAR_MS + (((36 * 24 + 7) * 60 + 13) * 60 + 17) * 1000;
 
 /** A retry that differs from the first attempt in one respect. */
-interface Retry {
+export interface Retry {
   /** The retry is pointless unless the job uses this. */
   readonly source?: Source;
   readonly change: Partial<Conditions> & { readonly attempt?: number };
@@ -41,7 +30,7 @@ export const HOST_LABELS = ['on this host', 'on another host'] as const;
 export const HOST_HINT =
   'A task may run in any process on any host. Pass such a value with --param, or use it only for logging.';
 
-const UNCHANGED: Retry = {
+export const UNCHANGED: Retry = {
   change: {},
   labels: ATTEMPTS,
   message: 'The output changes when a task is retried',
@@ -107,54 +96,3 @@ export function retriesAt(now: number): Retry[] {
     },
   ];
 }
-
-export const retry: Property = property('retry', (subject) => {
-  const found = firstChange(subject);
-  if (found === null) return passed('Output survives a retry with another clock, locale and host');
-  if (stateSeenOnRetry(subject) !== null) return skipped('See the failure of state');
-  const {
-    changed: { message, hint },
-    where,
-    counterexample,
-  } = found;
-  return { status: 'failed', message, hint, ...(where && { where }), counterexample };
-});
-
-/**
- * Returns a counterexample if a job object gives another output on a retry under the same
- * conditions. Unlike a job file, it cannot be evaluated anew, so variables left by the first
- * attempt are the likely cause.
- */
-export function stateSeenOnRetry(subject: Subject): Counterexample | null {
-  const found = firstChange(subject);
-  const isShared = subject.job.instantiate === undefined && !keepsTaskState(subject.job);
-  return isShared && found?.changed === UNCHANGED ? found.counterexample : null;
-}
-
-/** Returns the first retry that changes the output. */
-const firstChange = oncePerSubject((subject) => {
-  const usual = usualConditions();
-  const run = (records: readonly InputRecord[], change: Retry['change']) =>
-    withConditions({ ...usual, ...change }, (): Outcome =>
-      subject.run({ splits: [records], attempt: change.attempt ?? 0 }),
-    );
-  const whole = run(subject.records, {});
-  for (const each of retriesAt(usual.now)) {
-    const { source, change, labels } = each;
-    // One other host is always tried, since the reads of `import { pid } from 'node:process'`
-    // cannot be observed.
-    const mayMatter = source === undefined || whole.uses.has(source) || change.host === LARGE_HOST;
-    if (!mayMatter) continue;
-    const counterexample = findCounterexample(subject, (records) => {
-      const first = records === subject.records ? whole : run(records, {});
-      return differing(labels, first.result, run(records, change).result);
-    });
-    if (counterexample === null) continue;
-    return {
-      changed: each,
-      where: source && subject.locate(whole.uses.get(source)),
-      counterexample,
-    };
-  }
-  return null;
-});
