@@ -73,6 +73,27 @@ const datasetRules = Object.entries(datasetStages).map(([folder, allowed]) => ({
   },
 }));
 
+/**
+ * The folders of packages/check/src that only some others may import. The engine and the compared
+ * runs serve both kinds of program, and so depend on neither.
+ */
+const checkImporters = {
+  audit: ['check-program\\.ts'],
+  job: ['check-program\\.ts'],
+  compare: ['audit/', 'job/'],
+  engine: ['audit/', 'job/', 'compare/'],
+};
+const checkRules = Object.entries(checkImporters).map(([folder, importers]) => ({
+  name: `check-${folder}-layer`,
+  comment: `Within check, only these may import ${folder}/: ${importers.join(', ')}.`,
+  severity: 'error',
+  from: {
+    path: '^packages/check/src/',
+    pathNot: [`^packages/check/src/(${[`${folder}/`, ...importers].join('|')})`, test],
+  },
+  to: { path: `^packages/check/src/${folder}/` },
+}));
+
 /** The layers of packages/io/src, from the lowest. All other files lie below the first. */
 const ioLayers = [
   'load-rules/',
@@ -324,6 +345,7 @@ module.exports = {
       builtin,
       npm('get-tsconfig'),
     ),
+    ...checkRules,
     only(
       'sim-engine',
       "The simulator's engine composes the simulator, the job loader, the properties and reports.",

@@ -1,6 +1,6 @@
 // Checks a program on the calling thread. A dataset program is audited: it runs on its input while
 // the calls of its functions are watched and repeated. A job or a pipeline runs many times on a
-// sample, and the outputs are compared.
+// sample, and the outputs are compared. Both then run twice on as much of the input as time allows.
 import { withJobDirectory } from '@lisping/bundle/evaluate';
 import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
@@ -24,7 +24,7 @@ import { FileSystems, localFileSystem } from '@lisping/io';
 import { auditDataset } from './audit/audit.ts';
 import { Budget, Meter } from './budget.ts';
 import { guardPartitionFilters, interceptExit } from './guard.ts';
-import { checkSamples } from './job/sampling-engine.ts';
+import { checkJob } from './job/check-job.ts';
 import type { Check, CheckHost, CheckSettings } from './request.ts';
 import type { CheckResult } from './result.ts';
 import { failOnProvenBugs } from './verdict.ts';
@@ -58,7 +58,7 @@ export async function checkProgram(
   try {
     return await withJobDirectory(async (directory) => {
       const check = await prepare(compiled, settings, host, directory);
-      const test = compiled.kind === 'dataset' ? auditDataset : checkSamples;
+      const test = compiled.kind === 'dataset' ? auditDataset : checkJob;
       return explainMixedInput(failOnProvenBugs(await test(check), settings), check);
     });
   } catch (error) {

@@ -1,5 +1,5 @@
 // The parsed input records on which properties are tested.
-import { classOf, isDate, recordText } from '@lisping/core';
+import { classOf, isDate, recordText, type RecordRef } from '@lisping/core';
 import type { Counterexample } from './result.ts';
 
 /** A record as `map` receives it, and its position for `context.input`. */
@@ -15,6 +15,16 @@ export const RECORDS_SHOWN_MAX = 5;
 /** Returns records as a counterexample shows them. */
 export function describeRecords(records: readonly InputRecord[]): Counterexample['records'] {
   return records.map(({ file, offset, value }) => ({ file, offset, text: recordText(value) }));
+}
+
+/**
+ * Returns the current record of a map task as the records of a counterexample. Returns no records
+ * for a reduce task, whose position is only a key.
+ */
+export function recordsAt(record: RecordRef | undefined): Counterexample['records'] {
+  return record === undefined || record.kind === 'key'
+    ? []
+    : [{ file: record.input, offset: record.offset, text: record.text }];
 }
 
 /** Returns the first few records, and how many others there are. */

@@ -149,7 +149,7 @@ export interface CheckedFunction {
 }
 
 /**
- * The rows on which two runs of a dataset program have given the same output, although the second
+ * The rows on which two runs of a program have given the same output, although the second
  * had them in reverse order and in other tasks.
  */
 export interface ComparedRows {
@@ -159,7 +159,7 @@ export interface ComparedRows {
   readonly isWhole: boolean;
   /** Present if a loop was ended early: the number of its rounds that ran. */
   readonly rounds?: number;
-  /** Present if an error, and not the time limit, has prevented a comparison of all rows. */
+  /** Present if something other than the time limit has prevented a comparison of all rows. */
   readonly obstacle?: string;
 }
 
@@ -199,8 +199,8 @@ export interface CheckResult {
     /** Present if a loop was ended early: the number of its rounds that ran. */
     readonly rounds?: number;
     /**
-     * Present for a dataset program that has functions, unless the check has failed or stopped at
-     * an error.
+     * Present for a dataset program that has functions, and for a job whose sample is not its whole
+     * input, unless the check has failed or stopped at an error.
      */
     readonly compared?: ComparedRows;
   };

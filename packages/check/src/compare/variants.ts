@@ -1,37 +1,32 @@
 // Runs a program on the first rows of its input, or on all of them, in one of the ways that must
-// not change its output: in other tasks, under another clock, or without the optimizer. The output
-// stays in temporary files, to be compared with that of another variant.
-//
-// An instance of the program is one evaluation of its job file, with its own module-level
-// variables.
+// not change its output, such as in other tasks or under another clock. The output stays in
+// temporary files, to be compared with that of another variant.
 import {
   isLispingError,
   isOutputFormat,
-  passAt,
   withOverrides,
   type AnyJob,
   type OutputFormat,
-  type AuditedProgram,
   type LispingError,
   type PassOutline,
 } from '@lisping/core';
 import {
   allFilesOf,
-  programOf,
   runPasses,
   type EndsLoop,
   type PassOutput,
+  type PassPlan,
   type Program,
   type ResolvedInputs,
+  type RunSettings,
 } from '@lisping/driver';
-import type { AuditContext } from '../audit/pass-audit.ts';
 import type { Budget } from '../budget.ts';
-import { BudgetedEngine, type TaskFailure } from '../engine/engine.ts';
+import { BudgetedEngine, type PassObserver, type TaskFailure } from '../engine/engine.ts';
 import { isDivided, type Head } from '../engine/head.ts';
-import { recompile } from '../engine/instances.ts';
 import type { Change, Monitor } from '../engine/monitor.ts';
 import { linesOf, unarchived } from '../harness/harness.ts';
 import { NEXT_YEAR_MS } from '../properties/retry.ts';
+import type { Check } from '../request.ts';
 import type { ComparedRows } from '../result.ts';
 import type { OutputFile } from './output-difference.ts';
 
@@ -40,25 +35,25 @@ const ROUNDS_MAX = 2;
 /** The reduce tasks of a run whose layout `isDivided`. */
 const MANY_REDUCES = 3;
 
-export type Context = Pick<
-  AuditContext,
-  'check' | 'monitor' | 'instances' | 'findings' | 'functions'
->;
+/** A dataset program or a job, as the compared runs see it. */
+export interface ComparedProgram {
+  readonly check: Check;
+  readonly monitor: Monitor;
+  readonly inputs: ResolvedInputs;
+  /** Returns the program from which the driver plans a variant. */
+  plan(variant: Variant): Promise<Program>;
+  /** Supplies the code of one pass of a variant. */
+  observe(plan: PassPlan, variant: Variant): Pick<PassObserver, 'prepare' | 'createJob'>;
+}
 
-/** One way to run the program that must not change its output. */
+/** One way to run a program that must not change its output. */
 export interface Variant {
-  /** Turns the optimizer off. */
-  readonly isPlain?: boolean;
-  /** [default: the inputs of the audit] */
-  readonly inputs?: ResolvedInputs;
   /** Which rows are read, if not all are. [default: `first-rows`] */
-  readonly selection?: Head['selection'];
+  readonly selection?: Head['selection'] | undefined;
   /** How the rows are divided into tasks. [default: `one-task`] */
   readonly layout?: Head['layout'];
   /** Overrides the clock, the random numbers, the locale or the host. */
   readonly change?: Change;
-  /** Returns the instance of the program for a task. [default: a fresh instance] */
-  readonly instanceOf?: () => AuditedProgram;
 }
 
 /** The files of one output of a program. */
@@ -89,16 +84,16 @@ export function otherSources({ usual }: Monitor): Change {
  * `Unfinished`, and is not a finding, because a correct function may throw on partial input.
  */
 export async function runVariant(
-  context: Context,
+  program: ComparedProgram,
   variant: Variant,
   rows: number,
   budget: Budget,
 ): Promise<Finished | Unfinished> {
   if (budget.isSpent()) return { kind: 'late' };
-  const { check } = context;
-  const { selection = 'first-rows', layout = 'one-task', inputs = check.request.inputs } = variant;
-  const skipped = variant.isPlain ? filesBeyond(check.optimizedInputs, inputs) : new Set<string>();
-  const engine = createEngine(context, variant, { rows, selection, layout, skipped }, budget);
+  const { check, inputs } = program;
+  const { selection = 'first-rows', layout = 'one-task' } = variant;
+  const skipped = filesBeyond(check.optimizedInputs, inputs);
+  const engine = createEngine(program, variant, { rows, selection, layout, skipped }, budget);
   let rounds: number | undefined;
   const endsLoop: EndsLoop = ({ round, isLast }) => {
     if (!isLast && (rows === Infinity || round < ROUNDS_MAX)) return false;
@@ -106,22 +101,17 @@ export async function runVariant(
     rounds = round;
     return true;
   };
-  // The driver normally derives the splits and the reduce tasks from the input size, which differs
-  // if only one of two compared runs skips files. Fix both, so that the runs divide their rows
-  // alike.
-  const reduces = isDivided(layout) ? MANY_REDUCES : 1;
-  const settings = { ...check.request.settings, reduces, splitBytes: Number.MAX_SAFE_INTEGER };
   try {
-    const program = await programFor(context, variant);
-    const request = { ...check.request, inputs, settings, endsLoop };
-    const { outputs } = await runPasses(program, request, engine);
+    const planned = await program.plan(variant);
+    const request = { ...check.request, inputs, settings: settingsFor(check, layout), endsLoop };
+    const { outputs } = await runPasses(planned, request, engine);
     if (outputs === null)
       return engine.failure ? { kind: 'threw', ...engine.failure } : { kind: 'late' };
     const read = [...engine.inputs.values()];
     const records = read.reduce((sum, input) => sum + input.rows, 0);
     return {
       kind: 'finished',
-      outputs: describeOutputs(outputs, program.passes),
+      outputs: describeOutputs(outputs, planned.passes),
       extent: { records, isWhole: !engine.isPartial, ...(rounds && { rounds }) },
       hasReadAll: read.every(({ isWhole }) => isWhole),
     };
@@ -136,46 +126,33 @@ function threw(error: LispingError): Unfinished {
 }
 
 function createEngine(
-  { check, monitor, instances }: Context,
-  { isPlain, change, instanceOf }: Variant,
+  program: ComparedProgram,
+  variant: Variant,
   head: Head,
   budget: Budget,
 ): BudgetedEngine {
-  return new BudgetedEngine(check, {
-    monitor,
+  return new BudgetedEngine(program.check, {
+    monitor: program.monitor,
     budget,
-    change,
+    change: variant.change,
     head,
-    observe: ({ index }) => ({
-      prepare: () => instances.prepare(change),
-      createJob() {
-        const instance = instanceOf?.() ?? instances.take({ auditor: monitor, isPlain }, change);
-        const job = withComparableOutput(passAt(instance, index));
-        return isDivided(head.layout) ? mergingEveryKey(job) : job;
-      },
-    }),
+    observe(plan) {
+      const code = program.observe(plan, variant);
+      return { ...code, createJob: () => withComparableOutput(code.createJob()) };
+    },
   });
 }
 
 /**
- * Returns a job that calls the `merge` of its custom fold for every key. If the rows of a key lie
- * together, as those of a day do in a log, one task gets them all, and there is nothing to merge.
- *
- * So the reducer also gets a `start()` before and after the key's accumulators. A correct fold is
- * not changed by that, but a `merge` that loses a part of its left or right argument is.
+ * Returns the settings of a compared run. The driver normally derives the splits and the reduce
+ * tasks from the input size, which differs if only one of two compared runs skips files. So both
+ * are fixed, except that a program which may depend on its number of reduce tasks keeps that.
  */
-function mergingEveryKey(job: AnyJob): AnyJob {
-  const { combine, reduce } = job;
-  if (combine.kind !== 'fold' || combine.isBuiltIn === true || reduce === null) return job;
-  const betweenStarts = function* (totals: Iterable<unknown>): Generator<unknown, undefined> {
-    yield combine.fold.start();
-    yield* totals;
-    yield combine.fold.start();
-  };
-  return {
-    ...job,
-    reduce: (key, totals, emit, context) => reduce(key, betweenStarts(totals), emit, context),
-  };
+function settingsFor({ program, request }: Check, layout: Head['layout']): RunSettings {
+  const chosen = isDivided(layout) ? MANY_REDUCES : 1;
+  const isFree = program.passes.every(({ independentOfSplits }) => independentOfSplits);
+  const reduces = isFree ? chosen : request.settings.reduces;
+  return { ...request.settings, reduces, splitBytes: Number.MAX_SAFE_INTEGER };
 }
 
 /**
@@ -198,22 +175,6 @@ function withComparableOutput(archiving: AnyJob): AnyJob {
     return withOverrides(part, { format });
   };
   return { ...job, output: withOverrides(output, { openOutput }) };
-}
-
-/**
- * Returns the program from which the driver plans a variant. A job file may choose its operators by
- * the date, so a variant with another clock needs an instance that was evaluated under that clock.
- */
-async function programFor(
-  { check, monitor, instances }: Context,
-  { isPlain, change }: Variant,
-): Promise<Program> {
-  const options = { auditor: monitor, isPlain };
-  if (isPlain) return programOf(recompile(check.compiled, options), check.fileSystems);
-  if (change === undefined || !instances.areFresh) return check.program;
-  await instances.prepare(change, 1);
-  const instance = await monitor.evaluate(change, async () => instances.take(options, change));
-  return programOf(instance, check.fileSystems);
 }
 
 export function describeOutputs(

@@ -1,8 +1,8 @@
-// Compares two runs of a dataset program on all of its input, or on as many rows as the budget
+// Compares two runs of a program on all of its input, or on as many rows as the budget
 // allows (ADR 72). The first run reads the rows in order, in one task. The second reads them in
 // reverse order, in several tasks, and has another clock, other random numbers and another locale.
 //
-// This finds the bugs that need a rare row, which the audit is unlikely to probe. For example, a
+// This finds the bugs that need a rare row, which no sample is likely to have. For example, a
 // fold that keeps the first of two tied rows keeps the other one in the second run, even if the
 // input has only one tie among a million rows.
 //
@@ -11,28 +11,28 @@
 // afford, and its result stands if the next one is late.
 import { Budget } from '../budget.ts';
 import type { TaskFailure } from '../engine/engine.ts';
-import { describeHead } from '../engine/head.ts';
+import { describeHead, type Head } from '../engine/head.ts';
 import { isFromProgram } from '../error-origin.ts';
 import type { ComparedRows } from '../result.ts';
-import { explainDifference, type Violation } from './causes.ts';
-import { findDifferingLines, type DifferingLines } from './output-difference.ts';
+import { findCause, type ExplainedDifference, type RunDifference } from './causes.ts';
+import { findDifferingLines } from './output-difference.ts';
 import {
   otherSources,
   runVariant,
-  type Context,
+  type ComparedProgram,
   type Finished,
   type Unfinished,
   type Variant,
 } from './variants.ts';
 
 /**
- * Until there is a result, the comparisons may take this fraction of the limit, even if the audit
- * has used it all. A first comparison is then small, so it normally takes much less.
+ * Until there is a result, the comparisons may take this fraction of the limit, even if earlier
+ * tests have used it all. A first comparison is then small, so it normally takes much less.
  */
 const FIRST_RESULT_SHARE = 0.2;
 /** The fewest rows for a first comparison. Starting its tasks costs more than these rows do. */
 const FIRST_ROWS_MIN = 100;
-/** Both runs together cost about this many times as much as the audit of the same rows. */
+/** Both runs together cost about this many times as much as the measured run on the same rows. */
 const TWO_RUNS_COST_FACTOR = 2;
 /**
  * A short run costs up to this many times as much for each row as a long one, since V8 has not yet
@@ -57,71 +57,97 @@ const UNPROVEN_SHARE = 1 / 2;
  */
 const CAUSE_FACTOR = 1.5;
 
-/** What a later phase may spend, and what the audit has shown of the input. */
+/**
+ * What the comparisons may spend, and what an earlier run of the program has shown of its input.
+ */
 export interface Allowance {
   readonly budget: Budget;
-  /** What the audit has spent for each of its `auditedRows`. */
+  /** True if a first comparison may exceed the budget, so that there is some result. */
+  readonly mayOverrun: boolean;
+  /** What the earlier run has spent for each of its `measuredRows`. */
   readonly costPerRow: number;
-  /** The most rows that the audit has read of one input. */
-  readonly auditedRows: number;
-  /** True if the audit has left nothing out, so that no input has more than `auditedRows`. */
-  readonly isAuditWhole: boolean;
+  /** The most rows that the earlier run has read of one input. */
+  readonly measuredRows: number;
+  /** True if that run has left nothing out, so that no input has more than `measuredRows`. */
+  readonly hasMeasuredAll: boolean;
 }
 
-export type WholeRunResult =
-  /** No difference was found, on rows that may be none. */
-  | { readonly kind: 'compared'; readonly compared: ComparedRows }
-  | ({ readonly kind: 'differed' } & Violation)
-  /** A real run could fail with this error too. */
-  | ({ readonly kind: 'failed' } & TaskFailure);
+/** Two runs whose outputs differ. */
+export interface Divergence extends ExplainedDifference {
+  readonly kind: 'differed';
+  /** What the runs have left out. Both fields are undefined for runs on everything. */
+  readonly scope: {
+    /** Describes the rows that they have read, as in "the first 100 rows of each input". */
+    readonly describeRead: ((noun: string) => string) | undefined;
+    /** The rounds after which they have ended a loop. */
+    readonly rounds: number | undefined;
+  };
+}
+
+/** What ends the comparisons early. */
+export type Problem =
+  | Divergence
+  /** The first run has ended with an error that a real run would have too. */
+  | ({ readonly kind: 'failed' } & TaskFailure)
+  /** The second run has hung, although the first has finished. */
+  | ({ readonly kind: 'hung' } & TaskFailure);
+
+export interface WholeRunResult {
+  /** The most rows on which the runs have agreed, which may be none. */
+  readonly compared: ComparedRows;
+  /** Present if a comparison on more rows has found a problem. */
+  readonly problem?: Problem;
+}
 
 /** Compares two runs on more and more rows, until they have covered all rows or the budget. */
 export async function compareWholeRuns(
-  context: Context,
+  program: ComparedProgram,
   allowance: Allowance,
 ): Promise<WholeRunResult> {
   const { budget } = allowance;
   const { meter } = budget;
-  const grace = new Budget(meter, meter.read() + FIRST_RESULT_SHARE * meter.limit);
+  const graceEnd = allowance.mayOverrun ? meter.read() + FIRST_RESULT_SHARE * meter.limit : 0;
   const sizer = new Sizer(allowance);
   let compared: ComparedRows = { records: 0, isWhole: false };
   let obstacle: string | undefined;
   for (let rows = sizer.next(); rows !== null; rows = sizer.next()) {
     const own =
-      compared.records > 0 ? budget.part(1) : longerOf(budget.part(UNPROVEN_SHARE), grace);
+      compared.records > 0 ? budget.part(1) : extendedTo(graceEnd, budget.part(UNPROVEN_SHARE));
     if (own.isSpent()) break;
-    const result = await compareWithReversed(context, rows, own);
+    const result = await compareWithReversed(program, rows, own);
     switch (result.kind) {
       case 'differed':
       case 'failed':
-        return result;
+      case 'hung':
+        return { compared, problem: result };
       case 'agreed':
         compared = result.extent;
-        if (compared.isWhole || rows === Infinity) return { kind: 'compared', compared };
+        if (compared.isWhole || rows === Infinity) return { compared };
         sizer.noteAgreed(Math.min(rows, compared.records), own, result.hasReadAll);
         break;
       case 'late':
         sizer.noteUnfinished(rows);
         break;
       case 'threw':
-        if (rows === Infinity) obstacle = result.error.message;
+        // On a part of the input, the program's own error may come from a missing row.
+        if (rows === Infinity || !isFromProgram(result.error)) obstacle = result.error.message;
         sizer.noteThrown(rows);
         break;
     }
   }
-  return { kind: 'compared', compared: { ...compared, ...(obstacle && { obstacle }) } };
+  return { compared: { ...compared, ...(obstacle && { obstacle }) } };
 }
 
-function longerOf(a: Budget, b: Budget): Budget {
-  return new Budget(a.meter, Math.max(a.end, b.end));
+function extendedTo(end: number, budget: Budget): Budget {
+  return new Budget(budget.meter, Math.max(end, budget.end));
 }
 
 /**
  * Chooses the number of rows of each input for the next comparison.
  *
- * For example, the audit has read a million rows in 5 s, and 15 s are left. Two runs are expected
- * to take 10 s, which is too close to risk at once. So 75,000 rows are compared first. If that
- * takes no longer than expected, all rows are next.
+ * For example, an earlier run has read a million rows in 5 s, and 15 s are left. Two runs are
+ * expected to take 10 s, which is too close to risk at once. So 75,000 rows are compared first. If
+ * that takes no longer than expected, all rows are next.
  */
 class Sizer {
   readonly #allowance: Allowance;
@@ -150,8 +176,8 @@ class Sizer {
   }
 
   #affordableRows(): number {
-    const { budget, costPerRow, auditedRows, isAuditWhole } = this.#allowance;
-    const fitsAll = (rows: number): boolean => isAuditWhole && rows >= auditedRows;
+    const { budget, costPerRow, measuredRows, hasMeasuredAll } = this.#allowance;
+    const fitsAll = (rows: number): boolean => hasMeasuredAll && rows >= measuredRows;
     const estimate = TWO_RUNS_COST_FACTOR * costPerRow;
     if (this.#agreed === undefined) {
       const rows = budget.left / estimate;
@@ -162,7 +188,11 @@ class Sizer {
     // The estimate rests on more rows than the measurement, but not on the same work.
     const measured = this.#agreed.costPerRow;
     const rows = budget.left / Math.min(measured, Math.max(estimate, measured / SHORT_RUN_FACTOR));
-    return fitsAll(rows) ? Infinity : PLANNED_SHARE * rows;
+    if (fitsAll(rows)) return Infinity;
+    // A very short comparison has mostly measured its start. One that is planned from it would stop
+    // far too early, and leave no time for another. So the cost is first measured on more rows.
+    const measuringRows = (FIRST_SHARE * budget.left) / measured;
+    return measuringRows > 2 * this.#agreed.rows ? measuringRows : PLANNED_SHARE * rows;
   }
 
   /** `budget` is the part with which the comparison began. */
@@ -174,7 +204,7 @@ class Sizer {
 
   noteUnfinished(rows: number): void {
     this.#needsAllRows = false;
-    this.#rowsMax = RETREAT * (rows === Infinity ? this.#allowance.auditedRows : rows);
+    this.#rowsMax = RETREAT * (rows === Infinity ? this.#allowance.measuredRows : rows);
   }
 
   /**
@@ -190,26 +220,24 @@ class Sizer {
 /** Two runs that have given the same output. */
 type Agreed = { readonly kind: 'agreed' } & Pick<Finished, 'extent' | 'hasReadAll'>;
 
-/**
- * Compares the two runs on `rows` rows of each input. `base` says what both runs have in common, if
- * they are not to take the first rows and the optimized plan.
- */
+/** Compares the two runs on `rows` rows of each input. */
 export async function compareWithReversed(
-  context: Context,
+  program: ComparedProgram,
   rows: number,
   budget: Budget,
-  base: Pick<Variant, 'selection' | 'isPlain' | 'inputs'> = {},
-): Promise<Agreed | Exclude<WholeRunResult, { kind: 'compared' }> | Unfinished> {
-  const run = (variant: Variant, within: Budget): Promise<Finished | Unfinished> =>
-    runVariant(context, { ...base, ...variant }, rows, within);
+  selection: Head['selection'] = 'first-rows',
+): Promise<Agreed | Problem | Unfinished> {
+  const { monitor, inputs } = program;
+  const inOrder: Variant = { selection, layout: 'one-task' };
   // The first run is the cheaper one, so if it needs half of the budget, the second would be late.
-  const first = await run({ layout: 'one-task' }, budget.part(1 / 2));
+  const first = await runVariant(program, inOrder, rows, budget.part(1 / 2));
   if (first.kind === 'threw' && first.isCertain) return { ...first, kind: 'failed' };
   if (first.kind !== 'finished') return first;
 
-  const second = await run({ layout: 'reversed', change: otherSources(context.monitor) }, budget);
+  const reversed: Variant = { selection, layout: 'reversed', change: otherSources(monitor) };
+  const second = await runVariant(program, reversed, rows, budget);
   if (second.kind === 'threw' && second.error.code === 'LISPING_E_TASK_STUCK')
-    return { ...second, kind: 'failed', isCertain: true };
+    return { ...second, kind: 'hung', isCertain: true };
   const difference = compareRuns(first, second);
   if (difference === 'same') return { ...first, kind: 'agreed' };
   if (difference === 'unknown') return second.kind === 'threw' ? second : { kind: 'late' };
@@ -220,29 +248,34 @@ export async function compareWithReversed(
     meter,
     Math.max(meter.limit, meter.read() + CAUSE_FACTOR * budget.spent),
   );
-  const { selection = 'first-rows' } = base;
+  const explained = await findCause(
+    monitor,
+    { ...difference, variants: [inOrder, reversed] },
+    async (variant) => compareRuns(first, await runVariant(program, variant, rows, forCause)),
+  );
+  const describeRead = (noun: string): string => describeHead({ rows, selection }, inputs, noun);
   const scope = {
-    rowsRead: first.hasReadAll
-      ? undefined
-      : describeHead({ rows, selection }, context.check.request.inputs),
+    describeRead: first.hasReadAll ? undefined : describeRead,
     rounds: first.extent.rounds,
   };
-  const violation = await explainDifference(context, difference, scope, async (variant) =>
-    compareRuns(first, await run(variant, forCause)),
-  );
-  return { kind: 'differed', ...violation };
+  return { ...explained, kind: 'differed', scope };
 }
 
 /** Compares another run of the same rows with the first, which has finished. */
 function compareRuns(
   first: Finished,
   other: Finished | Unfinished,
-): DifferingLines | 'same' | 'unknown' {
+): RunDifference | 'same' | 'unknown' {
   if (other.kind === 'late') return 'unknown';
   if (other.kind === 'threw') {
     if (!isFromProgram(other.error)) return 'unknown';
-    return [{ lines: ['(no error)'] }, { lines: [`error: ${other.error.message}`] }];
+    const lines = [
+      { lines: ['(no error)'] },
+      { lines: [`error: ${other.error.message}`] },
+    ] as const;
+    return { lines, failure: other };
   }
   const filesOf = ({ outputs }: Finished) => outputs.flatMap(({ files }) => files);
-  return findDifferingLines(filesOf(first), filesOf(other)) ?? 'same';
+  const lines = findDifferingLines(filesOf(first), filesOf(other));
+  return lines === null ? 'same' : { lines };
 }

@@ -1,4 +1,4 @@
-// The engine of `lisping check`. It runs a dataset program on this thread, within a budget of time
+// The engine of `lisping check`. It runs a program on this thread, within a budget of time
 // or rows that `stages.ts` divides. A task that has spent its budget skips rows, so results and
 // errors may differ from a real run's.
 //
@@ -18,7 +18,6 @@ import {
 import { pathsOf, type Engine, type PassPlan, type PassResult } from '@lisping/driver';
 import { bufferBytesThatFit } from '@lisping/host';
 import { makeTemporaryDirectory, type FileRef } from '@lisping/io';
-import { hasCustomFold } from '../audit/groups.ts';
 import { isOutOfBudget, type Budget } from '../budget.ts';
 import { totalBytes, type Check } from '../request.ts';
 import { divideRows, isDivided, type Head } from './head.ts';
@@ -33,7 +32,14 @@ import {
   taskFraction,
   type Stage,
 } from './stages.ts';
-import { TaskRunner, type Coverage, type MapTask, type RowsRead, type Task } from './tasks.ts';
+import {
+  mapTask,
+  TaskRunner,
+  type Coverage,
+  type MapTask,
+  type RowsRead,
+  type Task,
+} from './tasks.ts';
 
 type SideFilePaths = Readonly<Record<string, string>>;
 
@@ -102,6 +108,8 @@ interface PhaseOutput {
 const MEMORY_BYTES = bufferBytesThatFit();
 /** The memory for data in a pass with a shuffle. */
 const SHUFFLE_MEMORY_BYTES = bufferBytesThatFit(256 * 2 ** 20);
+/** The memory for data in a pass of a job, which only sorts, and spills what does not fit. */
+const SORT_MEMORY_BYTES = bufferBytesThatFit(64 * 2 ** 20);
 /**
  * The parallelism reported to the driver, which splits an input accordingly. A partial run then
  * reads from several places in the input, and not only from its start.
@@ -119,6 +127,24 @@ const DIVIDED_BYTES_MAX = 2 ** 31;
 const KEPT_INPUT_BYTES_MAX = 16 * 2 ** 10;
 /** The input name under which the rows of `fromRows()` are counted. */
 const ROWS_OF_PROGRAM = '';
+
+/** Returns true if a pass has a fold whose functions the user has written. */
+export function hasCustomFold({ combine }: AnyJob): boolean {
+  return combine.kind === 'fold' && combine.isBuiltIn !== true;
+}
+
+/**
+ * Returns true if a map task of a pass may read several files. A pass that may depend on its splits
+ * gets one file in each task, as in a real run, since it may look at that file's name in its setup.
+ */
+function tasksSpanFiles({ independentOfSplits }: PassPlan): boolean {
+  return independentOfSplits;
+}
+
+function memoryOf({ reduces, independentOfSplits }: PassPlan): number {
+  if (!independentOfSplits) return SORT_MEMORY_BYTES;
+  return reduces === 0 ? MEMORY_BYTES : SHUFFLE_MEMORY_BYTES;
+}
 
 export class BudgetedEngine implements Engine {
   readonly parallelism: number;
@@ -206,10 +232,12 @@ export class BudgetedEngine implements Engine {
   /**
    * Returns the number of reduce tasks. Several of them would shuffle the rows that a later pass
    * reads, so that two tied rows might reach its fold in their usual order, although the run is
-   * reversed. So in a compared run, a pass before a custom fold has only one.
+   * reversed. So in a compared run, a pass before a custom fold has only one, unless its output may
+   * depend on their number.
    */
-  #reducesOf({ reduces, destination, mainIndex }: PassPlan): number {
-    if (this.#options.head === undefined || destination.kind === 'output') return reduces;
+  #reducesOf({ reduces, destination, mainIndex, independentOfSplits }: PassPlan): number {
+    const isFree = this.#options.head !== undefined && independentOfSplits;
+    if (!isFree || destination.kind === 'output') return reduces;
     const later = mainPassesOf(this.#check.compiled).slice(mainIndex + 1);
     return later.some(hasCustomFold) ? Math.min(1, reduces) : reduces;
   }
@@ -262,7 +290,7 @@ export class BudgetedEngine implements Engine {
         files,
         directory,
         displayPath: directory,
-        memoryBytes: reduces === 0 ? MEMORY_BYTES : SHUFFLE_MEMORY_BYTES,
+        memoryBytes: memoryOf(plan),
         capturesResults: false,
       },
     });
@@ -397,7 +425,21 @@ export class BudgetedEngine implements Engine {
   /** Runs a task of a compared run, which may spend all of the run's budget. */
   async #runCompared(pass: RunningPass, task: Task, { layout }: Head): Promise<RowsRead> {
     if (task.kind === 'map' && isDivided(layout)) return await this.#runDivided(pass, task);
+    if (task.kind === 'map' && !tasksSpanFiles(pass.plan)) return await this.#runByFile(pass, task);
     return pass.runner.runUnsampled(task, this.#options.budget);
+  }
+
+  /** Runs a map task as one task for each of its files, until they have read its `rowsMax`. */
+  async #runByFile({ runner, observer }: RunningPass, task: MapTask): Promise<RowsRead> {
+    let rows = 0;
+    for (const slice of task.slices) {
+      await observer.prepare();
+      const piece = mapTask([slice], task.rowsMax - rows);
+      const read = runner.runUnsampled(task, this.#options.budget, piece);
+      rows += read.rows;
+      if (!read.isWhole) return { rows, isWhole: false };
+    }
+    return { rows, isWhole: true };
   }
 
   /** Runs a map task as several tasks, each on a range of its records. */
@@ -407,9 +449,11 @@ export class BudgetedEngine implements Engine {
     const sideBytes = Object.values(plan.sideFiles).reduce((sum, { size }) => sum + size, 0);
     const { spool, read } = runner.spool(task, budget);
     try {
-      for (const range of inDirection(divideRows(spool.length, sideBytes), direction)) {
+      const fileStarts = tasksSpanFiles(plan) ? [] : spool.fileStarts;
+      for (const range of inDirection(divideRows(spool.length, sideBytes, fileStarts), direction)) {
         await observer.prepare();
-        runner.runUnsampled(task, budget, spool.read(range, direction));
+        const files = spool.read(range, direction);
+        runner.runUnsampled(task, budget, { ...task, files });
       }
     } finally {
       spool.discard();

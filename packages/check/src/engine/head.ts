@@ -57,11 +57,12 @@ export function isDivided(layout: Head['layout']): boolean {
 export function describeHead(
   { rows, selection }: Pick<Head, 'rows' | 'selection'>,
   { files }: ResolvedInputs,
+  noun: string = 'row',
 ): string {
   const hasSeveralFiles = [...files.values()].some(({ length }) => length > 1);
   return selection === 'several-files' && hasSeveralFiles
-    ? `${plural(rows, 'row')} of each input, in equal parts from the starts of up to ${FILES_MAX} of its files`
-    : `the first ${plural(rows, 'row')} of each input`;
+    ? `${plural(rows, noun)} of each input, in equal parts from the starts of up to ${FILES_MAX} of its files`
+    : `the first ${plural(rows, noun)} of each input`;
 }
 
 /**
@@ -90,13 +91,19 @@ export function headTasks(
 
 /**
  * Divides a number of rows among tasks. `sideBytes` is the size of their side files, which include
- * the broadcast tables. Even without rows there is one task, since it may emit at its end.
+ * the broadcast tables. Even without rows there is one task, since it may emit at its end. A task
+ * also begins at each of the `starts`.
  */
-export function divideRows(rows: number, sideBytes: number): RecordRange[] {
+export function divideRows(
+  rows: number,
+  sideBytes: number,
+  starts: readonly number[],
+): RecordRange[] {
   const cuts =
     sideBytes > CHEAP_SIDE_BYTES
       ? [Math.ceil(rows / 2)]
       : [...EARLY_CUTS, ...LATE_CUTS.map((fraction) => Math.ceil(fraction * rows))];
-  const ends = [...new Set(cuts.filter((cut) => cut < rows).sort((a, b) => a - b)), rows];
+  const inner = [...cuts, ...starts].filter((cut) => cut > 0 && cut < rows);
+  const ends = [...new Set(inner.sort((a, b) => a - b)), rows];
   return ends.map((end, at) => ({ start: ends[at - 1] ?? 0, end }));
 }

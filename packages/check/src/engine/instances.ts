@@ -2,18 +2,13 @@
 // own module-level variables, as each task of a real run has. A task needs its instance
 // synchronously, but a job file with top-level `await` cannot be evaluated synchronously. For such
 // a file, spare instances are evaluated between tasks.
-import {
-  assert,
-  type AuditedProgram,
-  type CompiledProgram,
-  type RecompileOptions,
-} from '@lisping/core';
+import type { CompiledProgram } from '@lisping/core';
 import type { Check } from '../request.ts';
 import type { Change, Monitor } from './monitor.ts';
 
 /**
  * The spare instances that a task may need: one for each of its two attempts, one to count its rows
- * between them, and one for `ShadowInstances`.
+ * between them, and one for the audit's `ShadowInstances`.
  */
 const SPARES_PER_TASK = 4;
 
@@ -25,16 +20,10 @@ export class Instances {
    * `Change`.
    */
   readonly #spares = new Map<string, CompiledProgram[]>();
-  #monitored: AuditedProgram | undefined;
 
   constructor(check: Check, monitor: Monitor) {
     this.#check = check;
     this.#monitor = monitor;
-  }
-
-  /** The original program, with its calls monitored. It is compiled once. */
-  get monitored(): AuditedProgram {
-    return (this.#monitored ??= recompile(this.#check.compiled, { auditor: this.#monitor }));
   }
 
   /** False for a program that was passed as an object, of which there is only one instance. */
@@ -58,21 +47,19 @@ export class Instances {
   }
 
   /**
-   * Returns an instance, compiled with `options`. The caller must have applied `change`. The
-   * instance is the first that is available of: a new evaluation, a spare that was evaluated under
-   * `change`, an unchanged spare, and the original program. A program that was passed as an object
-   * has only the last.
+   * Returns an instance. The caller must have applied `change`. The instance is the first that is
+   * available of: a new evaluation, a spare that was evaluated under `change`, an unchanged spare,
+   * and the original program. A program that was passed as an object has only the last.
    */
-  take(options: RecompileOptions, change: Change = {}): AuditedProgram {
+  take(change: Change = {}): CompiledProgram {
     const { compiled } = this.#check;
     const monitor = this.#monitor;
-    if (!this.areFresh && options.auditor === monitor && !options.isPlain) return this.monitored;
-    const instance =
+    return (
       monitor.runAs(monitor.usesOfEvaluation, () => compiled.instantiate?.()) ??
       this.#sparesOf(change).pop() ??
       this.#sparesOf({}).pop() ??
-      compiled;
-    return recompile(instance, options);
+      compiled
+    );
   }
 
   #sparesOf(change: Change): CompiledProgram[] {
@@ -81,9 +68,4 @@ export class Instances {
     this.#spares.set(key, spares);
     return spares;
   }
-}
-
-export function recompile(program: CompiledProgram, options: RecompileOptions): AuditedProgram {
-  assert(program.kind === 'dataset', 'only a dataset is audited');
-  return program.recompile(options);
 }

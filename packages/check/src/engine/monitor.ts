@@ -1,4 +1,4 @@
-// Runs the tasks of a dataset program with instrumented globals, and tracks whether the user's code
+// Runs the tasks of a program with instrumented globals, and tracks whether the user's code
 // is running. It records which environment variables and sources that code reads, and blocks its
 // side effects. A source is a nondeterministic input: the clock, a timer, random numbers, the
 // default locale or the host.
@@ -39,7 +39,10 @@ export class Uses {
   /** The sources that were read since the owner of this object last cleared the set. */
   readonly recent: Set<Source> = new Set();
   readonly code: 'top-level' | 'function';
-  /** The stack trace of the dataset method call to which the function was passed, if known. */
+  /**
+   * The stack trace of the call, such as `filter()` or `job()`, to which the function was passed,
+   * if known.
+   */
   readonly site: string | undefined;
 
   constructor(code: Uses['code'], site?: string) {
@@ -85,7 +88,7 @@ export class Monitor implements Auditor {
   readonly #onDateAccess: (() => void) | undefined;
   readonly #variables = { ...process.env };
   readonly #watchedVariables: NodeJS.ProcessEnv;
-  readonly #usesById: Uses[] = [];
+  readonly #usesById: (Uses | undefined)[] = [];
   readonly #usesBySite = new Map<string, Uses>();
   #tracker: Tracker | undefined;
   readonly #control = new ConditionControl(
@@ -165,6 +168,21 @@ export class Monitor implements Auditor {
     return own && [...own.first.keys(), ...(this.#usesBySite.get(site)?.first.keys() ?? [])];
   }
 
+  /**
+   * Returns the sources that any of the user's code has read, including the job file's top level.
+   */
+  sourcesRead(): Source[] {
+    const all = [...this.#usesById, ...this.#usesBySite.values(), this.usesOfEvaluation];
+    return [...new Set(all.flatMap((uses) => [...(uses?.first.keys() ?? [])]))];
+  }
+
+  /** Returns the `Uses` of the functions that were passed to the call with this stack trace. */
+  usesAt(site: string): Uses {
+    const uses = this.#usesBySite.get(site) ?? new Uses('function', site);
+    this.#usesBySite.set(site, uses);
+    return uses;
+  }
+
   /** Returns the record or key that the running task has reached. */
   where(): RecordRef | undefined {
     return this.#tracker?.where();
@@ -198,9 +216,7 @@ export class Monitor implements Auditor {
   }
 
   asUserCode<T>(site: string, call: () => T): T {
-    const uses = this.#usesBySite.get(site) ?? new Uses('function', site);
-    this.#usesBySite.set(site, uses);
-    return this.runAs(uses, call);
+    return this.runAs(this.usesAt(site), call);
   }
 
   outside<T>(work: () => T): T {

@@ -30,6 +30,13 @@ const HELD_BYTES_MAX = 8 * 2 ** 20;
 const BLOCK_BYTES = 256 * 2 ** 10;
 /** A deeper record is probably circular. */
 const DEPTH_MAX = 100;
+const COPIED_CLASSES = new Set<unknown>([
+  null,
+  Object.prototype,
+  Array.prototype,
+  Map.prototype,
+  Set.prototype,
+]);
 /** The `typeof` of the primitive values that a row can have. That of null is `object`. */
 const ENCODED_TYPES = new Set(['string', 'number', 'boolean', 'bigint', 'object']);
 
@@ -62,6 +69,8 @@ interface Block extends RecordRange {
 export class Spool {
   /** The number of records. */
   length = 0;
+  /** The number of the first record of each input file that has any. */
+  readonly fileStarts: number[] = [];
   readonly #directory: string;
   readonly #codec: RowCodec;
   readonly #writer: RowWriter;
@@ -86,12 +95,14 @@ export class Spool {
   /**
    * Appends a copy of a record, since a parser may reuse the original.
    *
-   * @throws `LISPING_E_FORMAT` if the memory is full, and the record cannot be written to a file.
+   * @throws `LISPING_E_FORMAT` if the record cannot be copied, or if the memory is full and it
+   * cannot be written to a file.
    */
   add(record: unknown, offset: number, origin: RecordOrigin): void {
     if (origin.path !== this.#origin?.path || origin.base !== this.#origin.base) {
       this.flush();
       this.#origin = origin;
+      this.fileStarts.push(this.length);
     }
     this.length++;
     if (this.#heldBytes < this.#heldBytesMax) this.#hold(record, offset);
@@ -99,6 +110,11 @@ export class Spool {
   }
 
   #hold(record: unknown, offset: number): void {
+    if (!canBeCopied(record, 0)) {
+      const message =
+        'The records are instances of a class, which cannot be copied to reverse them';
+      throw new LispingError('LISPING_E_FORMAT', message);
+    }
     const entry = { record: cloneValue(record), offset };
     this.#held.push(entry);
     this.#heldBytes += estimateBytes(entry);
@@ -191,6 +207,18 @@ function asMapFile(
         open: (emit) => ({ write: () => false, end: () => emitAll(emit) }),
       }),
   };
+}
+
+/**
+ * Returns false if a value holds an instance of a user's class, which `cloneValue` would share. A
+ * format may reuse such an instance for the next record, or keep a view of its buffer in it.
+ */
+function canBeCopied(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return true;
+  if (isDecimal(value) || isDate(value)) return true;
+  if (depth === DEPTH_MAX || !COPIED_CLASSES.has(classOf(value))) return false;
+  const parts = value instanceof Map || value instanceof Set ? [...value] : Object.values(value);
+  return parts.every((part) => canBeCopied(part, depth + 1));
 }
 
 /**

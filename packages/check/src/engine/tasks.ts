@@ -11,6 +11,7 @@
 import { join } from 'node:path';
 import {
   counterOf,
+  errorCode,
   partName,
   sumCounters,
   withInput,
@@ -23,6 +24,7 @@ import {
 import { createRowCodec } from '@lisping/formats';
 import { createFileWriter, localFile, type FileRef, type FileWriter } from '@lisping/io';
 import {
+  createGarbageLimiter,
   runMapAttempt,
   runReduceAttempt,
   type Attempt,
@@ -44,6 +46,11 @@ export interface MapTask {
   readonly bytes: number;
   /** In a compared run, the task reads only its first rows, up to this many. */
   readonly rowsMax: number;
+}
+
+/** A part of a map task. With `files`, it reads those instead of its slices. */
+interface Piece extends MapTask {
+  readonly files?: MapFile[];
 }
 
 interface ReduceTask {
@@ -113,8 +120,7 @@ export class TaskRunner {
   readonly #counters: Counters[] = [];
   readonly #parts = new Map<Task, FileRef[]>();
   /**
-   * The number of attempts that have stored map output. It is also the task number of the next map
-   * attempt.
+   * The number of map attempts whose output is kept. It is also the task number of the next one.
    */
   #maps = 0;
   /** The number of attempts so far, which makes the name of each part file unique. */
@@ -122,9 +128,12 @@ export class TaskRunner {
   /** The bytes that the running attempt has read before its pacer stopped. */
   #bytesRead = 0;
   #pacer: Pacer | undefined;
+  /** Frees the buffers of earlier tasks, which V8 would otherwise let pile up. */
+  readonly #limitGarbage: () => void;
 
   constructor(options: TaskOptions) {
     this.#options = options;
+    this.#limitGarbage = createGarbageLimiter(options.settings.memoryBytes);
     this.partitionBytes = Array.from({ length: options.settings.reduces }, () => 0);
   }
 
@@ -144,20 +153,31 @@ export class TaskRunner {
   }
 
   /**
-   * Runs a task of a compared run, without sampling. With `files`, a map task reads those instead
-   * of its slices.
+   * Runs a task of a compared run, without sampling. With a `piece`, it runs only that part of a
+   * map task, as a task of its own.
    *
    * @throws An error that `isOutOfBudget`, once the budget is spent.
    */
-  runUnsampled(task: Task, budget: Budget, files?: MapFile[]): RowsRead {
+  runUnsampled(task: Task, budget: Budget, piece?: Piece): RowsRead {
     const { settings } = this.#options;
     const { openPart, path } = this.#nextOutput(task);
-    const { result, read } = this.#within(budget, task, (job, tracker) => {
-      const limited = withRowLimit(job, task, budget);
-      const io = { files, openPart };
-      return { ...limited, result: this.#execute(task, limited.job, settings, io, tracker) };
+    const own = piece ?? task;
+    this.#limitGarbage();
+    const { read, result, isKept } = this.#within(budget, own, (job, tracker) => {
+      const { job: limited, read } = withRowLimit(job, own, budget);
+      const result = this.#execute(
+        own,
+        limited,
+        settings,
+        { files: piece?.files, openPart },
+        tracker,
+      );
+      // A file without records has no task once its records are spooled. A job may emit at the end
+      // of each task, so the undivided run must not count that task either.
+      const isKept = task.kind === 'reduce' || read.rows > 0 || job.independentOfSplits;
+      return { read, result, isKept };
     });
-    this.#keep(task, result, read.rows, path);
+    if (isKept) this.#keep(task, result, read.rows, path);
     return read;
   }
 
@@ -199,6 +219,10 @@ export class TaskRunner {
       // A user's function may have caught the meter's error, and so have lost rows.
       if (meter.spent > budget.end) throw outOfBudgetError();
       return result;
+    } catch (error) {
+      // It may also have thrown an error of its own in place of the meter's.
+      const mayHideBudget = errorCode(error) === 'LISPING_E_JOB_THREW' && meter.spent > budget.end;
+      throw mayHideBudget ? outOfBudgetError() : error;
     } finally {
       meter.stopAt = Infinity;
     }
@@ -277,8 +301,8 @@ export class TaskRunner {
   #keep(task: Task, result: TaskResult, taken: number, path: string): void {
     const ofInput = task.kind === 'map' && { [counterOf('mapInputRecords')]: taken };
     this.#counters.push({ ...result.counters, ...ofInput });
+    if (task.kind === 'map') this.#maps++;
     if (result.kind === 'mapped') {
-      this.#maps++;
       for (const [partition, bytes] of result.lengths.entries())
         this.partitionBytes[partition] = bytes + (this.partitionBytes[partition] ?? 0);
     } else if (this.#options.keepsParts) {
@@ -335,8 +359,24 @@ export class TaskRunner {
     if (task.kind === 'reduce')
       return runReduceAttempt(attempt, { kind: 'reduce', task: task.partition }, { trackPosition });
     const reading = { open: fileSystems.open, currentRecord: undefined, trackPosition };
-    return runMapAttempt(attempt, { slices: task.slices, files, ...reading });
+    return runMapAttempt(attempt, {
+      slices: startingWith(files?.[0], task.slices),
+      files,
+      ...reading,
+    });
   }
+}
+
+/**
+ * Returns the slices of a task that reads spooled records. A task's setup sees the path of its
+ * first slice, which must be that of its first record.
+ */
+function startingWith(
+  first: MapFile | undefined,
+  slices: TaskSlices<FileRef>,
+): TaskSlices<FileRef> {
+  const [{ file, range }] = slices;
+  return first === undefined ? slices : [{ file: { ...file, path: first.path }, range }];
 }
 
 /**
@@ -382,15 +422,23 @@ function withRowLimit(job: AnyJob, task: Task, { meter }: Budget): { job: AnyJob
     }
     read.rows++;
     meter.tick();
-    job.map(row, emit, context);
+    return job.map(row, emit, context);
   };
   const reduce: AnyJob['reduce'] =
     job.reduce &&
     ((key, values, emit, context) => {
       meter.tick();
-      job.reduce?.(key, values, metered(emit, meter), context);
+      return job.reduce?.(key, values, metered(emit, meter), context);
     });
-  return { job: { ...job, map, reduce }, read };
+  const { source } = job;
+  // `skipRest` ends only the reading of files, and a source may have any number of records.
+  const untilLimit = function* (): Generator<unknown> {
+    for (const record of typeof source === 'function' ? source() : (source ?? [])) {
+      yield record;
+      if (!read.isWhole) return;
+    }
+  };
+  return { job: { ...job, map, reduce, source: source && untilLimit }, read };
 }
 
 type Emit = Parameters<AnyJob['map']>[1];

@@ -286,7 +286,7 @@ function runPass(subject: Subject, plan: Plan): Outcome {
       withGroupSteps(unarchived(plan.adapt?.(job) ?? job), tracker.step),
       plan.combine ?? 'once',
     );
-    return observed(adapted, () => (usesTaskContext = true));
+    return watchingTaskContext(adapted, () => (usesTaskContext = true));
   };
   const { history } = subject;
   const { slowest = { records: 1, ms: 0 } } = history;
@@ -446,8 +446,8 @@ function withCombining(job: AnyJob, how: NonNullable<Plan['combine']>): AnyJob {
   return { ...job, combine: { kind: 'function', combine: regrouped } };
 }
 
-/** Calls `onTaskContext` when the job asks for its task. */
-function observed(job: AnyJob, onTaskContext: () => void): AnyJob {
+/** Returns a job that calls `onTaskContext` when it asks for its task or for random numbers. */
+export function watchingTaskContext(job: AnyJob, onTaskContext: () => void): AnyJob {
   const { map, reduce } = job;
   let last: { readonly context: Context; readonly proxy: Context } | undefined;
   const watched = <C extends Context>(context: C): C => {

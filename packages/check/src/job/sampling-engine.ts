@@ -36,6 +36,7 @@ import {
   propertyWarnings,
   verdictOf,
 } from '../verdict.ts';
+import { dependOnPredecessors } from './properties/carried-state.ts';
 import { JOB_PROPERTIES, ROOT_CAUSES } from './properties/index.ts';
 import { runs } from './properties/runs.ts';
 import { sideEffects } from './properties/side-effects.ts';
@@ -44,13 +45,26 @@ import { samplePass, selectsAll, type Sample } from './sample.ts';
 /** An inconclusive check is repeated once, on a sample this many times as large. */
 const RETRY_SCALE = 10;
 
-export async function checkSamples(check: Check): Promise<CheckResult> {
-  const result = await new SamplingEngine(check, 1).check();
+/** The result of the tests on a sample, and what the two whole runs need to know from them. */
+export interface Sampled {
+  readonly result: CheckResult;
+  /** What all passes have spent on their samples, before any property was tested. */
+  readonly cost: number;
+  /**
+   * The indexes of the passes whose `map` emits other pairs for the sample in reverse order,
+   * although no split changes their output. Such a pass relies on the order in which a task reads a
+   * file.
+   */
+  readonly orderedPasses: ReadonlySet<number>;
+}
+
+export async function checkSamples(check: Check): Promise<Sampled> {
+  const sampled = await new SamplingEngine(check, 1).check();
   const { budget } = check;
   const hasTime = !budget.isSpent() && budget.left > budget.spent;
-  return result.verdict === 'inconclusive' && hasTime
+  return sampled.result.verdict === 'inconclusive' && hasTime
     ? await new SamplingEngine(check, RETRY_SCALE).check()
-    : result;
+    : sampled;
 }
 
 class SamplingEngine implements Engine {
@@ -67,6 +81,8 @@ class SamplingEngine implements Engine {
   /** Whether the output of the latest pass is that of a real run. */
   #isOutputWhole = true;
   #hasEmptyPass = false;
+  #cost = 0;
+  readonly #orderedPasses = new Set<number>();
   #failure: LispingError | undefined;
   /** Why the check has left something untested. */
   #stop: LispingError | undefined;
@@ -76,10 +92,14 @@ class SamplingEngine implements Engine {
     this.#scale = scale;
   }
 
-  async check(): Promise<CheckResult> {
+  async check(): Promise<Sampled> {
     const { program, request } = this.#check;
     const { summary } = await runPasses(program, request, this);
-    return this.#resultOf(summary);
+    return {
+      result: this.#resultOf(summary),
+      cost: this.#cost,
+      orderedPasses: this.#orderedPasses,
+    };
   }
 
   async runPass(plan: PassPlan): Promise<PassResult> {
@@ -88,6 +108,8 @@ class SamplingEngine implements Engine {
     const files = pathsOf(await copies.ofSideFiles(plan.sideFiles));
     const budget = this.#check.budget.part(1 / (jobs.length - plan.index));
     const sample = this.#sample(plan, files, budget);
+    budget.meter.read();
+    this.#cost += budget.spent;
     const { error, parts, counters } = sample.outcome;
     const hasRecords = sample.selected.records.length > 0;
     const hasSource = sample.scanned.job.source !== null;
@@ -187,6 +209,12 @@ class SamplingEngine implements Engine {
         return message === undefined ? result : { ...result, status: 'skipped', message };
       });
     }
+    // The property `splits` has already computed this.
+    const hasTestedSplits = results.some(
+      ({ name, status }) => name === 'splits' && status === 'passed',
+    );
+    if (hasTestedSplits && dependOnPredecessors(selected).size > 0)
+      this.#orderedPasses.add(plan.index);
     // The selection favors some keys, so only the scanned records show how heavy each one is.
     const skew = this.#check.settings.only === undefined ? measureSkew(sample.scanned) : null;
     if (skew !== null) this.#skew.push(skew);

@@ -30,6 +30,16 @@ export const HOST_LABELS = ['on this host', 'on another host'] as const;
 export const HOST_HINT =
   'A task may run in any process on any host. Pass such a value with --param, or use it only for logging.';
 
+/** The text that follows "depends on" in a message, for each source. */
+export const CAUSES: Readonly<Record<Source, string>> = {
+  random: 'Math.random()',
+  crypto: 'random numbers from crypto',
+  now: 'the clock',
+  timer: 'a timer such as performance.now()',
+  locale: 'the default locale',
+  host: HOST_CAUSE,
+};
+
 export const UNCHANGED: Retry = {
   change: {},
   labels: ATTEMPTS,

@@ -6,7 +6,8 @@ import { warningLines } from '../render/diagnostics/warnings.ts';
 import { formatSimFailure } from '../render/sim/failure.ts';
 import { escapeControls } from '../render/terminal/escape.ts';
 import { PLAIN, type Output } from '../render/terminal/output.ts';
-import { check, type CheckOptions } from './check/check.ts';
+import { checkJob } from './check/checking.ts';
+import type { CheckOptions } from './check/options.ts';
 import { takeNewWarnings } from './matcher-warnings.ts';
 import type { SimulateOptions, SimulateResult } from './simulate/options.ts';
 import { simulateJob } from './simulate/simulation.ts';
@@ -82,12 +83,15 @@ function formatReplayId({ shrunk, failing }: SimulateResult): string {
 }
 
 async function toPassCheck(
-  job: Parameters<typeof check>[0],
-  options?: CheckOptions,
+  job: Parameters<typeof checkJob>[0],
+  options: CheckOptions = {},
 ): Promise<MatcherResult> {
-  const result = await check(job, options);
+  // How many records two whole runs can compare depends on the machine, so a test must ask for
+  // them.
+  const keepsToSample = options.timeLimit === undefined;
+  const result = await checkJob(job, options, 'function', { keepsToSample });
   return matcherResult(
-    { program: job, claim: 'pass the check', allowed: options?.allow ?? [] },
+    { program: job, claim: 'pass the check', allowed: options.allow ?? [] },
     result,
     () => `${formatCheckFailures(result, MESSAGE_FORMAT)}\n\nError code: ${result.error?.code}`,
   );
@@ -115,7 +119,8 @@ function matcherResult(
   const pass = verdict === 'passed';
   const identity = program instanceof URL ? program.href : program;
   const printed = pass ? takeNewWarnings(identity, warnings, allowed) : [];
-  // oxlint-disable-next-line no-console -- a test runner shows the console with the test that has used it
+  // oxlint-disable-next-line no-console -- a test runner shows the console with the test that has
+  // used it
   if (printed.length > 0) console.warn(warningLines(printed, MESSAGE_FORMAT).join('\n'));
 
   const expected = `Expected ${job} ${pass ? 'not to' : 'to'} ${claim} (seed: '${escapeControls(seed)}')`;

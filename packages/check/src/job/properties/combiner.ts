@@ -24,6 +24,9 @@ import {
 const NO_FUNCTION = skipped('The job has no combine function');
 const CAUSE = 'how often the combiner runs';
 
+export const COMBINER_HINT =
+  'Make combine() emit partial results that can be combined again, and finish them only in reduce(). For a mean, emit [sum, count] from map() and combine(), and divide in reduce(). For a count, emit 1 and add the values in both. Filter only in reduce(). Or remove `combine`.';
+
 /** Compares a run without the combiner with runs that apply it in various ways. */
 function comparisonsOf(subject: Subject): Comparisons {
   const regroups = regroupsOf(subject);
@@ -77,7 +80,7 @@ export const combiner: Property = property(
     const describe = (each: typeof difference) =>
       report(each, 'LISPING_E_COMBINE_RESULT', {
         cause: CAUSE,
-        hint: 'Make combine() emit partial results that can be combined again, and finish them only in reduce(). For a mean, emit [sum, count] from map() and combine(), and divide in reduce(). For a count, emit 1 and add the values in both. Filter only in reduce(). Or remove `combine`.',
+        hint: COMBINER_HINT,
       });
     return isRounding(difference)
       ? judgeByFinalOutput(subject, comparisonsOf(subject), difference, describe)

@@ -9,7 +9,7 @@ import type { PropertyName, PropertyResult } from '../../result.ts';
 import type { Sample } from '../sample.ts';
 
 /** Some errors violate a more specific property. */
-function propertyOf(error: LispingError): PropertyName {
+export function propertyOf(error: LispingError): PropertyName {
   if (isFromPartition(error)) return 'partition';
   return error.code === 'LISPING_E_COMBINE_KEY' ? 'combiner-types' : 'runs';
 }

@@ -33,10 +33,13 @@ type Splitting = Variant['splits'];
 const SINGLES_MAX = 32;
 const CODE = 'LISPING_E_SPLIT_BOUNDARIES';
 const CAUSE = 'split boundaries';
-const FOLD_HINT =
+export const ACCUMULATORS_HINT =
   'reduce() receives one accumulator from each map task, not the values that map() emitted. Merge all of them: after `combine: sum`, call sum(values), not count(values).';
 
-const TASK_STATE_HINT =
+export const VARIABLES_HINT =
+  'Each map task sees only its own split, and starts with fresh variables. Keep no variables between calls of map(): emit the data under a key, and aggregate, number or deduplicate it in reduce(). To skip a header, use `csv({ header: true })` or test `context.input.offset === 0`.';
+
+export const TASK_STATE_HINT =
   'Each map task sees only its own split, and has its own variables and random numbers. Derive random choices and ids from the record. Drop partial results, such as all but the top ten, only after reduce() has merged them. To skip a header, test `context.input.offset === 0`.';
 
 export const splits: Property = property('splits', test, [combinerTypes, combiner, fold]);
@@ -59,8 +62,8 @@ function test(subject: Subject): Finding {
   const wording = {
     cause: CAUSE,
     hint: hasFold
-      ? `${FOLD_HINT} Also keep no variables between calls of map().`
-      : 'Each map task sees only its own split, and starts with fresh variables. Keep no variables between calls of map(): emit the data under a key, and aggregate, number or deduplicate it in reduce(). To skip a header, use `csv({ header: true })` or test `context.input.offset === 0`.',
+      ? `${ACCUMULATORS_HINT} Also keep no variables between calls of map().`
+      : VARIABLES_HINT,
   };
   const finding = isRounding(difference)
     ? judgeByFinalOutput(subject, comparisons, difference, (each) => report(each, CODE, wording))
@@ -69,7 +72,7 @@ function test(subject: Subject): Finding {
   if (difference === 'unstable' || isStuck || !usesTaskContext(difference)) return finding;
   const ofFold = hasFold ? foldDifference(subject) : null;
   if (ofFold !== null && ofFold !== 'unstable')
-    return report(ofFold, CODE, { cause: CAUSE, hint: FOLD_HINT });
+    return report(ofFold, CODE, { cause: CAUSE, hint: ACCUMULATORS_HINT });
   // A job that asks for its task or for random numbers may intend the difference.
   const { code, ...rest } = finding;
   return {

@@ -19,14 +19,14 @@ import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';
 import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
-import type { CheckOptions } from './options.ts';
+import { TIME_LIMIT_DEFAULT, type CheckOptions } from './options.ts';
 
-const TIME_LIMIT_DEFAULT = 30;
-
+/** `keepsToSample` is as in `CheckSettings`. */
 export async function checkJob(
   given: Program | string | URL,
   unresolved: CheckOptions,
   caller: Caller,
+  { keepsToSample = false }: { readonly keepsToSample?: boolean } = {},
 ): Promise<CheckResult> {
   const job = toJobPath(given);
   validateCheck(job, unresolved);
@@ -41,6 +41,7 @@ export async function checkJob(
     sample: options.sample,
     seed,
     caller,
+    keepsToSample,
     startedAt: Date.now(), // after the compiler, which is outside the time limit
     inputs: testInputsOf(options.input),
     limit: { seconds: timeLimit },

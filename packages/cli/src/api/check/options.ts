@@ -3,6 +3,9 @@ import type { CheckProgress } from '@lisping/check';
 import type { SettingOptions } from '@lisping/driver';
 import type { TestOptions } from '../test-options.ts';
 
+/** The default of `timeLimit`, in seconds. */
+export const TIME_LIMIT_DEFAULT = 30;
+
 /** The options of `check()`. They have the defaults of `lisping check`. */
 export interface CheckOptions
   extends Omit<SettingOptions, 'parts' | 'splitBytes'>, TestOptions<CheckProgress> {

@@ -4,6 +4,7 @@ import type { CheckResult, PropertyResult } from '@lisping/check';
 import { isLispingError, splitPathList } from '@lisping/core';
 import type { JobTest } from '@lisping/sim-engine';
 import { check, type CheckOptions } from '../../api/check/check.ts';
+import { TIME_LIMIT_DEFAULT } from '../../api/check/options.ts';
 import { resolveSettings } from '@lisping/driver';
 
 /**
@@ -30,6 +31,8 @@ export async function checkTest(
     name: '',
     source: { path, bytes: Buffer.from(lines.map((line) => `${line}\n`).join('')) },
   }));
+  // `toPassCheck` compares two whole runs of a job only if it is given a time limit.
+  const needsWholeRuns = result.kind === 'job' && !result.sample.isWhole && embedded === null;
   return {
     title: `${result.job}: ${failed === undefined ? 'every property' : `the property ${failed.name}`} holds`,
     matcher: 'toPassCheck',
@@ -40,7 +43,7 @@ export async function checkTest(
     options: {
       nameNode: options.nameNode,
       sample: options.sample,
-      timeLimit: options.timeLimit,
+      timeLimit: options.timeLimit ?? (needsWholeRuns ? TIME_LIMIT_DEFAULT : undefined),
       types: options.types === false ? false : undefined,
       seed,
     },

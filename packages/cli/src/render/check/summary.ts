@@ -1,6 +1,6 @@
 // Formats the output of `lisping check`: one line per property, the skew report, then each
 // warning and failure with its counterexample.
-import type { CheckResult, PropertyResult } from '@lisping/check';
+import type { CheckResult, ComparedRows, PropertyResult } from '@lisping/check';
 import { describePass, formatCount, plural } from '@lisping/core';
 import stringWidth from 'string-width';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
@@ -141,7 +141,7 @@ function sampleRows(
   return [row('Sample', [plural(records, 'record'), ...size, ...describeLoop(rounds)], output)];
 }
 
-/** Says on how many rows two whole runs of a dataset program have agreed. */
+/** Says on how many rows two whole runs have agreed. */
 function comparedRows({ sample: { compared } }: CheckResult, output: Output): string[] {
   if (compared === undefined) return [];
   const { records, isWhole, rounds } = compared;
@@ -241,17 +241,26 @@ function verdictRows(result: CheckResult, rerunCommand: string, output: Output):
 
 /** Says what a check that has passed has left out, and how to test that too. */
 function caveatOf({ sample, kind }: CheckResult): string | null {
-  if (!sample.isWhole) {
-    return kind === 'job'
-      ? `On a sample only. To test every record, add --sample all, which takes ${JOB_COST}.`
-      : 'On a sample only. To read every record, raise --time-limit or add --sample all.';
-  }
+  if (kind === 'job') return sample.isWhole ? null : caveatOfSampledJob(sample.compared);
+  if (!sample.isWhole)
+    return 'On a sample only. To read every record, raise --time-limit or add --sample all.';
   const { compared } = sample;
   if (compared === undefined || compared.isWhole) return null;
   const partial = 'Two runs were not compared on the whole input';
   return compared.obstacle === undefined
     ? `${partial}. For that, raise --time-limit or add --sample all.`
     : `${partial}, for the reason given under "state".`;
+}
+
+function caveatOfSampledJob(compared: ComparedRows | undefined): string {
+  const toTestAll = `To test every record, add --sample all, which takes ${JOB_COST}.`;
+  if (compared?.isWhole)
+    return `Two runs agree on the whole input, but the properties were tested on a sample only. ${toTestAll}`;
+  if (compared === undefined) return `On a sample only. ${toTestAll}`;
+  const partial = 'On a sample only. Two runs were not compared on the whole input';
+  return compared.obstacle === undefined
+    ? `${partial}. For that, raise --time-limit. ${toTestAll}`
+    : `${partial}: ${escapeLine(compared.obstacle)}. ${toTestAll}`;
 }
 
 function testRows(

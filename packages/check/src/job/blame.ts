@@ -1,0 +1,177 @@
+// Decides whether a difference between the two whole runs of a job is the job's fault, and which of
+// its properties the job then violates.
+//
+// A cluster may split a file anywhere, and may give `reduce` its values in any order. But a map
+// task always reads its records forward. So the second run, which reverses them, asks more of `map`
+// than a cluster does. For example, a `map` that throws unless its timestamps ascend is correct,
+// and fails only in that run. Such a job is reported as not compared.
+import { ERRORS, passAt, type AnyJob, type ErrorCode } from '@lisping/core';
+import type { Cause } from '../compare/causes.ts';
+import type { Divergence } from '../compare/whole-runs.ts';
+import { describeDivergence, describeSources } from '../compare/wording.ts';
+import type { Monitor } from '../engine/monitor.ts';
+import { isFromReduce } from '../error-origin.ts';
+import { retriesAt, UNCHANGED } from '../properties/retry.ts';
+import type { PropertyName, PropertyResult } from '../result.ts';
+import { hasOwnFold, type ComparedJob } from './compared-job.ts';
+import type { Step } from './digest.ts';
+import { COMBINER_HINT } from './properties/combiner.ts';
+import { ACCUMULATORS_HINT, TASK_STATE_HINT, VARIABLES_HINT } from './properties/splits.ts';
+import { STATE_HINT } from './properties/state.ts';
+import type { Sampled } from './sampling-engine.ts';
+
+/** Why two runs could not be compared soundly. */
+export interface Obstacle {
+  readonly obstacle: string;
+}
+
+/** A property that a job violates, and how to fix the job. */
+interface Fault {
+  readonly name: PropertyName;
+  readonly code: ErrorCode;
+  readonly message: string;
+  readonly advice: readonly string[];
+}
+
+const SORT_VALUES_HINT = 'To have the shuffle sort the values, set `sortValues: true`.';
+const FRACTIONS_HINT =
+  'Adding fractions with + also depends on their order, even if the result is rounded. Use exactSum, as in `exactSum(values)`.';
+const FOLD_HINT =
+  'add() and merge() receive values in any order and grouping, and merge(a, b) must return what add() returns for the values of both. Break ties by comparing the values themselves. In reduce(), merge all accumulators, and sort a collected list.';
+
+/** Returns the property that a divergence violates, or the reason why it proves nothing. */
+export function blameDivergence(
+  divergence: Divergence,
+  job: ComparedJob,
+  sampled: Sampled,
+): PropertyResult | Obstacle {
+  const { cause } = divergence;
+  const step = findFirstDifferingStep(divergence, job);
+  if (step === undefined)
+    return { obstacle: 'The output format has written the same pairs in two ways' };
+  if (step.phase === 'input')
+    return { obstacle: 'The input format or the source gives other records each time' };
+
+  const pass = passAt(job.check.compiled, step.pass);
+  const isInMap = step.phase === 'map' && cause !== 'sources';
+  const obstacle = isInMap
+    ? excuseMap(divergence, pass, sampled.orderedPasses.has(step.pass))
+    : null;
+  if (obstacle !== null) return { obstacle };
+
+  const { name, code, message, advice } = findFault(cause, step, pass, job);
+  const diagnosis = { message, advice, mayKeepState: isInMap };
+  const finding = describeDivergence(divergence, diagnosis, { input: 'record', output: 'line' });
+  // A job that is aware of its tasks may intend the difference, which `--allow` then accepts.
+  const mayBeIntended = job.isAwareOfTasks && cause !== 'sources';
+  const severity = mayBeIntended ? ({ status: 'warning', failsAs: code } as const) : { code };
+  return { ...finding, ...severity, name, pass: step.pass };
+}
+
+function findFirstDifferingStep(
+  { variants, failure }: Divergence,
+  job: ComparedJob,
+): Step | undefined {
+  const [usual, changed] = variants;
+  const failed: Step | undefined = failure && {
+    pass: failure.pass?.index ?? 0,
+    phase: failure.error.record?.kind === 'key' || isFromReduce(failure.error) ? 'reduce' : 'map',
+  };
+  return job.digestOf(usual).findFirstDifference(job.digestOf(changed), failed);
+}
+
+/**
+ * Returns why a correct `map` could have caused the divergence, or null if none could. `isOrdered`
+ * is true if the pass has relied on the order of its sample.
+ *
+ * Without such a reason, `map` keeps a variable that matters on only a few records, as when it
+ * fills a rare gap with the value before it. A split just before that record would change the
+ * output.
+ */
+function excuseMap(
+  { cause, failure }: Divergence,
+  pass: AnyJob,
+  isOrdered: boolean,
+): string | null {
+  if (pass.source !== null)
+    return 'map() may rely on the identity of the records of its source, which the second run copies';
+  if (cause === 'division') return null;
+  // A cleanup function may emit the first and the last record of its task.
+  const mayRelyOnOrder = isOrdered || failure !== undefined || pass.mapCleanup !== null;
+  return mayRelyOnOrder
+    ? 'map() relies on the order of its records, so they cannot be reversed'
+    : null;
+}
+
+function findFault(cause: Cause, { phase }: Step, pass: AnyJob, job: ComparedJob): Fault {
+  if (cause === 'sources') return retryFault(job.monitor);
+  if (phase === 'map') return mapFault(cause, job.isAwareOfTasks);
+  return cause === 'division' ? groupingFault(pass) : orderFault(pass);
+}
+
+function retryFault(monitor: Monitor): Fault {
+  const sources = monitor.sourcesRead();
+  const retries = retriesAt(monitor.usual.now);
+  const hints = sources.flatMap(
+    (read) => retries.find(({ source }) => source === read)?.hint ?? [],
+  );
+  return {
+    name: 'retry',
+    code: 'LISPING_E_NONDETERMINISTIC',
+    message: `The output depends on ${describeSources(monitor)}`,
+    advice: hints.length > 0 ? [...new Set(hints)] : [UNCHANGED.hint],
+  };
+}
+
+/** Returns the fault of a `map` that has emitted other pairs for the same records. */
+function mapFault(cause: Cause, isAwareOfTasks: boolean): Fault {
+  if (cause !== 'division' && !isAwareOfTasks) {
+    const message = 'The output depends on state that map() keeps between records';
+    return { name: 'state', code: 'LISPING_E_NONDETERMINISTIC', message, advice: [STATE_HINT] };
+  }
+  return splitsFault([isAwareOfTasks ? TASK_STATE_HINT : VARIABLES_HINT]);
+}
+
+function splitsFault(advice: readonly string[]): Fault {
+  const code = 'LISPING_E_SPLIT_BOUNDARIES';
+  return { name: 'splits', code, message: ERRORS[code].title, advice };
+}
+
+/** Returns the fault of a pass that gives another result if other tasks emit the same pairs. */
+function groupingFault(pass: AnyJob): Fault {
+  const code = 'LISPING_E_COMBINE_RESULT';
+  switch (pass.combine.kind) {
+    case 'none':
+      return orderFault(pass);
+    case 'function': {
+      const message = 'Output depends on how often the combiner runs';
+      return { name: 'combiner', code, message, advice: [COMBINER_HINT, FRACTIONS_HINT] };
+    }
+    case 'fold': {
+      if (!hasOwnFold(pass)) return splitsFault([ACCUMULATORS_HINT]);
+      const message = 'Output depends on how the fold groups values';
+      return { name: 'fold', code, message, advice: [FOLD_HINT, FRACTIONS_HINT] };
+    }
+  }
+}
+
+/** Returns the fault of a pass that gives another result for the same pairs in another order. */
+function orderFault(pass: AnyJob): Fault {
+  if (hasOwnFold(pass)) {
+    const message = 'Output depends on the order of values in the fold';
+    return {
+      name: 'fold',
+      code: 'LISPING_E_COMBINE_RESULT',
+      message,
+      advice: [FOLD_HINT, FRACTIONS_HINT],
+    };
+  }
+  const code = 'LISPING_E_VALUE_ORDER';
+  const { title, hint } = ERRORS[code];
+  return {
+    name: 'value-order',
+    code,
+    message: title,
+    advice: [`${hint} ${SORT_VALUES_HINT}`, FRACTIONS_HINT],
+  };
+}

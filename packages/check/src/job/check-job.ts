@@ -1,0 +1,131 @@
+// Implements `lisping check` for a job or a pipeline (ADR 42). The check has two phases:
+//
+// 1. Each property is tested on a sample of a few thousand records (`sampling-engine.ts`).
+// 2. If the job has passed, and the sample is not its whole input, two whole runs are compared in
+//    the time that remains (`compare/`).
+//
+// The second phase adds records, and no demands. It fails a job only for what the first phase would
+// also reject, had its sample held the same records (`blame.ts`).
+import type { ErrorCode } from '@lisping/core';
+import { compareWholeRuns, type Problem } from '../compare/whole-runs.ts';
+import type { TaskFailure } from '../engine/engine.ts';
+import { withPlace } from '../error-origin.ts';
+import { errorFinding, sideEffectFinding } from '../properties/errors.ts';
+import { recordsAt } from '../records.ts';
+import type { Check } from '../request.ts';
+import type { CheckResult, PropertyResult } from '../result.ts';
+import { failOnProvenBugs, propertyError, propertyWarnings } from '../verdict.ts';
+import { blameDivergence, type Obstacle } from './blame.ts';
+import { ComparedJob } from './compared-job.ts';
+import { propertyOf } from './properties/runs.ts';
+import { checkSamples, type Sampled } from './sampling-engine.ts';
+
+/**
+ * The errors that come from the memory or the temporary files of the check, and not from the job.
+ */
+const LIMITS_OF_CHECK: ReadonlySet<ErrorCode> = new Set([
+  'LISPING_E_TASK_MEMORY',
+  'LISPING_E_DISK_FULL',
+  'LISPING_E_OUTPUT_WRITE',
+  'LISPING_E_IO',
+]);
+
+export async function checkJob(check: Check): Promise<CheckResult> {
+  const { settings, budget } = check;
+  const sampled = await checkSamples(check);
+  const { result } = sampled;
+  const hasPassed = failOnProvenBugs(result, settings).verdict === 'passed';
+  const keepsToSample = settings.keepsToSample === true || budget.meter.countsRows;
+  if (!hasPassed || result.sample.isWhole || keepsToSample) return result;
+
+  const job = new ComparedJob(check);
+  const measuredRows = Math.max(1, result.passes[0]?.recordsIn ?? 0);
+  const { compared, problem } = await compareWholeRuns(job, {
+    budget,
+    mayOverrun: false,
+    costPerRow: Math.max(1, sampled.cost) / measuredRows,
+    measuredRows,
+    hasMeasuredAll: false,
+  });
+  const found = findSideEffect(job) ?? (problem && judge(problem, job, sampled));
+  if (found === undefined || 'obstacle' in found)
+    return { ...result, sample: { ...result.sample, compared: { ...compared, ...found } } };
+  const property = withPlace(found, check);
+  if (property.status === 'failed') return withFailure(result, property);
+  const obstacle = 'Their outputs differ, as they may for a job that is aware of its tasks';
+  const warned = withWarning(result, property);
+  return { ...warned, sample: { ...result.sample, compared: { ...compared, obstacle } } };
+}
+
+/** Returns the failure for a side effect that was blocked, even if the job has caught its error. */
+function findSideEffect({ check, monitor, runningPass }: ComparedJob): PropertyResult | undefined {
+  if (monitor.sideEffect === undefined) return undefined;
+  const { effect, record } = monitor.sideEffect;
+  const counterexample = { records: recordsAt(record), outputs: [] };
+  const finding = { ...sideEffectFinding(effect, check.locate), counterexample };
+  return { ...finding, name: 'side-effects', pass: runningPass };
+}
+
+function judge(problem: Problem, job: ComparedJob, sampled: Sampled): PropertyResult | Obstacle {
+  switch (problem.kind) {
+    case 'differed':
+      return blameDivergence(problem, job, sampled);
+    case 'failed':
+      return judgeError(problem, job);
+    case 'hung':
+      // A real task never reads its records backward, and so may be right to wait for a later one.
+      return { obstacle: 'The job does not end if its records are reversed' };
+  }
+}
+
+/** Reports an error of the run in input order, as a real run would. */
+function judgeError({ error }: TaskFailure, job: ComparedJob): PropertyResult | Obstacle {
+  const { locate, watchers } = job.check;
+  // A timeout outside the job's functions may come from a slow disk.
+  const isSlow = error.code === 'LISPING_E_TASK_STUCK' && job.monitor.running === null;
+  if (isSlow || LIMITS_OF_CHECK.has(error.code)) return { obstacle: error.message };
+  const located = watchers.explainUnbundled(error.with({ where: locate(error) }), locate);
+  const finding = errorFinding(located, recordsAt(error.record), { mayBeIncomplete: false });
+  return { ...finding, name: propertyOf(error), pass: job.runningPass };
+}
+
+/** Replaces the result that a property had on the sample by its failure. */
+function withFailure(result: CheckResult, failed: PropertyResult): CheckResult {
+  // Such a warning says that the pipeline's output is unchanged, which may now be disproved.
+  const isStale = ({ warningCode }: PropertyResult): boolean =>
+    warningCode === 'LISPING_W_INTERMEDIATE_ORDER' && failed.counterexample?.outputs.length === 2;
+  const stale = result.properties.filter((each) => isStale(each) || isSame(each, failed));
+  const properties = result.properties.flatMap((each) => {
+    if (isSame(each, failed)) return [failed];
+    return isStale(each) ? [] : [each];
+  });
+  const staleMessages = new Set(propertyWarnings(stale).map(({ message }) => message));
+  const pass = result.passes.length > 1 ? result.passes[failed.pass] : undefined;
+  const error = propertyError(failed).with({
+    pass: pass && { index: pass.index, name: pass.name },
+  });
+  return {
+    ...result,
+    verdict: 'failed',
+    properties: properties.includes(failed) ? properties : [...properties, failed],
+    warnings: result.warnings.filter(({ message }) => !staleMessages.has(message)),
+    error: error.toJSON(),
+  };
+}
+
+/** Adds a warning that `--allow` may accept, unless the sample has already given such a warning. */
+function withWarning(result: CheckResult, warning: PropertyResult): CheckResult {
+  const isKnown = ({ name, failsAs }: PropertyResult): boolean =>
+    name === 'splits' && failsAs !== undefined;
+  if (result.properties.some(isKnown)) return result;
+  const others = result.properties.map((each) => (isSame(each, warning) ? warning : each));
+  return {
+    ...result,
+    properties: others.includes(warning) ? others : [...others, warning],
+    warnings: [...result.warnings, ...propertyWarnings([warning])],
+  };
+}
+
+function isSame(a: PropertyResult, b: PropertyResult): boolean {
+  return a.name === b.name && a.pass === b.pass;
+}

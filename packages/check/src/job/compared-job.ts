@@ -1,0 +1,109 @@
+// Presents a job or a pipeline to the compared runs of `compare/`. A dataset's operators tell the
+// monitor when they call the user's code. A job has no operators, so its functions are wrapped.
+import { passAt, type AnyCombine, type AnyJob } from '@lisping/core';
+import type { PassPlan, Program, ResolvedInputs } from '@lisping/driver';
+import { withGroupSteps } from '@lisping/host/instruments';
+import type { ComparedProgram, Variant } from '../compare/variants.ts';
+import { Instances } from '../engine/instances.ts';
+import { Monitor } from '../engine/monitor.ts';
+import { keepsTaskState, watchingTaskContext } from '../harness/harness.ts';
+import type { Check } from '../request.ts';
+import { RunDigest } from './digest.ts';
+
+export class ComparedJob implements ComparedProgram {
+  readonly check: Check;
+  readonly monitor: Monitor;
+  readonly inputs: ResolvedInputs;
+  /**
+   * True if a pass has a setup or cleanup function, or has used `context.task` or `context.random`.
+   */
+  isAwareOfTasks: boolean;
+  /** The index of the pass that has begun last. */
+  runningPass = 0;
+  readonly #instances: Instances;
+  readonly #digests = new WeakMap<Variant, RunDigest>();
+
+  constructor(check: Check) {
+    this.check = check;
+    // The class `Date` stays in place, since a job object may have kept a reference to it.
+    this.monitor = new Monitor(check.budget.meter, check.settings, () => {});
+    this.inputs = check.request.inputs;
+    this.isAwareOfTasks = check.compiled.passes.some(keepsTaskState);
+    this.#instances = new Instances(check, this.monitor);
+  }
+
+  async plan(): Promise<Program> {
+    return this.check.program;
+  }
+
+  observe({ index }: PassPlan, variant: Variant): ReturnType<ComparedProgram['observe']> {
+    const { monitor } = this;
+    if (monitor.sideEffect === undefined) this.runningPass = index;
+    const noteAwareness = (): void => {
+      this.isAwareOfTasks = true;
+    };
+    return {
+      prepare: () => this.#instances.prepare(variant.change),
+      createJob: () => {
+        const job = passAt(this.#instances.take(variant.change), index);
+        const watched = watchingTaskContext(asUserCode(job, monitor), noteAwareness);
+        // One key may have millions of values, so reading each counts as progress.
+        const stepping = withGroupSteps(watched, () => monitor.meter.tick(0));
+        return this.digestOf(variant).observe(stepping, index);
+      },
+    };
+  }
+
+  /** Returns what the functions of the job have read and emitted in the run of a variant. */
+  digestOf(variant: Variant): RunDigest {
+    const digest = this.#digests.get(variant) ?? new RunDigest();
+    this.#digests.set(variant, digest);
+    return digest;
+  }
+}
+
+/** Returns true if a job has a fold of its own. The built-in ones, such as `sum`, are functions. */
+export function hasOwnFold({ combine }: AnyJob): boolean {
+  return combine.kind === 'fold' && typeof combine.fold !== 'function';
+}
+
+type Emit = Parameters<AnyJob['map']>[1];
+
+/**
+ * Returns a job whose functions run as the user's code, in which the monitor blocks side effects.
+ * `emit` runs as Lisping's code again, since it may write a temporary file.
+ */
+function asUserCode(job: AnyJob, monitor: Monitor): AnyJob {
+  const uses = monitor.usesAt(job.site ?? '');
+  const own =
+    <A extends unknown[], R>(f: (...args: A) => R) =>
+    (...args: A): R =>
+      monitor.runAs(uses, () => f(...args));
+  const outside =
+    (emit: Emit): Emit =>
+    (...pair) =>
+      monitor.outside(() => emit(...pair));
+  const ownReducer = (f: NonNullable<AnyJob['reduce']>): typeof f =>
+    own((key, values, emit, context) => f(key, values, outside(emit), context));
+  const ownCombine = (combine: AnyCombine): AnyCombine => {
+    if (combine.kind === 'function') return { ...combine, combine: ownReducer(combine.combine) };
+    if (combine.kind === 'none' || !hasOwnFold(job)) return combine;
+    const { fold } = combine;
+    const start = own(() => fold.start());
+    const add = own((total: unknown, value: unknown) => fold.add(total, value));
+    const merge = own((left: unknown, right: unknown) => fold.merge(left, right));
+    return { ...combine, fold: { start, add, merge } };
+  };
+  const { map, mapSetup, mapCleanup, reduce, reduceSetup, reduceCleanup, partition } = job;
+  return {
+    ...job,
+    map: own((record, emit, context) => map(record, outside(emit), context)),
+    mapSetup: mapSetup && own(mapSetup),
+    mapCleanup: mapCleanup && own((emit, context) => mapCleanup(outside(emit), context)),
+    combine: ownCombine(job.combine),
+    partition: partition && own(partition),
+    reduce: reduce && ownReducer(reduce),
+    reduceSetup: reduceSetup && own(reduceSetup),
+    reduceCleanup: reduceCleanup && own((emit, context) => reduceCleanup(outside(emit), context)),
+  };
+}

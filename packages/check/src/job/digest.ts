@@ -1,0 +1,128 @@
+// Finds the phase of a job in which two runs have begun to differ.
+//
+// Different outputs do not say who is at fault. If `map` has emitted the same pairs in both runs,
+// `reduce` depends on the order of its values, which is a bug. If `map` has emitted other pairs, it
+// may only rely on reading a sorted file from its start, as every real task does.
+//
+// So each run adds up the hashes of the input records, and those of the pairs that each phase
+// emits. A sum does not depend on the order of its terms, or on how tasks divide them.
+import { crc32 } from 'node:zlib';
+import { isDate, isDecimal, type AnyJob } from '@lisping/core';
+import { hashText, mixKey } from '@lisping/host/instruments';
+
+/** The phases of a pass, in order. Only the first pass has an `input`. */
+const PHASES = ['input', 'map', 'reduce'] as const;
+/**
+ * Hashing every record would take a fifth of a run. So a record is hashed only if its offset is a
+ * multiple of this prime, and is otherwise just counted. That shows a source of random records.
+ */
+const OFFSET_STEP = 31;
+/** Ends the recursion in a circular value. */
+const DEPTH_MAX = 16;
+
+/** One phase of one pass. */
+export interface Step {
+  readonly pass: number;
+  readonly phase: (typeof PHASES)[number];
+}
+
+type Emit = Parameters<AnyJob['map']>[1];
+
+export class RunDigest {
+  /** The sum of each task, by `positionOf` its step. A restarted task replaces its earlier sum. */
+  readonly #sums: (Map<number, number> | undefined)[] = [];
+
+  /** Returns a job for one task, which adds that task's sums to this digest when it ends. */
+  observe(job: AnyJob, pass: number): AnyJob {
+    const { map, mapCleanup, reduce, reduceCleanup } = job;
+    let records = 0;
+    let ofRecords = 0;
+    let ofPairs = 0;
+    const summing =
+      (emit: Emit): Emit =>
+      (...pair) => {
+        ofPairs = (ofPairs + hashValue(pair, 0)) | 0;
+        emit(...pair);
+      };
+    return {
+      ...job,
+      map(record, emit, context) {
+        records++;
+        const isHashed = pass === 0 && context.input.offset % OFFSET_STEP === 0;
+        ofRecords = (ofRecords + (isHashed ? hashValue(record, 0) : 1)) | 0;
+        return map(record, summing(emit), context);
+      },
+      mapCleanup: (emit, context) => {
+        const returned = mapCleanup?.(summing(emit), context);
+        // The engine drops the output of a task without records.
+        if (records === 0) return returned;
+        this.#set({ pass, phase: 'input' }, context.task, ofRecords);
+        this.#set({ pass, phase: 'map' }, context.task, ofPairs);
+        return returned;
+      },
+      reduce:
+        reduce && ((key, values, emit, context) => reduce(key, values, summing(emit), context)),
+      reduceCleanup: (emit, context) => {
+        const returned = reduceCleanup?.(summing(emit), context);
+        this.#set({ pass, phase: 'reduce' }, context.task, ofPairs);
+        return returned;
+      },
+    };
+  }
+
+  /**
+   * Returns the first step in which another run differs from this one, if any does. If the other
+   * run has failed in the step `failed`, that is the last candidate.
+   */
+  findFirstDifference(other: RunDigest, failed?: Step): Step | undefined {
+    // A map task reads its input as it goes, so its failure leaves both sums incomplete.
+    const incomplete = failed?.phase === 'map' ? { ...failed, phase: 'input' as const } : failed;
+    const end = incomplete === undefined ? this.#sums.length : positionOf(incomplete);
+    for (let pass = 0; positionOf({ pass, phase: 'input' }) < end; pass++) {
+      const steps = PHASES.map((phase) => ({ pass, phase })).filter(
+        (step) => positionOf(step) < end,
+      );
+      const differing = steps.find((step) => this.#totalOf(step) !== other.#totalOf(step));
+      if (differing !== undefined) return differing;
+    }
+    return failed;
+  }
+
+  #set(step: Step, task: number, sum: number): void {
+    (this.#sums[positionOf(step)] ??= new Map()).set(task, sum);
+  }
+
+  #totalOf(step: Step): number {
+    const sums = this.#sums[positionOf(step)]?.values() ?? [];
+    return [...sums].reduce((total, sum) => (total + sum) | 0, 0);
+  }
+}
+
+function positionOf({ pass, phase }: Step): number {
+  return pass * PHASES.length + PHASES.indexOf(phase);
+}
+
+const NUMBER = new DataView(new ArrayBuffer(8));
+
+/** Hashes a value by its content, including the order of its elements and properties. */
+function hashValue(value: unknown, depth: number): number {
+  if (typeof value === 'string') return hashText(value);
+  if (typeof value === 'number') {
+    // NaN has many bit patterns.
+    NUMBER.setFloat64(0, Number.isNaN(value) ? Number.MIN_VALUE : value);
+    return mixKey(mixKey(1, NUMBER.getInt32(0)), NUMBER.getInt32(4));
+  }
+  if (typeof value !== 'object' || value === null) return hashText(String(value));
+  if (depth === DEPTH_MAX) return 0;
+  let hash = 2;
+  if (Array.isArray(value)) {
+    for (const element of value) hash = mixKey(hash, hashValue(element, depth + 1));
+    return hash;
+  }
+  if (value instanceof Uint8Array) return crc32(value);
+  if (isDate(value)) return hashValue(value.getTime(), depth);
+  if (isDecimal(value)) return hashText(value.toString());
+  for (const name in value)
+    hash = mixKey(mixKey(hash, hashText(name)), hashValue(value[name as never], depth + 1));
+  return hash;
+}

@@ -1,0 +1,297 @@
+// The two whole runs of a job find the bugs that need a record outside its sample, and fail no job
+// that the sample would pass. The input has 3,000 long lines, of which the sample lacks the last.
+import { appendFileSync } from 'node:fs';
+import { checkProgram, type CheckResult } from '@lisping/check';
+import {
+  count,
+  job,
+  max,
+  pipeline,
+  sum,
+  type CompiledProgram,
+  type InputFormat,
+} from '@lisping/core';
+import { resolveSettings, type SettingOptions } from '@lisping/driver';
+import { lines } from '@lisping/formats';
+import { compileExport } from '@lisping/host';
+import { describe, expect, test } from 'vitest';
+import type { CheckSettings } from '../src/request.ts';
+
+const RECORDS = 3000;
+const LAST = RECORDS - 1;
+const PADDING = ' '.repeat(2000);
+const idOf = (line: string): number => Number.parseInt(line);
+/** Only the last two records have the same key. */
+const keyOf = (line: string): string => `k${Math.min(idOf(line), LAST - 1)}`;
+/** The properties that are not listed take most of the time, and do not depend on the two runs. */
+const TESTED = ['retry', 'state', 'splits', 'value-order', 'combiner', 'fold'] as const;
+
+interface Options extends Partial<CheckSettings>, Pick<SettingOptions, 'allow' | 'reduces'> {
+  /** The first id of each file. [default: one file] */
+  readonly starts?: readonly number[];
+  /** Passes the job as an object, of which there is only one instance. */
+  readonly isObject?: boolean;
+}
+
+/** `program` stands for a job file: each call has fresh variables. */
+function check(program: () => unknown, options: Options = {}): Promise<CheckResult> {
+  const { starts = [0], isObject = false, allow, reduces, ...settings } = options;
+  const compile = (): CompiledProgram => compileExport(program(), {}, {}) ?? expect.unreachable();
+  const first = compile();
+  const passes = first.passes.map((pass, index) => ({
+    ...pass,
+    instantiate: () => compile().passes[index] ?? expect.unreachable(),
+  }));
+  const inputs = starts.map((start, at) => {
+    const length = (starts[at + 1] ?? RECORDS) - start;
+    const text = Array.from({ length }, (_, line) => `${start + line}${PADDING}\n`).join('');
+    return { name: '', source: { path: `from-${start}-${at}`, bytes: Buffer.from(text) } };
+  });
+  return checkProgram(isObject ? first : { ...first, passes, instantiate: compile }, {
+    inputs,
+    seed: 's',
+    run: resolveSettings({ allow, reduces }),
+    limit: { seconds: 3600 },
+    only: TESTED,
+    taskTimeoutMs: 120_000,
+    ...settings,
+  });
+}
+
+function failureOf({ properties }: CheckResult) {
+  return properties.find(({ status }) => status === 'failed') ?? expect.unreachable();
+}
+
+const firstValue = () =>
+  job({
+    map: (line: string, emit) => emit(keyOf(line), idOf(line)),
+    reduce: (key, [first], emit) => emit(key, first),
+  });
+
+/** Fills the one gap, in the last record, with the value before it. */
+function forwardFill(hooks: { mapSetup?: () => void } = {}) {
+  let previous = -1;
+  return job({
+    ...hooks,
+    map(line: string, emit) {
+      previous = idOf(line) === LAST ? previous : idOf(line);
+      emit(String(idOf(line)), previous);
+    },
+  });
+}
+
+/** Returns a map-only job that calls `rare` only for one record, which the sample lacks too. */
+const withRare = (rare: (context: { random: () => number }) => unknown) => () =>
+  job({
+    map: (line: string, emit, context) =>
+      emit(keyOf(line), idOf(line) === 1490 ? rare(context) : 0),
+  });
+
+/** Returns a job with one key, whose values are 0 except for two that are in different tasks. */
+const withTwoRareValues = (line: string, emit: (key: string, value: number) => void): void =>
+  emit('all', { 1: 5, [LAST]: -3 }[idOf(line)] ?? 0);
+
+describe('a wrong job fails', () => {
+  test('for a tie, with the lines that differ and the advice for a job', async () => {
+    const result = await check(firstValue);
+    expect(result.error?.code).toBe('LISPING_E_VALUE_ORDER');
+    expect(failureOf(result)).toMatchObject({
+      name: 'value-order',
+      hint: expect.stringMatching(/sortValues[^]*exactSum[^]*small counterexample/) as unknown,
+      counterexample: {
+        records: [],
+        outputs: [
+          { label: 'records in order', lines: ['k2998\t2998'] },
+          { label: 'records in reverse order', lines: ['k2998\t2999'] },
+        ],
+      },
+    });
+  });
+
+  const clamp = (key: string, values: Iterable<number>, emit: (key: string, n: number) => void) =>
+    emit(key, Math.max(0, sum(values)));
+  const keepFirst = (a: number | null, b: number | null) => a ?? b;
+
+  test.each<[string, () => unknown]>([
+    ['state', forwardFill],
+    ['retry', withRare(() => Date.now())],
+    ['runs', withRare(() => expect.unreachable())],
+    ['combiner', () => job({ map: withTwoRareValues, combine: clamp, reduce: clamp })],
+    [
+      'fold',
+      () =>
+        job({
+          map: (line: string, emit) => emit(keyOf(line), idOf(line)),
+          combine: { start: () => null, add: keepFirst, merge: keepFirst },
+          reduce: (key, totals, emit) => emit(key, [...totals].reduce(keepFirst)),
+        }),
+    ],
+    [
+      'splits',
+      () =>
+        job({
+          map: (line: string, emit) => emit(idOf(line) === LAST ? 'k0' : `k${idOf(line)}`, 1),
+          combine: sum,
+          reduce: (key, subtotals, emit) => emit(key, count(subtotals)),
+        }),
+    ],
+    [
+      'side-effects',
+      withRare(() => {
+        try {
+          appendFileSync('/nonexistent/log', '');
+        } catch {
+          // The check must notice the call all the same.
+        }
+      }),
+    ],
+  ])('the property %s, although its sample passes', async (name, program) => {
+    expect((await check(program, { keepsToSample: true })).verdict).toBe('passed');
+    expect(failureOf(await check(program)).name).toBe(name);
+  });
+
+  test('in the pass that is at fault, also as an object', async () => {
+    const copy = job({ map: (line: string, emit) => emit(line) });
+    const second = job({
+      input: lines(),
+      map: (line, emit) => emit(keyOf(line), idOf(line)),
+      reduce: (key, [first], emit) => emit(key, first),
+    });
+    const result = await check(() => pipeline([copy, second]), { isObject: true });
+    expect(failureOf(result)).toMatchObject({ name: 'value-order', pass: 1 });
+    expect(result.error?.pass).toMatchObject({ index: 1 });
+  });
+});
+
+describe.each<[string, () => unknown]>([
+  ['context.random() on a rare record', withRare(({ random }) => random())],
+  ['a setup function', () => forwardFill({ mapSetup() {} })],
+])('a job that is aware of its tasks through %s', (_, program) => {
+  test('fails, unless that is allowed', async () => {
+    expect(failureOf(await check(program))).toMatchObject({
+      name: 'splits',
+      hint: expect.stringContaining("allow: ['LISPING_W_PROPERTY']") as unknown,
+    });
+    expect(await check(program, { allow: ['LISPING_W_PROPERTY'] })).toMatchObject({
+      verdict: 'passed',
+      sample: { compared: { isWhole: false } },
+    });
+  });
+});
+
+describe('a right job passes, with every record compared,', () => {
+  const expectCompared = ({ verdict, warnings, sample }: CheckResult): void =>
+    expect({ verdict, warnings, compared: sample.compared }).toEqual({
+      verdict: 'passed',
+      warnings: [],
+      compared: { records: RECORDS, isWhole: true },
+    });
+
+  test('if it finds its file in a setup function, and one file is empty', async () => {
+    const program = () => {
+      let file = '';
+      let records = 0;
+      return job({
+        mapSetup: ({ input }) => void (file = input.file),
+        map: (_: string) => void records++,
+        mapCleanup: (emit) => emit(file, records),
+        reduce: (key: string, counts: Iterable<number>, emit) => emit(key, sum(counts)),
+      });
+    };
+    expectCompared(await check(program, { starts: [0, 10, 10, 2000] }));
+  });
+
+  test('if it relies on its number of reduce tasks', async () => {
+    const program = () =>
+      job({
+        reduces: 2,
+        partition: (key: string) => Number(key.slice(1)) % 2,
+        map: (line: string, emit) => emit(keyOf(line), idOf(line)),
+        combine: max,
+        reduce: (key, ids, emit) => emit(key, max(ids)),
+      });
+    expectCompared(await check(program));
+  });
+
+  test('if its records come from a source', async () => {
+    const source = () => Array.from({ length: RECORDS }, (_, id) => `${id}${PADDING}`);
+    const map = (line: string, emit: (key: string) => void) => emit(keyOf(line));
+    expectCompared(await check(() => job({ source, map }), { starts: [] }));
+  });
+});
+
+describe('a right job passes, and is not compared, if it', () => {
+  class Reused {
+    readonly padding = PADDING;
+    #id = 0;
+    set(line: string): this {
+      this.#id = idOf(line);
+      return this;
+    }
+    get id(): number {
+      return this.#id;
+    }
+  }
+  const reused = new Reused();
+  const reusing: InputFormat<Reused> = {
+    name: 'reusing',
+    splittable: true,
+    open: (split, emit, context) =>
+      lines().open(split, (line, offset) => emit(reused.set(line), offset), context),
+  };
+
+  function ascending(onDescent: () => void) {
+    let previous = -1;
+    return job({
+      mapSetup: () => void (previous = -1),
+      map(line: string, emit) {
+        if (idOf(line) < previous) return onDescent();
+        previous = idOf(line);
+        emit(keyOf(line));
+      },
+    });
+  }
+
+  function firstOfEachTask() {
+    let first: number | undefined;
+    return job({
+      map: (line: string) => void (first ??= idOf(line)),
+      mapCleanup: (emit) => emit('first', first ?? 0),
+      reduce: (key: string, ids: Iterable<number>, emit) => emit(key, Math.min(...ids)),
+    });
+  }
+
+  test.each<[string, () => unknown, RegExp, Options?]>([
+    ['rejects a descending id', () => ascending(() => expect.unreachable()), /relies on the order/],
+    ['skips a descending id', () => ascending(() => {}), /relies on the order/],
+    ['takes the first id of each task for its least', firstOfEachTask, /relies on the order/],
+    [
+      'reuses one instance for all records',
+      () => job({ input: reusing, map: ({ id }, emit) => emit(String(id)) }),
+      /instances of a class/,
+    ],
+    [
+      'has a source of random records',
+      () =>
+        job({
+          source: () => Array.from({ length: RECORDS }, () => `${Math.random()}${PADDING}`),
+          map: (line: string, emit) => emit(line.trim()),
+        }),
+      /other records each time/,
+      { starts: [] },
+    ],
+  ])('%s', async (_, program, reason, options) => {
+    const { verdict, sample } = await check(program, options);
+    expect(verdict).toBe('passed');
+    expect(sample.compared).toMatchObject({
+      isWhole: false,
+      obstacle: expect.stringMatching(reason) as unknown,
+    });
+  });
+});
+
+test('a limit in rows, as that of `sim`, keeps a job to its sample', async () => {
+  const { verdict, sample } = await check(firstValue, { limit: { rows: 1e9 } });
+  expect(verdict).toBe('passed');
+  expect(sample).not.toHaveProperty('compared');
+});
