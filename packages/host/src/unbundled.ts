@@ -79,8 +79,12 @@ export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
   const watch = { jobFile: jobFile && resolve(jobFile), began: Date.now(), uses };
   const record = (kind: Use['kind'], call: string, target: string): void => {
     const key = `${call} ${target}`;
-    if (uses.size < MAX_USES && !uses.has(key))
-      uses.set(key, { kind, call, target, error: new Error() });
+    if (uses.size >= MAX_USES || uses.has(key)) return;
+    const error = new Error();
+    // Until its stack is read, an error refers to every function on that stack, and so would keep
+    // the buffers of a finished task alive.
+    void error.stack;
+    uses.set(key, { kind, call, target, error });
   };
   Reflect.set(globalThis, REQUIRE_HOOK, (name: string) => record('module', REQUIRE_HOOK, name));
   // This is where the function from `createRequire` ends up.
