@@ -41,6 +41,8 @@ const TWO_RUNS_COST_FACTOR = 2;
 const SHORT_RUN_FACTOR = 2.5;
 /** The fraction of the budget for which a first comparison is sized, unless all rows fit. */
 const FIRST_SHARE = 0.05;
+/** The fraction for which a second comparison is sized, if the first was too short to measure. */
+const MEASURING_SHARE = 0.15;
 /**
  * A later comparison is sized for this fraction of the remaining budget. The rest is a margin for a
  * wrong estimate, and for the run that finds the cause of a difference.
@@ -153,6 +155,8 @@ class Sizer {
   readonly #allowance: Allowance;
   /** The last comparison whose runs have agreed. */
   #agreed: { readonly rows: number; readonly costPerRow: number } | undefined;
+  /** The number of comparisons whose runs have agreed. */
+  #comparisons = 0;
   /** It falls whenever a comparison does not finish. */
   #rowsMax = Infinity;
   #needsAllRows = false;
@@ -189,15 +193,16 @@ class Sizer {
     const measured = this.#agreed.costPerRow;
     const rows = budget.left / Math.min(measured, Math.max(estimate, measured / SHORT_RUN_FACTOR));
     if (fitsAll(rows)) return Infinity;
-    // A very short comparison has mostly measured its start. One that is planned from it would stop
-    // far too early, and leave no time for another. So the cost is first measured on more rows.
-    const measuringRows = (FIRST_SHARE * budget.left) / measured;
-    return measuringRows > 2 * this.#agreed.rows ? measuringRows : PLANNED_SHARE * rows;
+    // If the estimate was too high, the first comparison was so short that it has mostly measured
+    // its start. One that is planned from it would stop early, and leave no time for another.
+    const needsMeasuring = this.#comparisons === 1 && estimate > measured;
+    return (needsMeasuring ? MEASURING_SHARE : PLANNED_SHARE) * rows;
   }
 
   /** `budget` is the part with which the comparison began. */
   noteAgreed(rows: number, budget: Budget, hasReadAll: boolean): void {
     budget.meter.read();
+    this.#comparisons++;
     this.#hasReadAll = hasReadAll;
     this.#agreed = { rows, costPerRow: Math.max(1, budget.spent) / rows };
   }

@@ -24,7 +24,7 @@ import {
 import { createRowCodec } from '@lisping/formats';
 import { createFileWriter, localFile, type FileRef, type FileWriter } from '@lisping/io';
 import {
-  createGarbageLimiter,
+  releaseBuffers,
   runMapAttempt,
   runReduceAttempt,
   type Attempt,
@@ -110,6 +110,12 @@ const LAST_ROW_SHARE = 0.05;
 /** The fraction of a task's remaining budget for counting its rows before a second attempt. */
 const COUNTING_SHARE = 1 / 4;
 
+/**
+ * The memory within which a check should stay. The buffers of finished tasks are freed once they
+ * take a significant part of it.
+ */
+const CHECK_MEMORY_BYTES = 512 * 2 ** 20;
+
 const DISCARD: FileWriter = { write() {}, finish() {}, close() {} };
 const NO_OUTPUT: AttemptIo = { openPart: () => DISCARD };
 
@@ -128,12 +134,9 @@ export class TaskRunner {
   /** The bytes that the running attempt has read before its pacer stopped. */
   #bytesRead = 0;
   #pacer: Pacer | undefined;
-  /** Frees the buffers of earlier tasks, which V8 would otherwise let pile up. */
-  readonly #limitGarbage: () => void;
 
   constructor(options: TaskOptions) {
     this.#options = options;
-    this.#limitGarbage = createGarbageLimiter(options.settings.memoryBytes);
     this.partitionBytes = Array.from({ length: options.settings.reduces }, () => 0);
   }
 
@@ -162,7 +165,7 @@ export class TaskRunner {
     const { settings } = this.#options;
     const { openPart, path } = this.#nextOutput(task);
     const own = piece ?? task;
-    this.#limitGarbage();
+    releaseBuffers(CHECK_MEMORY_BYTES);
     const { read, result, isKept } = this.#within(budget, own, (job, tracker) => {
       const { job: limited, read } = withRowLimit(job, own, budget);
       const result = this.#execute(
