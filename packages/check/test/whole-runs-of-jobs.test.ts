@@ -193,7 +193,7 @@ describe('a right job passes, with every record compared,', () => {
       let records = 0;
       return job({
         mapSetup: ({ input }) => void (file = input.file),
-        map: (_: string) => void records++,
+        map: (_: string) => void (records += 1),
         mapCleanup: (emit) => emit(file, records),
         reduce: (key: string, counts: Iterable<number>, emit) => emit(key, sum(counts)),
       });

@@ -80,10 +80,10 @@ export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
   const record = (kind: Use['kind'], call: string, target: string): void => {
     const key = `${call} ${target}`;
     if (uses.size >= MAX_USES || uses.has(key)) return;
-    const error = new Error();
     // Until its stack is read, an error refers to every function on that stack, and so would keep
     // the buffers of a finished task alive.
-    void error.stack;
+    const error = new Error();
+    error.stack ??= '';
     uses.set(key, { kind, call, target, error });
   };
   Reflect.set(globalThis, REQUIRE_HOOK, (name: string) => record('module', REQUIRE_HOOK, name));

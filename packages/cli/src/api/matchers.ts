@@ -29,7 +29,8 @@ declare module 'vitest' {
     toSurviveFaults(options?: SimulateOptions): Promise<void>;
     /**
      * Asserts that `check()` passes for a job file, a job, a pipeline or a dataset. It treats
-     * warnings as `toSurviveFaults` does.
+     * warnings as `toSurviveFaults` does. Unless `timeLimit` is given, a job or a pipeline is
+     * tested only on its sample, and gets no whole runs.
      *
      * @example
      * await expect('word-count.ts').toPassCheck({ input: 'books' });
@@ -119,8 +120,7 @@ function matcherResult(
   const pass = verdict === 'passed';
   const identity = program instanceof URL ? program.href : program;
   const printed = pass ? takeNewWarnings(identity, warnings, allowed) : [];
-  // oxlint-disable-next-line no-console -- a test runner shows the console with the test that has
-  // used it
+  // oxlint-disable-next-line no-console -- a test runner shows the console with the test that has used it
   if (printed.length > 0) console.warn(warningLines(printed, MESSAGE_FORMAT).join('\n'));
 
   const expected = `Expected ${job} ${pass ? 'not to' : 'to'} ${claim} (seed: '${escapeControls(seed)}')`;

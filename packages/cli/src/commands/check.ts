@@ -14,6 +14,8 @@ A dataset program runs once while its functions are audited. They must give one 
 
 A job() runs many times on a sample. Its output must also not depend on the order of values, the splits, or how often the combiner runs. A failure is minimized to the fewest records that show it.
 
+Either kind then runs twice on as much of the input as time allows, the second time in reverse order and in other tasks. The outputs must agree.
+
 Exit codes: 0 passed, 1 failed or inconclusive, 2 invalid usage, program or path, 130 interrupted.`;
 
   static override examples = [

@@ -251,3 +251,14 @@ test('an order of rows that depends on the host fails', async () => {
   const here = orders.flatMap((order) => (process.pid === pid ? [order, null] : [null, order]));
   expect((await toSurviveOnce(here, onRows)).message()).toContain('host');
 });
+
+test('toPassCheck compares two whole runs of a job only if it has a time limit', async () => {
+  const lines = Array.from({ length: 3000 }, (_, id) => `${id}${' '.repeat(2000)}`);
+  const failsAtEnd = job({
+    map: (line: string, emit) => (line.startsWith('2999') ? expect.unreachable() : emit('a')),
+  });
+  const options = { input: { lines }, seed: 1 };
+  expect((await matchers.toPassCheck(failsAtEnd, options)).pass).toBe(true);
+  const timed = await matchers.toPassCheck(failsAtEnd, { ...options, timeLimit: 3600 });
+  expect(timed.message()).toContain('LISPING_E_JOB_THREW');
+});

@@ -101,6 +101,9 @@ const COMPARED = { records: 9, isWhole: false };
 test.each<[string, 'job' | 'dataset', boolean, CheckResult['sample']['compared'], RegExp]>([
   ['a whole job', 'job', true, undefined, /PASSED Rerun with: again $/],
   ['a sample of a job', 'job', false, undefined, /PASSED On a sample only.*--sample all, .* 8 minutes .* Rerun again $/],
+  ['a job whose runs agree', 'job', false, { ...COMPARED, isWhole: true }, /Compared two runs on 9 records \| the whole input .*PASSED Two runs agree .* on a sample only\./],
+  ['a job that was compared in part', 'job', false, COMPARED, /PASSED On a sample only\. Two runs were not .*--time-limit/],
+  ['a job that cannot be reversed', 'job', false, { ...COMPARED, obstacle: 'It is odd' }, /PASSED On a sample only\. Two runs were not .*: It is odd\. To test/],
   ['a sample of a dataset', 'dataset', false, COMPARED, /PASSED On a sample only.*--sample all\. Rerun again $/],
   ['a whole comparison', 'dataset', true, { ...COMPARED, isWhole: true }, /Compared two runs on 9 records \| the whole input .*PASSED Rerun with/],
   ['a partial comparison', 'dataset', true, COMPARED, /9 records \| from the start .*PASSED Two runs were not .*--time-limit/],
