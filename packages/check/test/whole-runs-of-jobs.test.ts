@@ -87,9 +87,11 @@ const withRare = (rare: (context: { random: () => number }) => unknown) => () =>
       emit(keyOf(line), idOf(line) === 1490 ? rare(context) : 0),
   });
 
-/** Returns a job with one key, whose values are 0 except for two that are in different tasks. */
-const withTwoRareValues = (line: string, emit: (key: string, value: number) => void): void =>
-  emit('all', { 1: 5, [LAST]: -3 }[idOf(line)] ?? 0);
+/** Emits a sale in the first file, and its refund in the second. Other records have own keys. */
+function emitRefund(line: string, emit: (key: string, value: number) => void): void {
+  const amount = { 1490: 5, [LAST]: -3 }[idOf(line)];
+  emit(amount === undefined ? keyOf(line) : 'ann', amount ?? 0);
+}
 
 describe('a wrong job fails', () => {
   test('for a tie, with the lines that differ and the advice for a job', async () => {
@@ -116,7 +118,6 @@ describe('a wrong job fails', () => {
     ['state', forwardFill],
     ['retry', withRare(() => Date.now())],
     ['runs', withRare(() => expect.unreachable())],
-    ['combiner', () => job({ map: withTwoRareValues, combine: clamp, reduce: clamp })],
     [
       'fold',
       () =>
@@ -148,6 +149,14 @@ describe('a wrong job fails', () => {
   ])('the property %s, although its sample passes', async (name, program) => {
     expect((await check(program, { keepsToSample: true })).verdict).toBe('passed');
     expect(failureOf(await check(program)).name).toBe(name);
+  });
+
+  test('for a combiner that goes wrong in the same way in any split of a file', async () => {
+    const program = () => job({ map: emitRefund, combine: clamp, reduce: clamp });
+    expect(failureOf(await check(program, { starts: [0, 2000] }))).toMatchObject({
+      name: 'combiner',
+      counterexample: { records: [], outputs: [{ lines: ['ann\t2'] }, { lines: ['ann\t5'] }] },
+    });
   });
 
   test('in the pass that is at fault, also as an object', async () => {

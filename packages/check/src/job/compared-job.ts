@@ -10,6 +10,9 @@ import { keepsTaskState, watchingTaskContext } from '../harness/harness.ts';
 import type { Check } from '../request.ts';
 import { RunDigest } from './digest.ts';
 
+/** The undivided run does not combine a key that has at most this many values in a task. */
+const UNCOMBINED_VALUES_MAX = 100;
+
 export class ComparedJob implements ComparedProgram {
   readonly check: Check;
   readonly monitor: Monitor;
@@ -45,7 +48,8 @@ export class ComparedJob implements ComparedProgram {
     return {
       prepare: () => this.#instances.prepare(variant.change),
       createJob: () => {
-        const job = passAt(this.#instances.take(variant.change), index);
+        const instance = passAt(this.#instances.take(variant.change), index);
+        const job = variant.layout === 'one-task' ? sparingCombiner(instance) : instance;
         const watched = watchingTaskContext(asUserCode(job, monitor), noteAwareness);
         // One key may have millions of values, so reading each counts as progress.
         const stepping = withGroupSteps(watched, () => monitor.meter.tick(0));
@@ -68,6 +72,25 @@ export function hasOwnFold({ combine }: AnyJob): boolean {
 }
 
 type Emit = Parameters<AnyJob['map']>[1];
+
+/**
+ * Returns a job whose combine function passes the values of a small group on as they are, which
+ * Hadoop may do for any group. Otherwise both runs could hide the same fault: if a combiner drops a
+ * negative subtotal, it may drop the same one in a whole file and in a part of that file.
+ *
+ * Large groups are still combined, since `reduce` may be unable to hold all of their values.
+ */
+function sparingCombiner(job: AnyJob): AnyJob {
+  if (job.combine.kind !== 'function') return job;
+  const { combine } = job.combine;
+  const sparing: typeof combine = (key, values, emit, context) => {
+    const all = [...values];
+    if (all.length > UNCOMBINED_VALUES_MAX) return combine(key, all.values(), emit, context);
+    for (const value of all) emit(key, value);
+    return undefined;
+  };
+  return { ...job, combine: { kind: 'function', combine: sparing } };
+}
 
 /**
  * Returns a job whose functions run as the user's code, in which the monitor blocks side effects.
