@@ -1,7 +1,7 @@
 // The two whole runs of a job find the bugs that need a record outside its sample, and fail no job
 // that the sample would pass. The input has 3,000 long lines, of which the sample lacks the last.
 import { appendFileSync } from 'node:fs';
-import { checkProgram, type CheckResult } from '@lisping/check';
+import { checkProgram, type CheckProgress, type CheckResult } from '@lisping/check';
 import {
   count,
   job,
@@ -14,7 +14,8 @@ import {
 import { resolveSettings, type SettingOptions } from '@lisping/driver';
 import { lines } from '@lisping/formats';
 import { compileExport } from '@lisping/host';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { Meter } from '../src/budget.ts';
 import type { CheckSettings } from '../src/request.ts';
 
 const RECORDS = 3000;
@@ -31,11 +32,19 @@ interface Options extends Partial<CheckSettings>, Pick<SettingOptions, 'allow' |
   readonly starts?: readonly number[];
   /** Passes the job as an object, of which there is only one instance. */
   readonly isObject?: boolean;
+  readonly progress?: (event: CheckProgress) => void;
 }
 
 /** `program` stands for a job file: each call has fresh variables. */
 function check(program: () => unknown, options: Options = {}): Promise<CheckResult> {
-  const { starts = [0], isObject = false, allow, reduces, ...settings } = options;
+  const {
+    starts = [0],
+    isObject = false,
+    allow,
+    reduces,
+    progress = () => {},
+    ...settings
+  } = options;
   const compile = (): CompiledProgram => compileExport(program(), {}, {}) ?? expect.unreachable();
   const first = compile();
   const passes = first.passes.map((pass, index) => ({
@@ -47,15 +56,19 @@ function check(program: () => unknown, options: Options = {}): Promise<CheckResu
     const text = Array.from({ length }, (_, line) => `${start + line}${PADDING}\n`).join('');
     return { name: '', source: { path: `from-${start}-${at}`, bytes: Buffer.from(text) } };
   });
-  return checkProgram(isObject ? first : { ...first, passes, instantiate: compile }, {
-    inputs,
-    seed: 's',
-    run: resolveSettings({ allow, reduces }),
-    limit: { seconds: 3600 },
-    only: TESTED,
-    taskTimeoutMs: 120_000,
-    ...settings,
-  });
+  return checkProgram(
+    isObject ? first : { ...first, passes, instantiate: compile },
+    {
+      inputs,
+      seed: 's',
+      run: resolveSettings({ allow, reduces }),
+      limit: { seconds: 3600 },
+      only: TESTED,
+      taskTimeoutMs: 120_000,
+      ...settings,
+    },
+    { progress },
+  );
 }
 
 function failureOf({ properties }: CheckResult) {
@@ -115,7 +128,7 @@ describe('a wrong job fails', () => {
   const keepFirst = (a: number | null, b: number | null) => a ?? b;
 
   test.each<[string, () => unknown]>([
-    ['state', forwardFill],
+    ['splits', forwardFill],
     ['retry', withRare(() => Date.now())],
     ['runs', withRare(() => expect.unreachable())],
     [
@@ -156,6 +169,19 @@ describe('a wrong job fails', () => {
     expect(failureOf(await check(program, { starts: [0, 2000] }))).toMatchObject({
       name: 'combiner',
       counterexample: { records: [], outputs: [{ lines: ['ann\t2'] }, { lines: ['ann\t5'] }] },
+    });
+  });
+
+  test('for a tie between two parts of a map-only pass, of which the earlier is larger', async () => {
+    const copy = job({ map: (line: string, emit) => emit(line) });
+    const first = job({
+      input: lines(),
+      map: (line, emit) => emit(idOf(line) === LAST ? 'k1490' : `k${idOf(line)}`, idOf(line)),
+      reduce: (key, [id], emit) => emit(key, id),
+    });
+    expect(failureOf(await check(() => pipeline([copy, first])))).toMatchObject({
+      name: 'value-order',
+      counterexample: { records: [] },
     });
   });
 
@@ -222,6 +248,27 @@ describe('a right job passes, with every record compared,', () => {
     expectCompared(await check(program));
   });
 
+  test('although the first records alone would differ', async () => {
+    // The sampling seems to take ten minutes, so that the first comparison takes only 100 records.
+    const clock = { ms: 0 };
+    const spy = vi.spyOn(Meter.prototype, 'spent', 'get').mockImplementation(() => clock.ms);
+    onTestFinished(() => spy.mockRestore());
+    const progress = ({ kind }: CheckProgress): void => {
+      if (kind === 'sampling') clock.ms += 600_000;
+    };
+    const scores: Record<number, number> = { 80: 1, 81: 1, 1490: 2 };
+    const program = () =>
+      job({
+        map(line: string, emit) {
+          const id = idOf(line);
+          emit(id in scores ? 'best' : `k${id}`, { id, score: scores[id] ?? 0 });
+        },
+        reduce: (key: string, all: Iterable<{ id: number; score: number }>, emit) =>
+          emit(key, [...all].sort((a, b) => b.score - a.score)[0]?.id),
+      });
+    expectCompared(await check(program, { progress }));
+  });
+
   test('if its records come from a source', async () => {
     const source = () => Array.from({ length: RECORDS }, (_, id) => `${id}${PADDING}`);
     const map = (line: string, emit: (key: string) => void) => emit(keyOf(line));
@@ -261,6 +308,18 @@ describe('a right job passes, and is not compared, if it', () => {
     });
   }
 
+  /** Drops the last record, whose key repeats. A split before it changes no minimum. */
+  function skippingRepeats() {
+    let previous = '';
+    return job({
+      map(line: string, emit) {
+        if (keyOf(line) !== previous) emit(keyOf(line), idOf(line));
+        previous = keyOf(line);
+      },
+      reduce: (key: string, ids: Iterable<number>, emit) => emit(key, Math.min(...ids)),
+    });
+  }
+
   function firstOfEachTask() {
     let first: number | undefined;
     return job({
@@ -273,6 +332,7 @@ describe('a right job passes, and is not compared, if it', () => {
   test.each<[string, () => unknown, RegExp, Options?]>([
     ['rejects a descending id', () => ascending(() => expect.unreachable()), /relies on the order/],
     ['skips a descending id', () => ascending(() => {}), /relies on the order/],
+    ['skips a rare repeated key', skippingRepeats, /relies on the order/],
     ['takes the first id of each task for its least', firstOfEachTask, /relies on the order/],
     [
       'reuses one instance for all records',

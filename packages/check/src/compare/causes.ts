@@ -7,9 +7,8 @@
 //    changes, the division into tasks is the cause.
 // 3. Otherwise the cause is the order of the rows.
 import type { TaskFailure } from '../engine/engine.ts';
-import type { Monitor } from '../engine/monitor.ts';
 import type { DifferingLines } from './output-difference.ts';
-import { otherSources, type Variant } from './variants.ts';
+import { otherSources, type ComparedProgram, type Variant } from './variants.ts';
 
 /** The cause is `unknown` if a further run could not finish. */
 export type Cause = 'sources' | 'division' | 'order' | 'unknown';
@@ -35,11 +34,13 @@ type CompareWithFirst = (variant: Variant) => Promise<RunDifference | 'same' | '
  * Returns the cause of the difference between two runs, with the difference that it alone makes.
  */
 export async function findCause(
-  monitor: Monitor,
+  program: ComparedProgram,
   { variants: [first, reversed], ...difference }: Omit<ExplainedDifference, 'cause'>,
   compareWithFirst: CompareWithFirst,
 ): Promise<ExplainedDifference> {
-  const divided: Variant = { ...first, layout: 'many-tasks' };
+  const { monitor } = program;
+  const startsTask = program.findSuspects?.(first, reversed);
+  const divided: Variant = { ...first, layout: 'many-tasks', startsTask };
   const tests: [Cause, Variant][] = [['division', divided]];
   if (monitor.hasReadSource || monitor.sourcesRead().length > 0)
     tests.unshift(['sources', { ...first, change: otherSources(monitor) }]);

@@ -22,7 +22,7 @@ import {
 } from '@lisping/driver';
 import type { Budget } from '../budget.ts';
 import { BudgetedEngine, type PassObserver, type TaskFailure } from '../engine/engine.ts';
-import { isDivided, type Head } from '../engine/head.ts';
+import { isDivided, type Head, type RecordTest } from '../engine/head.ts';
 import type { Change, Monitor } from '../engine/monitor.ts';
 import { linesOf, unarchived } from '../harness/harness.ts';
 import { NEXT_YEAR_MS } from '../properties/retry.ts';
@@ -44,6 +44,11 @@ export interface ComparedProgram {
   plan(variant: Variant): Promise<Program>;
   /** Supplies the code of one pass of a variant. */
   observe(plan: PassPlan, variant: Variant): Pick<PassObserver, 'prepare' | 'createJob'>;
+  /**
+   * Selects the records that two runs have treated differently. Such a record may depend on the one
+   * before it, which a task that begins with it would show.
+   */
+  findSuspects?(one: Variant, other: Variant): RecordTest;
 }
 
 /** One way to run a program that must not change its output. */
@@ -52,6 +57,7 @@ export interface Variant {
   readonly selection?: Head['selection'] | undefined;
   /** How the rows are divided into tasks. [default: `one-task`] */
   readonly layout?: Head['layout'];
+  readonly startsTask?: Head['startsTask'];
   /** Overrides the clock, the random numbers, the locale or the host. */
   readonly change?: Change;
 }
@@ -91,9 +97,14 @@ export async function runVariant(
 ): Promise<Finished | Unfinished> {
   if (budget.isSpent()) return { kind: 'late' };
   const { check, inputs } = program;
-  const { selection = 'first-rows', layout = 'one-task' } = variant;
+  const { selection = 'first-rows', layout = 'one-task', startsTask } = variant;
   const skipped = filesBeyond(check.optimizedInputs, inputs);
-  const engine = createEngine(program, variant, { rows, selection, layout, skipped }, budget);
+  const engine = createEngine(
+    program,
+    variant,
+    { rows, selection, layout, skipped, startsTask },
+    budget,
+  );
   let rounds: number | undefined;
   const endsLoop: EndsLoop = ({ round, isLast }) => {
     if (!isLast && (rows === Infinity || round < ROUNDS_MAX)) return false;

@@ -254,7 +254,7 @@ export async function compareWithReversed(
     Math.max(meter.limit, meter.read() + CAUSE_FACTOR * budget.spent),
   );
   const explained = await findCause(
-    monitor,
+    program,
     { ...difference, variants: [inOrder, reversed] },
     async (variant) => compareRuns(first, await runVariant(program, variant, rows, forCause)),
   );

@@ -130,7 +130,10 @@ const ROWS_OF_PROGRAM = '';
 
 /** Returns true if a pass has a fold whose functions the user has written. */
 export function hasCustomFold({ combine }: AnyJob): boolean {
-  return combine.kind === 'fold' && combine.isBuiltIn !== true;
+  // The built-in folds of a job, such as `sum`, are functions.
+  return (
+    combine.kind === 'fold' && combine.isBuiltIn !== true && typeof combine.fold !== 'function'
+  );
 }
 
 /**
@@ -444,13 +447,15 @@ export class BudgetedEngine implements Engine {
 
   /** Runs a map task as several tasks, each on a range of its records. */
   async #runDivided({ plan, runner, observer }: RunningPass, task: MapTask): Promise<RowsRead> {
-    const { budget } = this.#options;
+    const { budget, head } = this.#options;
     const direction = this.#directionOf(task);
     const sideBytes = Object.values(plan.sideFiles).reduce((sum, { size }) => sum + size, 0);
-    const { spool, read } = runner.spool(task, budget);
+    const isStart = (offset: number): boolean => head?.startsTask?.(plan.index, offset) ?? false;
+    const { spool, read, starts } = runner.spool(task, budget, isStart);
     try {
       const fileStarts = tasksSpanFiles(plan) ? [] : spool.fileStarts;
-      for (const range of inDirection(divideRows(spool.length, sideBytes, fileStarts), direction)) {
+      const ranges = divideRows(spool.length, sideBytes, [...fileStarts, ...starts]);
+      for (const range of inDirection(ranges, direction)) {
         await observer.prepare();
         const files = spool.read(range, direction);
         runner.runUnsampled(task, budget, { ...task, files });

@@ -31,7 +31,12 @@ export interface Head {
    * output.
    */
   readonly skipped?: ReadonlySet<string>;
+  /** If the layout `isDivided`, further tasks begin at the records that this selects. */
+  readonly startsTask?: RecordTest | undefined;
 }
+
+/** Tests a record, given the index of the pass that reads it, and its offset in its file. */
+export type RecordTest = (pass: number, offset: number) => boolean;
 
 /** The most files of one input that are read, and the most skipped files. */
 const FILES_MAX = 8;
@@ -78,8 +83,7 @@ export function headTasks(
   const slices = splits.flat();
   const [first, ...rest] = slices;
   if (first === undefined) return [];
-  if (head.selection === 'first-rows') return [mapTask([first, ...rest], rows)];
-  if (!isProgramInput) return splits.map((split) => mapTask(split));
+  if (head.selection === 'first-rows' || !isProgramInput) return [mapTask([first, ...rest], rows)];
   const starts = slices.filter(({ file }, at) => file !== slices[at - 1]?.file);
   const isSkipped = ({ file }: Split[0]): boolean => head.skipped?.has(file.location) ?? false;
   const kept = starts.filter((slice) => !isSkipped(slice));

@@ -45,7 +45,8 @@ export interface MapStage extends Stage {
 
 /** Returns a stage for each input that has any task, in the order of the inputs. */
 export function planMapStages(plan: PassPlan, check: Check, head: Head | undefined): MapStage[] {
-  const splits = plan.splits.map((split) => slicesOf(split, plan.files));
+  const planned = plan.splits.map((split) => slicesOf(split, plan.files));
+  const splits = head === undefined ? planned : inFileOrder(planned, plan.files);
   // A side file that the user did not pass is a broadcast table, which comes from an earlier pass.
   const hasBroadcasts = Object.keys(plan.sideFiles).some(
     (name) => !Object.hasOwn(check.request.inputs.sideFiles, name),
@@ -91,6 +92,19 @@ export function taskFraction({ bytes }: Task, bytesLeft: number): number {
 }
 
 type Split = TaskSlices<FileRef>;
+
+/**
+ * Returns a split for each slice, in the order of the files. The driver puts the largest first,
+ * which would undo the order of the parts that a reversed run has written.
+ */
+function inFileOrder(splits: readonly Split[], files: readonly FileRef[]): Split[] {
+  const positions = new Map(files.map(({ location }, at) => [location, at]));
+  const positionOf = ({ file }: Split[0]): number => positions.get(file.location) ?? 0;
+  return splits
+    .flat()
+    .sort((a, b) => positionOf(a) - positionOf(b) || a.range.start - b.range.start)
+    .map((slice) => [slice]);
+}
 
 function inOneTask(splits: readonly Split[]): Split[] {
   const [first, ...rest] = inSpreadOrder(splits).flat();

@@ -116,6 +116,9 @@ const COUNTING_SHARE = 1 / 4;
  */
 const CHECK_MEMORY_BYTES = 512 * 2 ** 20;
 
+/** The most further tasks into which a caller can have one divided, since each has a cost. */
+const STARTS_MAX = 128;
+
 const DISCARD: FileWriter = { write() {}, finish() {}, close() {} };
 const NO_OUTPUT: AttemptIo = { openPart: () => DISCARD };
 
@@ -185,22 +188,29 @@ export class TaskRunner {
   }
 
   /**
-   * Parses the records of a map task into a spool, without giving them to the program.
+   * Parses the records of a map task into a spool, without giving them to the program. `starts` are
+   * the numbers of the first few records whose offset `isStart`.
    *
    * @throws An error that `isOutOfBudget`, once the budget is spent.
    */
-  spool(task: MapTask, budget: Budget): { spool: Spool; read: RowsRead } {
+  spool(
+    task: MapTask,
+    budget: Budget,
+    isStart: (offset: number) => boolean,
+  ): { spool: Spool; read: RowsRead; starts: number[] } {
     const { settings } = this.#options;
     return this.#within(budget, task, (job, tracker) => {
       const spool = new Spool(settings.directory, createRowCodec(job.rowColumns));
+      const starts: number[] = [];
       const map: AnyJob['map'] = (record, _emit, context) => {
         const { file, offset } = context.input;
+        if (starts.length < STARTS_MAX && isStart(offset)) starts.push(spool.length);
         spool.add(record, offset, { path: file, base: context.base?.() });
       };
       const limited = withRowLimit({ ...job, ...WITHOUT_HOOKS, map, reduce: null }, task, budget);
       this.#execute(task, limited.job, { ...settings, reduces: 0 }, NO_OUTPUT, tracker);
       spool.flush();
-      return { spool, read: limited.read };
+      return { spool, read: limited.read, starts };
     });
   }
 

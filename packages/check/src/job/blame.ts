@@ -4,21 +4,25 @@
 // A cluster may split a file anywhere, and may give `reduce` its values in any order. But a map
 // task always reads its records forward. So the second run, which reverses them, asks more of `map`
 // than a cluster does. For example, a `map` that throws unless its timestamps ascend is correct,
-// and fails only in that run. Such a job is reported as not compared.
+// and fails only in that run.
+//
+// If `map` has emitted other pairs, the job therefore fails only if a forward run shows it too.
+// That run begins a task at each record whose pairs have differed. A `map` that fills a gap with
+// the value before it then has no such value, and gives another output. Any other job is reported
+// as not compared.
 import { ERRORS, passAt, type AnyJob, type ErrorCode } from '@lisping/core';
 import type { Cause } from '../compare/causes.ts';
 import type { Divergence } from '../compare/whole-runs.ts';
 import { describeDivergence, describeSources } from '../compare/wording.ts';
+import { hasCustomFold } from '../engine/engine.ts';
 import type { Monitor } from '../engine/monitor.ts';
 import { isFromReduce } from '../error-origin.ts';
 import { retriesAt, UNCHANGED } from '../properties/retry.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
-import { hasOwnFold, type ComparedJob } from './compared-job.ts';
+import type { ComparedJob } from './compared-job.ts';
 import type { Step } from './digest.ts';
 import { COMBINER_HINT } from './properties/combiner.ts';
 import { ACCUMULATORS_HINT, TASK_STATE_HINT, VARIABLES_HINT } from './properties/splits.ts';
-import { STATE_HINT } from './properties/state.ts';
-import type { Sampled } from './sampling-engine.ts';
 
 /** Why two runs could not be compared soundly. */
 export interface Obstacle {
@@ -36,6 +40,8 @@ interface Fault {
 const SORT_VALUES_HINT = 'To have the shuffle sort the values, set `sortValues: true`.';
 const FRACTIONS_HINT =
   'Adding fractions with + also depends on their order, even if the result is rounded. Use exactSum, as in `exactSum(values)`.';
+const LATER_PASS_HINT =
+  'This is the first pass in which the two runs differ. If a later pass removes that difference, as by sorting a list, the fault is in a later pass.';
 const FOLD_HINT =
   'add() and merge() receive values in any order and grouping, and merge(a, b) must return what add() returns for the values of both. Break ties by comparing the values themselves. In reduce(), merge all accumulators, and sort a collected list.';
 
@@ -43,7 +49,6 @@ const FOLD_HINT =
 export function blameDivergence(
   divergence: Divergence,
   job: ComparedJob,
-  sampled: Sampled,
 ): PropertyResult | Obstacle {
   const { cause } = divergence;
   const step = findFirstDifferingStep(divergence, job);
@@ -54,13 +59,16 @@ export function blameDivergence(
 
   const pass = passAt(job.check.compiled, step.pass);
   const isInMap = step.phase === 'map' && cause !== 'sources';
-  const obstacle = isInMap
-    ? excuseMap(divergence, pass, sampled.orderedPasses.has(step.pass))
-    : null;
+  const obstacle = isInMap ? excuseMap(cause, pass) : null;
   if (obstacle !== null) return { obstacle };
 
   const { name, code, message, advice } = findFault(cause, step, pass, job);
-  const diagnosis = { message, advice, mayKeepState: isInMap };
+  const isLastPass = step.pass === job.check.compiled.passes.length - 1;
+  const diagnosis = {
+    message,
+    advice: isLastPass ? advice : [...advice, LATER_PASS_HINT],
+    mayKeepState: isInMap,
+  };
   const finding = describeDivergence(divergence, diagnosis, { input: 'record', output: 'line' });
   // A job that is aware of its tasks may intend the difference, which `--allow` then accepts.
   const mayBeIntended = job.isAwareOfTasks && cause !== 'sources';
@@ -80,32 +88,17 @@ function findFirstDifferingStep(
   return job.digestOf(usual).findFirstDifference(job.digestOf(changed), failed);
 }
 
-/**
- * Returns why a correct `map` could have caused the divergence, or null if none could. `isOrdered`
- * is true if the pass has relied on the order of its sample.
- *
- * Without such a reason, `map` keeps a variable that matters on only a few records, as when it
- * fills a rare gap with the value before it. A split just before that record would change the
- * output.
- */
-function excuseMap(
-  { cause, failure }: Divergence,
-  pass: AnyJob,
-  isOrdered: boolean,
-): string | null {
+/** Returns why a correct `map` could have emitted other pairs, or null if none could. */
+function excuseMap(cause: Cause, pass: AnyJob): string | null {
   if (pass.source !== null)
     return 'map() may rely on the identity of the records of its source, which the second run copies';
   if (cause === 'division') return null;
-  // A cleanup function may emit the first and the last record of its task.
-  const mayRelyOnOrder = isOrdered || failure !== undefined || pass.mapCleanup !== null;
-  return mayRelyOnOrder
-    ? 'map() relies on the order of its records, so they cannot be reversed'
-    : null;
+  return 'map() relies on the order of its records, so they cannot be reversed';
 }
 
 function findFault(cause: Cause, { phase }: Step, pass: AnyJob, job: ComparedJob): Fault {
   if (cause === 'sources') return retryFault(job.monitor);
-  if (phase === 'map') return mapFault(cause, job.isAwareOfTasks);
+  if (phase === 'map') return splitsFault([job.isAwareOfTasks ? TASK_STATE_HINT : VARIABLES_HINT]);
   return cause === 'division' ? groupingFault(pass) : orderFault(pass);
 }
 
@@ -121,15 +114,6 @@ function retryFault(monitor: Monitor): Fault {
     message: `The output depends on ${describeSources(monitor)}`,
     advice: hints.length > 0 ? [...new Set(hints)] : [UNCHANGED.hint],
   };
-}
-
-/** Returns the fault of a `map` that has emitted other pairs for the same records. */
-function mapFault(cause: Cause, isAwareOfTasks: boolean): Fault {
-  if (cause !== 'division' && !isAwareOfTasks) {
-    const message = 'The output depends on state that map() keeps between records';
-    return { name: 'state', code: 'LISPING_E_NONDETERMINISTIC', message, advice: [STATE_HINT] };
-  }
-  return splitsFault([isAwareOfTasks ? TASK_STATE_HINT : VARIABLES_HINT]);
 }
 
 function splitsFault(advice: readonly string[]): Fault {
@@ -148,7 +132,7 @@ function groupingFault(pass: AnyJob): Fault {
       return { name: 'combiner', code, message, advice: [COMBINER_HINT, FRACTIONS_HINT] };
     }
     case 'fold': {
-      if (!hasOwnFold(pass)) return splitsFault([ACCUMULATORS_HINT]);
+      if (!hasCustomFold(pass)) return splitsFault([ACCUMULATORS_HINT]);
       const message = 'Output depends on how the fold groups values';
       return { name: 'fold', code, message, advice: [FOLD_HINT, FRACTIONS_HINT] };
     }
@@ -157,7 +141,7 @@ function groupingFault(pass: AnyJob): Fault {
 
 /** Returns the fault of a pass that gives another result for the same pairs in another order. */
 function orderFault(pass: AnyJob): Fault {
-  if (hasOwnFold(pass)) {
+  if (hasCustomFold(pass)) {
     const message = 'Output depends on the order of values in the fold';
     return {
       name: 'fold',

@@ -7,18 +7,23 @@
 // The second phase adds records, and no demands. It fails a job only for what the first phase would
 // also reject, had its sample held the same records (`blame.ts`).
 import type { ErrorCode } from '@lisping/core';
-import { compareWholeRuns, type Problem } from '../compare/whole-runs.ts';
+import {
+  compareWholeRuns,
+  compareWithReversed,
+  type Problem,
+  type WholeRunResult,
+} from '../compare/whole-runs.ts';
 import type { TaskFailure } from '../engine/engine.ts';
 import { withPlace } from '../error-origin.ts';
 import { errorFinding, sideEffectFinding } from '../properties/errors.ts';
 import { recordsAt } from '../records.ts';
 import type { Check } from '../request.ts';
-import type { CheckResult, PropertyResult } from '../result.ts';
+import type { CheckResult, ComparedRows, PropertyResult } from '../result.ts';
 import { failOnProvenBugs, propertyError, propertyWarnings } from '../verdict.ts';
 import { blameDivergence, type Obstacle } from './blame.ts';
 import { ComparedJob } from './compared-job.ts';
 import { propertyOf } from './properties/runs.ts';
-import { checkSamples, type Sampled } from './sampling-engine.ts';
+import { checkSamples } from './sampling-engine.ts';
 
 /**
  * The errors that come from the memory or the temporary files of the check, and not from the job.
@@ -30,31 +35,69 @@ const LIMITS_OF_CHECK: ReadonlySet<ErrorCode> = new Set([
   'LISPING_E_IO',
 ]);
 
+/** What two whole runs have shown. */
+type Judgment =
+  /**
+   * `compared` has an obstacle if the runs have differed for a reason that is not the job's fault.
+   */
+  | { readonly kind: 'none'; readonly compared: ComparedRows }
+  /** The property has failed, or has a warning that `--allow` may accept. */
+  | {
+      readonly kind: 'violation';
+      readonly compared: ComparedRows;
+      readonly property: PropertyResult;
+    };
+
 export async function checkJob(check: Check): Promise<CheckResult> {
   const { settings, budget } = check;
-  const sampled = await checkSamples(check);
-  const { result } = sampled;
-  const hasPassed = failOnProvenBugs(result, settings).verdict === 'passed';
+  const { result, cost } = await checkSamples(check);
   const keepsToSample = settings.keepsToSample === true || budget.meter.countsRows;
-  if (!hasPassed || result.sample.isWhole || keepsToSample) return result;
+  if (!passes(result, check) || result.sample.isWhole || keepsToSample) return result;
 
   const job = new ComparedJob(check);
   const measuredRows = Math.max(1, result.passes[0]?.recordsIn ?? 0);
-  const { compared, problem } = await compareWholeRuns(job, {
+  const runs = await compareWholeRuns(job, {
     budget,
     mayOverrun: false,
-    costPerRow: Math.max(1, sampled.cost) / measuredRows,
+    costPerRow: Math.max(1, cost) / measuredRows,
     measuredRows,
     hasMeasuredAll: false,
   });
-  const found = findSideEffect(job) ?? (problem && judge(problem, job, sampled));
-  if (found === undefined || 'obstacle' in found)
-    return { ...result, sample: { ...result.sample, compared: { ...compared, ...found } } };
-  const property = withPlace(found, check);
+  const checked = withJudgment(result, judge(runs, job), check);
+  const differsOnPart =
+    runs.problem?.kind === 'differed' && runs.problem.scope.describeRead !== undefined;
+  if (passes(checked, check) || !differsOnPart) return checked;
+
+  // How many records make up the part depends on the speed of the machine, and a sum of only these
+  // may happen to lie just where it is rounded up or down. So the whole input decides, if it fits.
+  const ofAll = await compareWithReversed(job, Infinity, budget.part(1));
+  if (ofAll.kind === 'late' || ofAll.kind === 'threw') return checked;
+  const final = ofAll.kind === 'agreed' ? { compared: ofAll.extent } : { ...runs, problem: ofAll };
+  return withJudgment(result, judge(final, job), check);
+}
+
+function passes(result: CheckResult, { settings }: Check): boolean {
+  return failOnProvenBugs(result, settings).verdict === 'passed';
+}
+
+function judge({ compared, problem }: WholeRunResult, job: ComparedJob): Judgment {
+  const found = findSideEffect(job) ?? (problem && judgeProblem(problem, job));
+  if (found === undefined) return { kind: 'none', compared };
+  if ('obstacle' in found) return { kind: 'none', compared: { ...compared, ...found } };
+  return { kind: 'violation', compared, property: withPlace(found, job.check) };
+}
+
+function withJudgment(result: CheckResult, judgment: Judgment, check: Check): CheckResult {
+  if (judgment.kind === 'none') return withCompared(result, judgment.compared);
+  const { property, compared } = judgment;
   if (property.status === 'failed') return withFailure(result, property);
-  const obstacle = 'Their outputs differ, as they may for a job that is aware of its tasks';
   const warned = withWarning(result, property);
-  return { ...warned, sample: { ...result.sample, compared: { ...compared, obstacle } } };
+  const obstacle = 'Their outputs differ, which is allowed for this job';
+  return passes(warned, check) ? withCompared(warned, { ...compared, obstacle }) : warned;
+}
+
+function withCompared(result: CheckResult, compared: ComparedRows): CheckResult {
+  return { ...result, sample: { ...result.sample, compared } };
 }
 
 /** Returns the failure for a side effect that was blocked, even if the job has caught its error. */
@@ -66,10 +109,10 @@ function findSideEffect({ check, monitor, runningPass }: ComparedJob): PropertyR
   return { ...finding, name: 'side-effects', pass: runningPass };
 }
 
-function judge(problem: Problem, job: ComparedJob, sampled: Sampled): PropertyResult | Obstacle {
+function judgeProblem(problem: Problem, job: ComparedJob): PropertyResult | Obstacle {
   switch (problem.kind) {
     case 'differed':
-      return blameDivergence(problem, job, sampled);
+      return blameDivergence(problem, job);
     case 'failed':
       return judgeError(problem, job);
     case 'hung':

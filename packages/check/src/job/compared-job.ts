@@ -4,6 +4,8 @@ import { passAt, type AnyCombine, type AnyJob } from '@lisping/core';
 import type { PassPlan, Program, ResolvedInputs } from '@lisping/driver';
 import { withGroupSteps } from '@lisping/host/instruments';
 import type { ComparedProgram, Variant } from '../compare/variants.ts';
+import { hasCustomFold } from '../engine/engine.ts';
+import type { RecordTest } from '../engine/head.ts';
 import { Instances } from '../engine/instances.ts';
 import { Monitor } from '../engine/monitor.ts';
 import { keepsTaskState, watchingTaskContext } from '../harness/harness.ts';
@@ -58,17 +60,17 @@ export class ComparedJob implements ComparedProgram {
     };
   }
 
+  findSuspects(one: Variant, other: Variant): RecordTest {
+    const [left, right] = [this.digestOf(one), this.digestOf(other)];
+    return (pass, offset) => left.differsAt(right, pass, offset);
+  }
+
   /** Returns what the functions of the job have read and emitted in the run of a variant. */
   digestOf(variant: Variant): RunDigest {
     const digest = this.#digests.get(variant) ?? new RunDigest();
     this.#digests.set(variant, digest);
     return digest;
   }
-}
-
-/** Returns true if a job has a fold of its own. The built-in ones, such as `sum`, are functions. */
-export function hasOwnFold({ combine }: AnyJob): boolean {
-  return combine.kind === 'fold' && typeof combine.fold !== 'function';
 }
 
 type Emit = Parameters<AnyJob['map']>[1];
@@ -110,7 +112,7 @@ function asUserCode(job: AnyJob, monitor: Monitor): AnyJob {
     own((key, values, emit, context) => f(key, values, outside(emit), context));
   const ownCombine = (combine: AnyCombine): AnyCombine => {
     if (combine.kind === 'function') return { ...combine, combine: ownReducer(combine.combine) };
-    if (combine.kind === 'none' || !hasOwnFold(job)) return combine;
+    if (combine.kind === 'none' || !hasCustomFold(job)) return combine;
     const { fold } = combine;
     const start = own(() => fold.start());
     const add = own((total: unknown, value: unknown) => fold.add(total, value));

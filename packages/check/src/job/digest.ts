@@ -6,6 +6,9 @@
 //
 // So each run adds up the hashes of the input records, and those of the pairs that each phase
 // emits. A sum does not depend on the order of its terms, or on how tasks divide them.
+//
+// A run also sums what `map` emits by the offset of each record, in a fixed number of buckets. Two
+// runs can then tell which few of their records may have given other pairs.
 import { crc32 } from 'node:zlib';
 import { isDate, isDecimal, type AnyJob } from '@lisping/core';
 import { hashText, mixKey } from '@lisping/host/instruments';
@@ -17,6 +20,7 @@ const PHASES = ['input', 'map', 'reduce'] as const;
  * multiple of this prime, and is otherwise just counted. That shows a source of random records.
  */
 const OFFSET_STEP = 31;
+const BUCKETS = 2 ** 18;
 /** Ends the recursion in a circular value. */
 const DEPTH_MAX = 16;
 
@@ -32,39 +36,46 @@ export class RunDigest {
   /** The sum of each task, by `positionOf` its step. A restarted task replaces its earlier sum. */
   readonly #sums: (Map<number, number> | undefined)[] = [];
 
+  readonly #byOffset = new Int32Array(BUCKETS);
+
   /** Returns a job for one task, which adds that task's sums to this digest when it ends. */
   observe(job: AnyJob, pass: number): AnyJob {
     const { map, mapCleanup, reduce, reduceCleanup } = job;
     let records = 0;
-    let ofRecords = 0;
-    let ofPairs = 0;
+    let recordSum = 0;
+    let pairSum = 0;
     const summing =
       (emit: Emit): Emit =>
       (...pair) => {
-        ofPairs = (ofPairs + hashValue(pair, 0)) | 0;
+        pairSum = (pairSum + hashValue(pair, 0)) | 0;
         emit(...pair);
       };
     return {
       ...job,
-      map(record, emit, context) {
+      map: (record, emit, context) => {
+        const { offset } = context.input;
+        const isHashed = pass === 0 && offset % OFFSET_STEP === 0;
         records++;
-        const isHashed = pass === 0 && context.input.offset % OFFSET_STEP === 0;
-        ofRecords = (ofRecords + (isHashed ? hashValue(record, 0) : 1)) | 0;
-        return map(record, summing(emit), context);
+        recordSum = (recordSum + (isHashed ? hashValue(record, 0) : 1)) | 0;
+        const before = pairSum;
+        const returned = map(record, summing(emit), context);
+        const bucket = findBucket(pass, offset);
+        this.#byOffset[bucket] = (this.#byOffset[bucket] ?? 0) + pairSum - before;
+        return returned;
       },
       mapCleanup: (emit, context) => {
         const returned = mapCleanup?.(summing(emit), context);
         // The engine drops the output of a task without records.
         if (records === 0) return returned;
-        this.#set({ pass, phase: 'input' }, context.task, ofRecords);
-        this.#set({ pass, phase: 'map' }, context.task, ofPairs);
+        this.#set({ pass, phase: 'input' }, context.task, recordSum);
+        this.#set({ pass, phase: 'map' }, context.task, pairSum);
         return returned;
       },
       reduce:
         reduce && ((key, values, emit, context) => reduce(key, values, summing(emit), context)),
       reduceCleanup: (emit, context) => {
         const returned = reduceCleanup?.(summing(emit), context);
-        this.#set({ pass, phase: 'reduce' }, context.task, ofPairs);
+        this.#set({ pass, phase: 'reduce' }, context.task, pairSum);
         return returned;
       },
     };
@@ -82,20 +93,30 @@ export class RunDigest {
       const steps = PHASES.map((phase) => ({ pass, phase })).filter(
         (step) => positionOf(step) < end,
       );
-      const differing = steps.find((step) => this.#totalOf(step) !== other.#totalOf(step));
+      const differing = steps.find((step) => this.#sumTasks(step) !== other.#sumTasks(step));
       if (differing !== undefined) return differing;
     }
     return failed;
+  }
+
+  /** Returns true if `map` may have emitted other pairs for a record in the other run. */
+  differsAt(other: RunDigest, pass: number, offset: number): boolean {
+    const bucket = findBucket(pass, offset);
+    return this.#byOffset[bucket] !== other.#byOffset[bucket];
   }
 
   #set(step: Step, task: number, sum: number): void {
     (this.#sums[positionOf(step)] ??= new Map()).set(task, sum);
   }
 
-  #totalOf(step: Step): number {
+  #sumTasks(step: Step): number {
     const sums = this.#sums[positionOf(step)]?.values() ?? [];
     return [...sums].reduce((total, sum) => (total + sum) | 0, 0);
   }
+}
+
+function findBucket(pass: number, offset: number): number {
+  return (mixKey(mixKey(pass, offset), 0) >>> 0) % BUCKETS;
 }
 
 function positionOf({ pass, phase }: Step): number {

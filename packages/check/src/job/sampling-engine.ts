@@ -36,7 +36,6 @@ import {
   propertyWarnings,
   verdictOf,
 } from '../verdict.ts';
-import { dependOnPredecessors } from './properties/carried-state.ts';
 import { JOB_PROPERTIES, ROOT_CAUSES } from './properties/index.ts';
 import { runs } from './properties/runs.ts';
 import { sideEffects } from './properties/side-effects.ts';
@@ -46,16 +45,10 @@ import { samplePass, selectsAll, type Sample } from './sample.ts';
 const RETRY_SCALE = 10;
 
 /** The result of the tests on a sample, and what the two whole runs need to know from them. */
-export interface Sampled {
+interface Sampled {
   readonly result: CheckResult;
   /** What all passes have spent on their samples, before any property was tested. */
   readonly cost: number;
-  /**
-   * The indexes of the passes whose `map` emits other pairs for the sample in reverse order,
-   * although no split changes their output. Such a pass relies on the order in which a task reads a
-   * file.
-   */
-  readonly orderedPasses: ReadonlySet<number>;
 }
 
 export async function checkSamples(check: Check): Promise<Sampled> {
@@ -82,7 +75,6 @@ class SamplingEngine implements Engine {
   #isOutputWhole = true;
   #hasEmptyPass = false;
   #cost = 0;
-  readonly #orderedPasses = new Set<number>();
   #failure: LispingError | undefined;
   /** Why the check has left something untested. */
   #stop: LispingError | undefined;
@@ -98,7 +90,6 @@ class SamplingEngine implements Engine {
     return {
       result: this.#resultOf(summary),
       cost: this.#cost,
-      orderedPasses: this.#orderedPasses,
     };
   }
 
@@ -209,12 +200,6 @@ class SamplingEngine implements Engine {
         return message === undefined ? result : { ...result, status: 'skipped', message };
       });
     }
-    // The property `splits` has already computed this.
-    const hasTestedSplits = results.some(
-      ({ name, status }) => name === 'splits' && status === 'passed',
-    );
-    if (hasTestedSplits && dependOnPredecessors(selected).size > 0)
-      this.#orderedPasses.add(plan.index);
     // The selection favors some keys, so only the scanned records show how heavy each one is.
     const skew = this.#check.settings.only === undefined ? measureSkew(sample.scanned) : null;
     if (skew !== null) this.#skew.push(skew);

@@ -34,9 +34,6 @@ const FRESH_CALLS = 30;
 /** The number of keys that get their own instance if `reduce` is known to keep state. */
 const FRESH_KEYS = 2000;
 
-export const STATE_HINT =
-  'Move the variables that map() or reduce() changes into that function. To count, deduplicate or join across records or files, emit a key and do it in reduce(). If the state is meant to last for one task, initialize it in mapSetup() or reduceSetup(). Keys that share such state also need a partition() that sends them to the same reduce task.';
-
 export const state: Property = property('state', test, [retry]);
 
 function test(subject: Subject): Finding {
@@ -62,7 +59,7 @@ function test(subject: Subject): Finding {
   return {
     status: 'failed',
     message: 'The output depends on state that the job keeps between records, keys or tasks',
-    hint: STATE_HINT,
+    hint: 'Move the variables that map() or reduce() changes into that function. To count, deduplicate or join across records or files, emit a key and do it in reduce(). If the state is meant to last for one task, initialize it in mapSetup() or reduceSetup(). Keys that share such state also need a partition() that sends them to the same reduce task.',
     counterexample,
   };
 }
