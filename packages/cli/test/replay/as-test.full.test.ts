@@ -39,7 +39,14 @@ function install(sandbox: Sandbox): void {
   }
   for (const name of readdirSync(PACKAGES)) {
     const target = join(modules, name === 'cli' ? 'lisping' : `@lisping/${name}`);
-    for (const entry of ['dist', 'bin', 'bundle.mjs', 'package.json', 'node_modules']) {
+    for (const entry of [
+      'dist',
+      'bin',
+      'templates',
+      'bundle.mjs',
+      'package.json',
+      'node_modules',
+    ]) {
       const source = join(PACKAGES, name, entry);
       if (existsSync(source)) cpSync(source, join(target, entry), { recursive: true });
     }
