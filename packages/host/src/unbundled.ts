@@ -81,7 +81,7 @@ export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
     const key = `${call} ${target}`;
     if (uses.size >= MAX_USES || uses.has(key)) return;
     // Until its stack is read, an error refers to every function on that stack, and so would keep
-    // the buffers of a finished task alive.
+    // the buffers of a finished task alive. The second statement only serves to read the stack.
     const error = new Error();
     error.stack ??= '';
     uses.set(key, { kind, call, target, error });

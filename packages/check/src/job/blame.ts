@@ -59,7 +59,7 @@ export function blameDivergence(
 
   const pass = passAt(job.check.compiled, step.pass);
   const isInMap = step.phase === 'map' && cause !== 'sources';
-  const obstacle = isInMap ? excuseMap(cause, pass) : null;
+  const obstacle = isInMap ? findObstacleInMap(cause, pass) : null;
   if (obstacle !== null) return { obstacle };
 
   const { name, code, message, advice } = findFault(cause, step, pass, job);
@@ -88,11 +88,13 @@ function findFirstDifferingStep(
   return job.digestOf(usual).findFirstDifference(job.digestOf(changed), failed);
 }
 
-/** Returns why a correct `map` could have emitted other pairs, or null if none could. */
-function excuseMap(cause: Cause, pass: AnyJob): string | null {
+/** Returns why the other pairs of `map` prove no fault, or null if they do. */
+function findObstacleInMap(cause: Cause, pass: AnyJob): string | null {
   if (pass.source !== null)
     return 'map() may rely on the identity of the records of its source, which the second run copies';
   if (cause === 'division') return null;
+  if (cause === 'unknown')
+    return 'map() emitted other pairs in reverse order, and no run in input order could confirm that as a fault';
   return 'map() relies on the order of its records, so they cannot be reversed';
 }
 

@@ -15,11 +15,11 @@ import {
 } from '../compare/whole-runs.ts';
 import type { TaskFailure } from '../engine/engine.ts';
 import { withPlace } from '../error-origin.ts';
-import { errorFinding, sideEffectFinding } from '../properties/errors.ts';
+import { errorFinding, sideEffectOfTask } from '../properties/errors.ts';
 import { recordsAt } from '../records.ts';
 import type { Check } from '../request.ts';
 import type { CheckResult, ComparedRows, PropertyResult } from '../result.ts';
-import { failOnProvenBugs, propertyError, propertyWarnings } from '../verdict.ts';
+import { failOnProvenBugs, propertyWarnings, toFailedResult } from '../verdict.ts';
 import { blameDivergence, type Obstacle } from './blame.ts';
 import { ComparedJob } from './compared-job.ts';
 import { propertyOf } from './properties/runs.ts';
@@ -52,7 +52,7 @@ export async function checkJob(check: Check): Promise<CheckResult> {
   const { settings, budget } = check;
   const { result, cost } = await checkSamples(check);
   const keepsToSample = settings.keepsToSample === true || budget.meter.countsRows;
-  if (!passes(result, check) || result.sample.isWhole || keepsToSample) return result;
+  if (!hasPassed(result, check) || result.sample.isWhole || keepsToSample) return result;
 
   const job = new ComparedJob(check);
   const measuredRows = Math.max(1, result.passes[0]?.recordsIn ?? 0);
@@ -66,7 +66,7 @@ export async function checkJob(check: Check): Promise<CheckResult> {
   const checked = withJudgment(result, judge(runs, job), check);
   const differsOnPart =
     runs.problem?.kind === 'differed' && runs.problem.scope.describeRead !== undefined;
-  if (passes(checked, check) || !differsOnPart) return checked;
+  if (hasPassed(checked, check) || !differsOnPart) return checked;
 
   // How many records make up the part depends on the speed of the machine, and a sum of only these
   // may happen to lie just where it is rounded up or down. So the whole input decides, if it fits.
@@ -76,7 +76,10 @@ export async function checkJob(check: Check): Promise<CheckResult> {
   return withJudgment(result, judge(final, job), check);
 }
 
-function passes(result: CheckResult, { settings }: Check): boolean {
+/**
+ * Returns true if a result passes even after the warnings that prove a bug have become failures.
+ */
+function hasPassed(result: CheckResult, { settings }: Check): boolean {
   return failOnProvenBugs(result, settings).verdict === 'passed';
 }
 
@@ -93,7 +96,7 @@ function withJudgment(result: CheckResult, judgment: Judgment, check: Check): Ch
   if (property.status === 'failed') return withFailure(result, property);
   const warned = withWarning(result, property);
   const obstacle = 'Their outputs differ, which is allowed for this job';
-  return passes(warned, check) ? withCompared(warned, { ...compared, obstacle }) : warned;
+  return hasPassed(warned, check) ? withCompared(warned, { ...compared, obstacle }) : warned;
 }
 
 function withCompared(result: CheckResult, compared: ComparedRows): CheckResult {
@@ -103,9 +106,7 @@ function withCompared(result: CheckResult, compared: ComparedRows): CheckResult 
 /** Returns the failure for a side effect that was blocked, even if the job has caught its error. */
 function findSideEffect({ check, monitor, runningPass }: ComparedJob): PropertyResult | undefined {
   if (monitor.sideEffect === undefined) return undefined;
-  const { effect, record } = monitor.sideEffect;
-  const counterexample = { records: recordsAt(record), outputs: [] };
-  const finding = { ...sideEffectFinding(effect, check.locate), counterexample };
+  const finding = sideEffectOfTask(monitor.sideEffect, check.locate);
   return { ...finding, name: 'side-effects', pass: runningPass };
 }
 
@@ -137,23 +138,9 @@ function withFailure(result: CheckResult, failed: PropertyResult): CheckResult {
   // Such a warning says that the pipeline's output is unchanged, which may now be disproved.
   const isStale = ({ warningCode }: PropertyResult): boolean =>
     warningCode === 'LISPING_W_INTERMEDIATE_ORDER' && failed.counterexample?.outputs.length === 2;
-  const stale = result.properties.filter((each) => isStale(each) || isSame(each, failed));
-  const properties = result.properties.flatMap((each) => {
-    if (isSame(each, failed)) return [failed];
-    return isStale(each) ? [] : [each];
-  });
-  const staleMessages = new Set(propertyWarnings(stale).map(({ message }) => message));
-  const pass = result.passes.length > 1 ? result.passes[failed.pass] : undefined;
-  const error = propertyError(failed).with({
-    pass: pass && { index: pass.index, name: pass.name },
-  });
-  return {
-    ...result,
-    verdict: 'failed',
-    properties: properties.includes(failed) ? properties : [...properties, failed],
-    warnings: result.warnings.filter(({ message }) => !staleMessages.has(message)),
-    error: error.toJSON(),
-  };
+  const dropped = result.properties.filter((each) => isStale(each) || isSame(each, failed));
+  const properties = replaceProperty(result.properties, failed).filter((each) => !isStale(each));
+  return toFailedResult({ ...result, properties }, failed, propertyWarnings(dropped));
 }
 
 /** Adds a warning that `--allow` may accept, unless the sample has already given such a warning. */
@@ -161,12 +148,17 @@ function withWarning(result: CheckResult, warning: PropertyResult): CheckResult 
   const isKnown = ({ name, failsAs }: PropertyResult): boolean =>
     name === 'splits' && failsAs !== undefined;
   if (result.properties.some(isKnown)) return result;
-  const others = result.properties.map((each) => (isSame(each, warning) ? warning : each));
   return {
     ...result,
-    properties: others.includes(warning) ? others : [...others, warning],
+    properties: replaceProperty(result.properties, warning),
     warnings: [...result.warnings, ...propertyWarnings([warning])],
   };
+}
+
+/** Puts a result in the place of the earlier one for its property and pass, or else at the end. */
+function replaceProperty(all: readonly PropertyResult[], latest: PropertyResult): PropertyResult[] {
+  const at = all.findIndex((each) => isSame(each, latest));
+  return at < 0 ? [...all, latest] : all.with(at, latest);
 }
 
 function isSame(a: PropertyResult, b: PropertyResult): boolean {

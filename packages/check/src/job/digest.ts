@@ -2,7 +2,7 @@
 //
 // Different outputs do not say who is at fault. If `map` has emitted the same pairs in both runs,
 // `reduce` depends on the order of its values, which is a bug. If `map` has emitted other pairs, it
-// may only rely on reading a sorted file from its start, as every real task does.
+// may still be correct: it may rely on reading a sorted file forward, as every real task does.
 //
 // So each run adds up the hashes of the input records, and those of the pairs that each phase
 // emits. A sum does not depend on the order of its terms, or on how tasks divide them.

@@ -1,7 +1,8 @@
 // Turns the error of a task, or a side effect that was blocked, into a finding.
-import type { LispingError } from '@lisping/core';
+import type { LispingError, RecordRef } from '@lisping/core';
 import type { SideEffect } from '@lisping/host/instruments';
 import type { Subject } from '../harness/harness.ts';
+import { recordsAt } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import type { Finding } from './invariance.ts';
 
@@ -34,4 +35,15 @@ export function sideEffectFinding(effect: SideEffect, locate: Subject['locate'])
   const { code, message, hint } = effect.toError();
   const where = locate(effect);
   return { status: 'failed', code, message, hint, ...(where && { where }) };
+}
+
+/**
+ * Like `sideEffectFinding`, with the record that a running task had reached as the counterexample.
+ */
+export function sideEffectOfTask(
+  { effect, record }: { readonly effect: SideEffect; readonly record: RecordRef | undefined },
+  locate: Subject['locate'],
+): Finding {
+  const counterexample = { records: recordsAt(record), outputs: [] };
+  return { ...sideEffectFinding(effect, locate), counterexample };
 }
