@@ -221,7 +221,12 @@ export function errorAt(site: string): Error {
 /** Truncates the text of a record, which can be gigabytes long. */
 function truncateRecord(record: RecordRef): RecordRef {
   if (record.text.length <= TEXT_LENGTH_MAX) return record;
-  return { ...record, text: shorten(record.text, TEXT_LENGTH_MAX) };
+  return { ...record, text: truncateRecordText(record.text) };
+}
+
+/** Returns as much of a record's text as an error shows. */
+export function truncateRecordText(text: string): string {
+  return shorten(text, TEXT_LENGTH_MAX);
 }
 
 /** Returns the error for an invalid flag or option. */

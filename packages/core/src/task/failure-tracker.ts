@@ -28,6 +28,11 @@ export class FailureTracker {
     return this.first;
   }
 
+  /** Like `record`, for an error that the current record has not caused. */
+  recordForTask(error: LispingError): LispingError {
+    return (this.first ??= error);
+  }
+
   /** Records that a job function threw. */
   threw(functionName: Thrower, cause: unknown): LispingError {
     if (this.first !== null) return this.first;

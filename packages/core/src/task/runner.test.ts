@@ -3,8 +3,14 @@ import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
+import {
+  boundedMap,
+  boundedReduce,
+  inputOf,
+  runBounded,
+  spillCodec,
+} from '../../test/support/run-bounded.ts';
 import { runRecords, taskConfigOf } from '../../test/support/run-records.ts';
-import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { encodeUtf8 } from '../bytes/utf8-encode.ts';
 import { bytesCodec } from '../codec/bytes.ts';
@@ -14,105 +20,9 @@ import type { AnyJob } from '../job/any-job.ts';
 import { emitRange } from '../job/emit-range.ts';
 import type { Emit, EmitOutput } from '../job/functions.ts';
 import { job } from '../job/job.ts';
-import { sumCounters } from './counters.ts';
 import { createMapTask } from './map/map-task.ts';
-import {
-  runBoundedMapTask,
-  runBoundedReduceTask,
-  runMapTask,
-  type MapFile,
-  type MapInput,
-} from './runner.ts';
-import type { ScratchFile } from './spill/pre-merge.ts';
-import { totalLength, type SpillCodec, type StoredSegment } from './spill/stored-run.ts';
-
-/** Reverses and pads the blocks of even length, so that a run has blocks of both kinds. */
-const spillCodec: SpillCodec = {
-  compress: (pairs) =>
-    pairs.length % 2 === 0 ? Buffer.concat([pairs, Buffer.of(0)]).reverse() : null,
-  decompress: (stored) => stored.subarray(1).toReversed(),
-};
-
-class MemoryScratchFile implements ScratchFile {
-  readonly #contents = new ByteWriter();
-
-  /** The bytes appended so far. */
-  get bytes(): Uint8Array {
-    return this.#contents.bytes.subarray(0, this.#contents.length);
-  }
-
-  readonly append = (bytes: Uint8Array): void => this.#contents.writeBytes(bytes);
-
-  readonly read = (buffer: Uint8Array, position: number): number => {
-    const found = this.bytes.subarray(position, position + buffer.length);
-    buffer.set(found);
-    return found.length;
-  };
-}
-
-/** A split with one chunk per record, at the same offsets as in `runRecords`. */
-function inputOf(records: readonly string[]): MapInput {
-  let at = 0;
-  return {
-    open: (record) => ({
-      write(chunk) {
-        record(decodeUtf8(chunk), (at - 1) * 10);
-        return true;
-      },
-      end() {},
-    }),
-    next: () => (at < records.length ? encodeUtf8(records[at++]!) : null),
-  };
-}
-
-interface Options {
-  readonly memoryBytes: number;
-  readonly reduces?: number;
-  readonly write?: (chunk: Uint8Array) => void;
-  readonly onRecord?: (offset: number | null) => void;
-}
-
-function boundedMap(one: AnyJob, records: readonly string[], options: Options, task = 0) {
-  const { memoryBytes, onRecord } = options;
-  const data = new MemoryScratchFile();
-  const config = { ...taskConfigOf(one, options), task, file: 'in.txt' };
-  const host = { memoryBytes, crc32, spillCodec, write: options.write ?? data.append, onRecord };
-  const output = runBoundedMapTask(config, inputOf(records), host);
-  const segments = output.segments.map((info): StoredSegment => ({ ...info, read: data.read }));
-  return { ...output, segments, bytes: data.bytes };
-}
-
-function boundedReduce(
-  one: AnyJob,
-  segments: readonly StoredSegment[],
-  options: Options,
-  task = 0,
-) {
-  const [part, scratch] = [new MemoryScratchFile(), new MemoryScratchFile()];
-  const output = runBoundedReduceTask({ ...taskConfigOf(one, options), task }, segments, {
-    memoryBytes: options.memoryBytes,
-    crc32,
-    spillCodec,
-    scratch,
-    write: (chunk) => part.append(chunk),
-  });
-  return { ...output, bytes: part.bytes, spilled: scratch.bytes.length };
-}
-
-function runBounded(one: AnyJob, inputs: readonly (readonly string[])[], options: Options) {
-  const maps = inputs.map((records, task) => boundedMap(one, records, options, task));
-  const reduces = Array.from({ length: taskConfigOf(one, options).reduces }, (_, task) =>
-    boundedReduce(
-      one,
-      maps.map((map) => map.segments[task]!),
-      options,
-      task,
-    ),
-  );
-  const parts = (reduces.length === 0 ? maps : reduces).map(({ bytes }) => decodeUtf8(bytes));
-  const counters = sumCounters([...maps, ...reduces].map((attempt) => attempt.counters));
-  return { maps, reduces, parts, counters };
-}
+import { runBoundedMapTask, runMapTask, type MapFile, type MapInput } from './runner.ts';
+import { totalLength, type StoredSegment } from './spill/stored-run.ts';
 
 /** Keys a line by its first character. */
 function byInitial(line: string, emit: Emit<string, string>): void {

@@ -20,6 +20,11 @@ export interface Collector {
   readonly emitRange: EmitRange | null;
   /** Present if the collector combines with a fold. */
   readonly totalsSink?: TotalsSink;
+  /**
+   * Present if the collector combines with a fold. Folds the values that wait, and lets no later
+   * one wait. The task calls it before `mapCleanup`, which may close what the fold uses.
+   */
+  readonly endWaiting?: () => void;
   /** Flushes, and returns any retained output: the segments, or the part of a map-only job. */
   finish(): { readonly segments: readonly Segment[]; readonly part: Uint8Array | null };
 }

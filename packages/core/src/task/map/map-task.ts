@@ -84,8 +84,10 @@ export function beginMapTask(
   let base: FileBase | undefined;
   const counters = new CounterSet();
   let current: unknown;
-  const currentText = (): string => recordText(current);
-  const position: Position = { kind: 'record', input: file, offset: 0, text: currentText };
+  // The text is cached, because each value that waits in a fold's table asks for it.
+  let currentText: string | undefined;
+  const text = (): string => (currentText ??= recordText(current));
+  const position: Position = { kind: 'record', input: file, offset: 0, text };
   const failures = new FailureTracker(position, config.onLate);
   let readsFileName = false;
   let skipsRest = false;
@@ -145,12 +147,14 @@ export function beginMapTask(
       base = fileBase;
       position.offset = 0;
       current = undefined;
+      currentText = undefined;
     },
     skipsRest: () => skipsRest,
     record(record, offset) {
       if (skipsRest) return;
       inputRecords++;
       current = record;
+      currentText = undefined;
       position.offset = offset;
       let result: unknown;
       isMapping = true;
@@ -167,6 +171,7 @@ export function beginMapTask(
     finish() {
       if (failures.first !== null) throw failures.first;
       if (mapCleanup !== null) {
+        collector.endWaiting?.();
         isMapping = true;
         try {
           failures.callHook('mapCleanup', () => mapCleanup(emit, context));

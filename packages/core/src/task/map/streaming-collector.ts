@@ -52,6 +52,10 @@ export function createStreamingCollector(
           write: (key, total) => writer.write(key, total),
           spill() {},
         },
+        endWaiting() {
+          if (table.isWaiting) table.drain(writer);
+          table.forbidWaiting();
+        },
         finish() {
           table.drain(writer);
           return finishStreaming(writer);

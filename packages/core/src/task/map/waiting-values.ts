@@ -1,0 +1,121 @@
+// Lets values wait for their accumulator, so that a table of large accumulators does not thrash.
+//
+// Suppose that 40 keys have a Bloom filter of 2 MiB each, and the table has room for 32. If the
+// keys come in mixed order, the table is full every few dozen values, and the task writes out all
+// of the filters each time. The values themselves are tiny, so the table keeps those instead. It
+// folds the values of a key once they are as large as a filter, or else while it drains, one key at
+// a time. Spark's object aggregation likewise falls back from hashing to sorting.
+import type { Position } from '../position.ts';
+import { estimateBytes } from './clone-value.ts';
+import { RecordLog } from './record-log.ts';
+
+/** Values wait if the new accumulators of a full table are this many times as large as they are. */
+const EXPANSION_MAX = 4;
+/** If new accumulators are smaller than this, waiting costs more time than it saves. */
+const ACCUMULATOR_BYTES_MIN = 4096;
+/** The memory of a `WaitingValues` with few values. V8 gives an array room for 17 at once. */
+const LIST_BYTES = 416;
+/** The memory of a value's elements in the two arrays of a `WaitingValues`, with spare room. */
+const ELEMENT_BYTES = 20;
+/** A guess at the memory of a record in the `RecordLog`, for values that have not waited. */
+const RECORD_BYTES = 48;
+
+/** The values of a key that has no accumulator yet, in the order in which they were emitted. */
+export class WaitingValues {
+  /** The estimated memory of this object and its values. */
+  bytes: number = LIST_BYTES;
+  readonly #log: RecordLog;
+  readonly #values: unknown[] = [];
+  /** The address in the log of each value's record. An error in folding the value names it. */
+  readonly #records: number[] = [];
+
+  constructor(log: RecordLog) {
+    this.#log = log;
+  }
+
+  /** Keeps a value of the record at `position`. The value must be self-contained. */
+  add(value: unknown, position: Position): void {
+    this.#values.push(value);
+    this.#records.push(this.#log.append(position));
+    this.bytes += ELEMENT_BYTES + estimateBytes(value);
+  }
+
+  /** Calls `visit` with each value, while `position` is at the record of that value. */
+  replay(position: Position, visit: (value: unknown) => void): void {
+    const { input, offset, text } = position;
+    try {
+      this.#records.forEach((address, at) => {
+        this.#log.restore(address, position);
+        visit(this.#values[at]);
+      });
+    } finally {
+      Object.assign(position, { input, offset, text });
+    }
+  }
+}
+
+/**
+ * Decides whether the values of a table wait, and for how long, and keeps the log of their records.
+ *
+ * The decision rests on the size of an accumulator after its first value, since that is what a key
+ * pays again after each drain. What an accumulator gains from later values, as a list does, is
+ * written only once whether or not the values wait.
+ */
+export class Waiting {
+  /** Values are `direct` until the table has filled, and once waiting is `forbidden`. */
+  #mode: 'direct' | 'waiting' | 'forbidden' = 'direct';
+  /** The mean size of a new accumulator, as of the moment at which values began to wait. */
+  #accumulatorBytes = 0;
+  /** The number of accumulators since the last drain, and their memory when they were new. */
+  #started = 0;
+  #startedBytes = 0;
+  /** The memory that the values since the last drain would have taken, had they waited. */
+  #valueBytes = 0;
+  #log = new RecordLog();
+
+  /** True if the values of a new key wait. */
+  get isWaiting(): boolean {
+    return this.#mode === 'waiting';
+  }
+
+  /** The memory of the records of all values that have waited since the last drain. */
+  get logBytes(): number {
+    return this.#log.bytes;
+  }
+
+  createValues(): WaitingValues {
+    return new WaitingValues(this.#log);
+  }
+
+  /** Returns whether a key's values are still smaller than the accumulator that would hold them. */
+  hasRoom(values: WaitingValues): boolean {
+    return values.bytes < this.#accumulatorBytes;
+  }
+
+  noteNewAccumulator(bytes: number): void {
+    this.#started++;
+    this.#startedBytes += bytes;
+  }
+
+  noteFoldedValue(bytes: number): void {
+    this.#valueBytes += ELEMENT_BYTES + RECORD_BYTES + bytes;
+  }
+
+  /** Lets values wait from now on, if the table has filled with large and nearly empty sketches. */
+  noteFullTable(): void {
+    if (this.#mode !== 'direct' || this.#startedBytes <= EXPANSION_MAX * this.#valueBytes) return;
+    this.#accumulatorBytes = this.#startedBytes / this.#started;
+    if (this.#accumulatorBytes >= ACCUMULATOR_BYTES_MIN) this.#mode = 'waiting';
+  }
+
+  noteDrain(): void {
+    this.#started = 0;
+    this.#startedBytes = 0;
+    this.#valueBytes = 0;
+    this.#log = new RecordLog();
+  }
+
+  forbid(): void {
+    this.#mode = 'forbidden';
+  }
+}
