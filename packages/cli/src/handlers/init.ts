@@ -13,9 +13,10 @@ import {
 import { basename, dirname, delimiter, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LispingError, shellQuote, usageError } from '@lisping/core';
-import { isDesktopFile, toLocation, withWriteErrors, writeError } from '@lisping/io';
+import { isDesktopFile, withWriteErrors, writeError } from '@lisping/io';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
+import { listShippedFiles, listShippedNames } from '../package/shipped-files.ts';
 import { packTarball } from '../package/tarball.ts';
 import { escapeControls } from '../render/terminal/escape.ts';
 import { badge, header, row } from '../render/terminal/layout.ts';
@@ -88,9 +89,7 @@ function packageName(directory: string): string {
 function projectFiles(template: string, name: string): Files {
   const files: Files = new Map();
   for (const root of [join(TEMPLATES, 'shared'), join(TEMPLATES, template)]) {
-    for (const entry of readdirSync(root, { recursive: true, encoding: 'utf8' })) {
-      const file = toLocation(entry);
-      if (isDesktopFile(file) || statSync(join(root, file)).isDirectory()) continue;
+    for (const file of listShippedFiles(root, listShippedNames(root))) {
       const text = readFileSync(join(root, file), 'utf8').replaceAll('project-name', name);
       // npm drops or renames a .gitignore in a package, so the template's has no dot.
       files.set(file === 'gitignore' ? '.gitignore' : file, text);
