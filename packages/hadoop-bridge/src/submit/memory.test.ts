@@ -1,6 +1,6 @@
 // A container holds both a JVM and Node. Extra memory must go to Node, where the job runs.
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { flagsForMoreVirtualMemory } from './diagnose/memory-hints.ts';
+import { flagForMoreMemory, flagsForMoreVirtualMemory } from './diagnose/memory-hints.ts';
 import { dataBytesOfTask, fitsClient, taskMemory } from './memory.ts';
 import { assertNotReserved } from './reserved-properties.ts';
 
@@ -40,6 +40,24 @@ test.each([
   const memory = taskMemory(new Map(Object.entries({ ...UNCHECKED, ...properties })), 8192);
   expect(memory.nodeHeapMb).toEqual(nodeHeapMb);
   expect(memory.properties[MAP]).toBe(container?.toString());
+});
+
+test('a very small task gets a JVM heap that holds the sort buffer', () => {
+  const { properties } = taskMemory(new Map(Object.entries({ ...UNCHECKED, [MAP]: '128' })), 8192);
+  expect(properties['mapreduce.map.java.opts']).toBe('-Xmx200m');
+});
+
+test('the flags for more memory give the gain to Node, also in a small task', () => {
+  const plan = (properties: Record<string, string>) =>
+    taskMemory(new Map(Object.entries({ ...UNCHECKED, ...properties })), 8192);
+  const OPTIONS = 'mapreduce.map.java.opts';
+  const small = plan({ [MAP]: '256', [OPTIONS]: '-Da=b' });
+  expect(flagForMoreMemory(small.containers.map)).toBe(
+    `--property ${MAP}=1222 --property '${OPTIONS}=-Da=b -Xmx205m'`,
+  );
+  const larger = plan({ [MAP]: '1222', [OPTIONS]: '-Da=b -Xmx205m' });
+  expect(larger.nodeHeapMb.map - small.nodeHeapMb.map).toBe(1222 - small.containers.map.sizeMb);
+  expect(flagForMoreMemory(plan({}).containers.map)).toBe(`--property ${MAP}=2452`);
 });
 
 test.each([
