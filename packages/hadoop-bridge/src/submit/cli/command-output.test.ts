@@ -52,6 +52,20 @@ test('follows a job that succeeds, and reads its counters', () => {
   });
 });
 
+const LISTED = ['\tlisping', '\t\ta=1', '\t\tb=2'];
+
+test.each(['12:00 INFO [main] mapreduce.Job - ', ''])('reads the counters after "%s"', (prefix) => {
+  expect(parse([`${prefix}Counters: 2`, ...LISTED]).counters).toHaveLength(2);
+});
+
+test.each([
+  ['hides them', []],
+  ['puts them on one line', [['Counters: 2', ...LISTED].join('\\n')]],
+  ['adds text to the last', ['Counters: 3', ...LISTED, '\t\tc=3 (mapreduce.Job)']],
+])('has no counters if the log %s', (_, lines) => {
+  expect(parse(lines).counters).toBeNull();
+});
+
 test.each([
   ['ERROR streaming.StreamJob: Error Launching job : Not a file: /in/a ', 'Not a file: /in/a'],
   ['Unrecognized option: -files', 'Unrecognized option: -files'],
