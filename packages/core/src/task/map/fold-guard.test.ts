@@ -83,3 +83,37 @@ test('start() may read what mapCleanup clears', () => {
   );
   expect(runMap(configured, linesWithErrorAt(50)).segments[0]?.records).toBe(10);
 });
+
+test.each<[string, () => { shared: object; modify: () => void }]>([
+  [
+    'a Set',
+    () => {
+      const shared = new Set<number>();
+      return { shared, modify: () => void shared.add(1) };
+    },
+  ],
+  [
+    'the end of a byte array',
+    () => {
+      const shared = new Uint8Array(100);
+      return { shared, modify: () => void shared.fill(1, 99) };
+    },
+  ],
+])('a change to %s is seen, although the codec rejects the accumulator', (_, create) => {
+  const { shared, modify } = create();
+  const sharing = job({
+    map: (line: string, emit: Emit<string, string>) => emit(line.slice(0, 1), line),
+    combine: {
+      start: () => ({ shared, least: Infinity }),
+      add(accumulator, line: string) {
+        if (line.includes('!')) modify();
+        return accumulator;
+      },
+      merge: (left) => left,
+    },
+    reduce() {},
+  });
+  expect(() => runMap(sharing, linesWithErrorAt(50))).toThrow(
+    expect.objectContaining({ code: 'LISPING_E_FOLD_SHARED' }),
+  );
+});

@@ -49,8 +49,8 @@ export class TableMemory {
   }
 
   /**
-   * Returns whether an accumulator has grown too large for a table of `tableBytes`. One that was as
-   * large from its start has not, since a drain would only replace it by another of the same size.
+   * Returns whether an accumulator has grown too large for a table of `tableBytes`. Only growth
+   * counts, since a drain would replace a large sketch by another of the same size.
    */
   hasOutgrown(accumulatorBytes: number, tableBytes: number): boolean {
     return accumulatorBytes - this.#largestNewBytes > tableBytes * ACCUMULATOR_SHARE;

@@ -225,6 +225,11 @@ describe.each([
     expect(most).toBeLessThan(TABLE_BYTES / 500); // a key, its list and one value take 500 bytes
   });
 
+  test('counts the array that holds an integer property of a waiting value', () => {
+    const lines = [...mixedLines(6), ...mixedLines(200, 1)];
+    expect(mostWaiting(() => ({ 900: 1 }), COUNTERS, lines)).toBeLessThanOrEqual(2);
+  });
+
   test('folds an instance of a class before map modifies it', () => {
     const visit = new Visit();
     const parts: Parts<Visit> = {
@@ -285,6 +290,22 @@ test('a drain spills, since its accumulators may be far larger than the table', 
   expect(Math.max(...lengths)).toBeLessThan(TABLE_BYTES + 3 * COUNTERS);
 });
 
+test('the host is told of no record while the values of earlier ones are folded', () => {
+  let reported: number | null = null;
+  const blamed: [value: number, offset: number][] = [];
+  const fold = histogram((n: number) => {
+    if (reported !== null) blamed.push([n, reported]);
+    return n;
+  });
+  const lines = Array.from({ length: 1000 }, (_, n) => `k${n < 6 ? n : 0} ${n}`);
+  const onRecord = (offset: number | null): void => {
+    reported = offset;
+  };
+  boundedMap(folding({ valueOf: identity, fold }), lines, { ...MEMORY, onRecord });
+  expect(blamed.length).toBeLessThan(lines.length);
+  expect(blamed).toEqual(blamed.map(([n]) => [n, 10 * n]));
+});
+
 const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);
 
 test.each<[string, unknown, boolean]>([
@@ -294,6 +315,7 @@ test.each<[string, unknown, boolean]>([
   ['nine levels', nested(9), false],
   ['an instance', { visit: new Visit() }, false],
   ['a Map', [new Map()], false],
+  ['a huge BigInt', [1n << 40_000n], false],
   ['a function', { read: identity }, false],
   ['a match', /a/.exec('a'), false],
   ['a property named by a symbol', { [Symbol.iterator]: [] }, false],

@@ -6,10 +6,10 @@
 // folds the values of a key once they are as large as a filter, or else while it drains, one key at
 // a time. Spark's object aggregation likewise falls back from hashing to sorting.
 import type { Position } from '../position.ts';
-import { estimateBytes } from './clone-value.ts';
+import { estimateAccumulatorBytes } from './accumulator-size.ts';
 import { RecordLog } from './record-log.ts';
 
-/** Values wait if the new accumulators of a full table are this many times as large as they are. */
+/** Values wait if a full table's accumulators began with this many times their values' memory. */
 const EXPANSION_MAX = 4;
 /** If new accumulators are smaller than this, waiting costs more time than it saves. */
 const ACCUMULATOR_BYTES_MIN = 4096;
@@ -37,7 +37,8 @@ export class WaitingValues {
   add(value: unknown, position: Position): void {
     this.#values.push(value);
     this.#records.push(this.#log.append(position));
-    this.bytes += ELEMENT_BYTES + estimateBytes(value);
+    // Like an accumulator, a value may use an object as a table, such as `{ 900: 1 }`.
+    this.bytes += ELEMENT_BYTES + estimateAccumulatorBytes(value);
   }
 
   /** Calls `visit` with each value, while `position` is at the record of that value. */
@@ -62,7 +63,7 @@ export class WaitingValues {
  * written only once whether or not the values wait.
  */
 export class Waiting {
-  /** Values are `direct` until the table has filled, and once waiting is `forbidden`. */
+  /** The mode is `direct` until the table has filled. Only in the mode `waiting` do values wait. */
   #mode: 'direct' | 'waiting' | 'forbidden' = 'direct';
   /** The mean size of a new accumulator, as of the moment at which values began to wait. */
   #accumulatorBytes = 0;
