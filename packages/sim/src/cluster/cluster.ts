@@ -6,7 +6,7 @@
  * 2. The cluster heals, and every job must finish before a deadline (see `deadline.ts`).
  * 3. The run continues briefly, so that the protocol can delete its temporary data.
  */
-import { assert } from '@lisping/core';
+import { assert, formatCount } from '@lisping/core';
 import { Draws, mixKey } from '@lisping/host/instruments';
 import {
   jobId,
@@ -14,6 +14,7 @@ import {
   type JobCompleted,
   type JobId,
   type JobProgress,
+  type JournalEntry,
   type Microseconds,
   type NodeId,
   type Primary,
@@ -31,7 +32,7 @@ import {
   STORE,
   SUCCESSOR,
 } from './nodes.ts';
-import { journalOpenTime, recoveryDelay, ShuffleProgress } from './deadline.ts';
+import { journalOpenTime, recoveryDelay, ReplacedOutputs, ShuffleProgress } from './deadline.ts';
 import { ClientHost } from './client-host.ts';
 import { ROUND_TRIP } from './codec.ts';
 import { ClusterTargets } from './faults/targets.ts';
@@ -65,7 +66,10 @@ export interface ScheduleOptions {
   readonly seed: string;
   readonly faults: readonly Fault[];
   readonly arena: Arena;
-  /** The run is stuck after this many events, plus an allowance for the fault phase. */
+  /**
+   * The run is stuck after this many events, plus an allowance for the fault phase. Progress that
+   * postpones the deadline also allows this many events again.
+   */
   readonly eventLimit: number;
   /** The earliest time at which the cluster heals, even if the last fault has ended. */
   readonly healNotBefore?: Microseconds;
@@ -100,16 +104,16 @@ export interface ScheduleOutcome {
   readonly diagnosis: string;
 }
 
-type Phase =
-  | { readonly kind: 'faults' }
-  | {
-      readonly kind: 'healed';
-      readonly healedAt: Microseconds;
-      /** The time that the jobs are allowed after healing. */
-      readonly timeAllowed: Microseconds;
-      /** The time by which all jobs must have finished. Progress may postpone it. */
-      deadline: Microseconds;
-    };
+type Phase = { readonly kind: 'faults' } | HealedPhase;
+
+interface HealedPhase {
+  readonly kind: 'healed';
+  readonly healedAt: Microseconds;
+  /** The time that the jobs are allowed after healing. */
+  readonly timeAllowed: Microseconds;
+  /** The time by which all jobs must have finished. Progress may postpone it. */
+  deadline: Microseconds;
+}
 
 /** How often to check whether cleanup is complete, or whether a paused client has resumed. */
 const POLL_INTERVAL: Microseconds = 100_000;
@@ -149,6 +153,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   private phase: Phase = { kind: 'faults' };
   private readonly estimator: WorkEstimator;
   private readonly shuffleProgress = new ShuffleProgress();
+  private readonly replacedOutputs = new ReplacedOutputs();
   private forcedRestarts = 0;
   private maxEvents = 0;
 
@@ -264,7 +269,11 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   /** Runs the schedule to its end. */
   run(observers: readonly Observer[]): ScheduleOutcome {
     this.begin(observers);
-    this.world.run(this.maxEvents);
+    // Progress may raise the limit while the world runs.
+    for (let limit = 0; limit < this.maxEvents;) {
+      limit = this.maxEvents;
+      this.world.run(limit);
+    }
     return this.outcome();
   }
 
@@ -363,10 +372,21 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
    * before.
    */
   fetched(attempt: AttemptId, maps: number): void {
-    const { phase, world } = this;
+    const { phase } = this;
     if (!isPartitioned(this.options.config) || phase.kind === 'faults') return;
-    if (!this.shuffleProgress.record(attempt, maps)) return;
+    if (this.shuffleProgress.record(attempt, maps)) this.restartLimits(phase);
+  }
+
+  /** Restarts the deadline if a new version replaces a map's output for the first time. */
+  journaled(entry: JournalEntry): void {
+    const { phase } = this;
+    if (phase.kind === 'healed' && this.replacedOutputs.record(entry)) this.restartLimits(phase);
+  }
+
+  private restartLimits(phase: HealedPhase): void {
+    const { world } = this;
     phase.deadline = world.now + phase.timeAllowed;
+    this.maxEvents = Math.max(this.maxEvents, world.events + this.options.eventLimit);
     for (const observer of world.dispatcher.subscribers('progressed'))
       observer.progressed(world.now);
   }
@@ -506,6 +526,9 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
 
   private describeWait(): string {
     const { jobs } = this.options.work;
+    const { events } = this.world;
+    if (events >= this.maxEvents)
+      return `The run reached its limit of ${formatCount(events)} events, which suggests a livelock`;
     if (this.allJobsCompleted) return 'The cluster did not finish cleaning up';
     if (jobs.length === 1) return 'The job did not finish in time';
     return `Only ${this.completions.size} of ${jobs.length} jobs finished in time`;

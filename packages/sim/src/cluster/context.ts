@@ -7,6 +7,7 @@ import type {
   AttemptId,
   EffectBuffer,
   JobCompleted,
+  JournalEntry,
   Microseconds,
   StepDown,
   Timing,
@@ -16,12 +17,14 @@ import type { StepDuration, ClusterConfig } from './config.ts';
 import type { ClusterProcess, ClusterWorld } from './protocol.ts';
 import type { WorkloadPort } from './workload-port.ts';
 
-/** Receives the effects that leave the protocol, and the progress of the shuffle. */
+/** Receives the effects that leave the protocol, and the events that may be progress. */
 export interface HostListener {
   steppedDown(now: Microseconds, process: ClusterProcess, reason: StepDown['reason']): void;
   jobCompleted(now: Microseconds, completion: JobCompleted): void;
   /** A fetch has completed, and the reduce attempt now holds the segments of `maps` maps. */
   fetched(attempt: AttemptId, maps: number): void;
+  /** An entry of the journal has become durable. */
+  journaled(entry: JournalEntry): void;
 }
 
 /** Counters that the hosts update during a run. */

@@ -1,12 +1,13 @@
 /**
  * Computes the deadline of liveness invariant L1. After the cluster heals, the jobs must finish
  * within the recovery delay plus twice the fault-free makespan of the remaining work on the
- * surviving replicas. Under a permanent partition, the deadline is measured from the last progress.
+ * surviving replicas. In two cases, that time starts again with each step of progress: under a
+ * permanent partition (`ShuffleProgress`), and if a map's output changes (`ReplacedOutputs`).
  *
  * The makespan is the time from the start of the work to its end. For example, four maps of 10 s on
  * two slots take at most 10 + 30 / 2 = 25 s, so they are allowed 50 s plus the recovery delay.
  */
-import type { AttemptId, Microseconds, Timing } from '@lisping/protocol';
+import type { AttemptId, JournalEntry, Microseconds, Timing } from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
 import type { Fault } from './faults/fault.ts';
 import { nodeOfName, replicaNode } from './nodes.ts';
@@ -158,6 +159,32 @@ export class ShuffleProgress {
     const key = `${job} ${task}`;
     if (segments <= (this.mostSegments.get(key) ?? 0)) return false;
     this.mostSegments.set(key, segments);
+    return true;
+  }
+}
+
+/**
+ * Recognizes progress in a job whose maps write other bytes when they run again.
+ *
+ * A fault can corrupt or delete a map output unnoticed, so a reduce may find that out long after
+ * the cluster has healed. The map then runs again. If its bytes differ, the primary commits a new
+ * version, and restarts all reduces, since they may hold the old one. A restarted reduce can then
+ * meet the next damaged output. So the reduces may have to start once for each damaged output.
+ *
+ * Each of these rounds fits into the usual time: its reduces reach a damaged segment no later than
+ * they would have finished, and its maps are among those that remained at healing. An output that
+ * is written after healing stays intact, so each map ends at most one round. A further version of
+ * the same map therefore does not count, and a livelock runs out of progress.
+ */
+export class ReplacedOutputs {
+  private readonly maps = new Set<string>();
+
+  /** Records an entry that is journaled after healing. Returns true if it is progress. */
+  record(entry: JournalEntry): boolean {
+    if (entry.kind !== 'map-committed' || entry.version === 1) return false;
+    const key = `${entry.attempt.job} ${entry.attempt.task}`;
+    if (this.maps.has(key)) return false;
+    this.maps.add(key);
     return true;
   }
 }

@@ -52,9 +52,7 @@ export interface ClusterHooks {
   ): void;
   /** An attempt's user code ran, or its memoized result was used. */
   executed?(now: Microseconds, node: NodeId, execution: Execution): void;
-  /**
-   * The time allowed since `healed` starts again. This happens only under a permanent partition.
-   */
+  /** The time allowed since `healed` starts again. `deadline.ts` explains when that happens. */
   progressed?(now: Microseconds): void;
   /** The client reported a job's final status to the user. */
   jobCompleted?(now: Microseconds, node: NodeId, result: JobCompleted): void;

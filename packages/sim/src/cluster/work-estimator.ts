@@ -49,7 +49,7 @@ export class WorkEstimator {
 
   /** An upper bound on the time that the remaining work takes without further faults. */
   private remainingMakespan(): Microseconds {
-    const { makespan, tasks = [], slots } = this.remainingWork();
+    const { makespan, tasks = [], slots } = this.workWithout(this.doubtfulSources());
     if (makespan !== undefined) return makespan;
     const { config, timing } = this.context;
     const { map, reduce } = config;
@@ -82,17 +82,29 @@ export class WorkEstimator {
     return Math.max(...work.jobs.map(({ spec }) => work.plan(spec).splits.length));
   }
 
+  /** The tasks whose results do not exist at this moment. */
   remainingWork(): RemainingWork {
-    const { world, config, work } = this.context;
-    const { faults, hosts, minority, store, slots } = this.cluster;
-    const indices = [...hosts.keys()];
-    const up = indices.filter((index) => {
+    return this.workWithout(new Set());
+  }
+
+  /** The indexes of the replicas whose maps may have to run again, although they are intact. */
+  private doubtfulSources(): ReadonlySet<number> {
+    const { world, config } = this.context;
+    const { faults, hosts } = this.cluster;
+    // Under a permanent partition, every map may have to run again on another replica.
+    if (isPartitioned(config)) return new Set(hosts.keys());
+    return sourcesAtRisk(faults, hosts.length, world.now - config.fetchTimeout);
+  }
+
+  /** The work that remains if the replicas with the `lost` indexes hold no map outputs. */
+  private workWithout(lost: ReadonlySet<number>): RemainingWork {
+    const { world, work } = this.context;
+    const { hosts, minority, store, slots } = this.cluster;
+    const up = [...hosts.keys()].filter((index) => {
       const process = world.process(replicaNode(index));
       return process.up && !minority.replicas.has(process.name);
     });
-    const atRisk = sourcesAtRisk(faults, hosts.length, world.now - config.fetchTimeout);
-    // Under a permanent partition, every map may have to run again on another replica.
-    const sources = isPartitioned(config) ? [] : up.filter((index) => !atRisk.has(index));
+    const sources = up.filter((index) => !lost.has(index));
     return work.remaining({
       held: ({ job }) => {
         const maps = new Set<number>();

@@ -74,7 +74,7 @@ export interface Figures extends Totals {
 export interface SimulationResult extends Figures {
   /**
    * `failed`: an invariant was violated, or the job failed for a reason that no fault explains.
-   * `no-convergence`: the job did not finish before its deadline, although the faults had healed.
+   * `no-convergence`: the job missed its deadline, or the schedule reached its event limit first.
    */
   readonly verdict: 'passed' | 'failed' | 'no-convergence';
   /**

@@ -78,3 +78,41 @@ test('a fault that lasts an hour does not exhaust the event limit', () => {
   expect(statuses).toEqual(['succeeded']);
   expect(finishedAt).toBeGreaterThan(3_600_000_000);
 });
+
+// Reduces moved from group to group until the job failed, and each attempt read a growing location
+// log, one entry at a time. The limit on events was reached three seconds after the last progress.
+test('reduces that make progress under a partition do not exhaust the event limit', () => {
+  const { events } = runSchedule(referenceOptions(), {
+    seed: '1987f7c33602c5ef',
+    replicas: 20,
+    slots: 3,
+    knobs: { page: 1, nondeterministicMaps: true, permanentPartition: 2, compaction: true },
+  });
+  expect(events).toBeGreaterThan(2_000_000);
+});
+
+// The four disks hold 40 map outputs. A reduce finds three of them at a time, and their reruns
+// write other bytes, which restarts all reduces. The deadline allowed for no such restart.
+test('slow reduces that restart for one corrupt page after another finish in time', () => {
+  const { statuses, tasks } = runSchedule(referenceOptions(), {
+    seed: '7006c88c1a0dbbf5',
+    replicas: 20,
+    faults: [
+      { at: 49_982_078, kind: 'corruption', target: 'replica-6', partition: 41 },
+      { at: 51_110_909, kind: 'corruption', target: 'replica-4', partition: 61 },
+      { at: 52_781_199, kind: 'corruption', target: 'replica-2', partition: 62 },
+      { at: 56_454_708, kind: 'corruption', target: 'replica-13', partition: 48 },
+    ],
+    knobs: {
+      page: 3,
+      fetchesInFlight: 1,
+      extraTransferTime: 25_000_000,
+      nondeterministicMaps: true,
+      noSpeculation: true,
+      compaction: true,
+    },
+  });
+  expect(statuses).toEqual(['succeeded']);
+  expect(tasks.map.attempts).toBe(200 + 40);
+  expect(tasks.reduce.attempts).toBeGreaterThan(16 * 16);
+});

@@ -31,9 +31,13 @@ export function checkLines(
 ): string[] {
   // True for a violation that the headline covers. If two identical runs have diverged, that
   // explains every violation.
-  const isHeadline = ({ ok, title }: Check): boolean =>
-    !ok &&
-    (reply.divergence !== undefined || headline.startsWith(title) || title.endsWith(headline));
+  const isHeadline = ({ ok, title }: Check): boolean => {
+    if (ok) return false;
+    if (reply.divergence !== undefined) return true;
+    // The headline only counts the unfinished tasks. The check says what they were waiting for.
+    if (reply.verdict === 'no-convergence') return false;
+    return headline.startsWith(title) || title.endsWith(headline);
+  };
   // A property with a warning appears among the warnings instead.
   const isAboutJob = ({ name }: Check): boolean =>
     JOB_CHECKS.has(name) ||

@@ -1,3 +1,4 @@
+import { LispingError } from '@lisping/core';
 import { resolveSettings } from '@lisping/driver';
 import type { SimReply, SimSubject } from '@lisping/sim-engine';
 import stringWidth from 'string-width';
@@ -112,6 +113,14 @@ test('lists the checks about the job, or all of them with --checks', () => {
   expect(summarize(reply, { allChecks: true })).toContain(
     '✓ Nothing leaks\n  ✓ Output is correct\n',
   );
+});
+
+test('says what a job that did not finish was waiting for', () => {
+  const title = 'The job did not finish in time';
+  const check = { name: 'finished-in-time', title, ok: false, detail: 'reduce 0 waits for a slot' };
+  const error = new LispingError('LISPING_E_NO_CONVERGENCE', `${title}. Remaining maps: 0`);
+  const text = summarize({ verdict: 'no-convergence', checks: [check] }, {}, error.toJSON());
+  expect(text).toContain(`${title}: reduce 0 waits for a slot`);
 });
 
 test('lists the files it wrote, and suggests --as-test only if no test was written', () => {

@@ -356,6 +356,7 @@ export class PrimaryHost implements Host<MapReduce> {
     for (const observer of this.context.world.dispatcher.subscribers('journalDurable')) {
       observer.journalDurable(now, node, epoch, first, entries);
     }
+    for (const entry of entries) this.context.listener.journaled(entry);
   }
 
   answered(operation: ClusterOperation, payload: Payload | null): void {
