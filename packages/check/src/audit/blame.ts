@@ -19,7 +19,8 @@ const AFTER_FOLD_HINT =
 export function reportDivergence(context: AuditContext, divergence: Divergence): void {
   const { check, monitor, findings } = context;
   const { cause, lines } = divergence;
-  // The pending failure of a fold explains lines that differ only as `[1, 2]` and `[2, 1]` do.
+  // The audit may have seen a fold that collects a list in the order of its rows. That fold is the
+  // cause if the lines differ only in the order of a list, as `[1, 2]` and `[2, 1]` do.
   const differsInLists = cause !== 'sources' && countAlike(lines, withSortedLists) > 0;
   if (differsInLists && findings.unorderedFold !== undefined)
     return findings.addUnplaced('fold', findings.unorderedFold);

@@ -40,8 +40,9 @@ export class Findings {
    */
   unorderedFold: Finding | undefined;
   /**
-   * The pending warning for an `a.fold()` whose result depends on the order of the rows, in a pass
-   * that writes no output. Only the two whole runs can tell whether that reaches an output.
+   * Set if the result of an `a.fold()` depends on the order of its rows, and only later passes read
+   * that result. The warning is held back until the two whole runs have shown whether the
+   * difference reaches an output.
    */
   intermediateOrder: Finding | undefined;
   /** True if a function has got more than `REPEATED_ROWS` rows in a pass. */

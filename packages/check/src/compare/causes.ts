@@ -31,7 +31,8 @@ export interface ExplainedDifference extends RunDifference {
 type CompareWithFirst = (variant: Variant) => Promise<RunDifference | 'same' | 'unknown'>;
 
 /**
- * Returns the cause of the difference between two runs, with the difference that it alone makes.
+ * Returns the cause of the difference between two runs. The lines and the variants in the result
+ * are those of two runs that differ only in that cause.
  */
 export async function findCause(
   program: ComparedProgram,

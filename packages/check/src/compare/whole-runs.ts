@@ -26,8 +26,8 @@ import {
 } from './variants.ts';
 
 /**
- * Until there is a result, the comparisons may take this fraction of the limit, even if earlier
- * tests have used it all. A first comparison is then small, so it normally takes much less.
+ * Earlier tests may have used up the time limit. So that there is some result, the first comparison
+ * may then exceed the limit by this fraction. It has few rows, so it normally takes much less.
  */
 const FIRST_RESULT_SHARE = 0.2;
 /** The fewest rows for a first comparison. Starting its tasks costs more than these rows do. */
@@ -41,7 +41,7 @@ const TWO_RUNS_COST_FACTOR = 2;
 const SHORT_RUN_FACTOR = 2.5;
 /** The fraction of the budget for which a first comparison is sized, unless all rows fit. */
 const FIRST_SHARE = 0.05;
-/** The fraction for which a second comparison is sized, if the first was too short to measure. */
+/** If the first comparison was too short to measure, the second gets this share of the budget. */
 const MEASURING_SHARE = 0.15;
 /**
  * A later comparison is sized for this fraction of the remaining budget. The rest is a margin for a
@@ -161,8 +161,9 @@ class Sizer {
   #rowsMax = Infinity;
   #needsAllRows = false;
   /**
-   * True if a comparison has read every row, but has ended a loop early. Any limit on the rows ends
-   * a loop after the same round, so a higher limit would only repeat that comparison.
+   * True if a comparison has read every row, but has ended a loop early. A comparison with a limit
+   * on its rows always ends a loop after two rounds. So raising that limit would change nothing,
+   * and only a comparison without a limit can get further.
    */
   #hasReadAll = false;
 
@@ -193,8 +194,9 @@ class Sizer {
     const measured = this.#agreed.costPerRow;
     const rows = budget.left / Math.min(measured, Math.max(estimate, measured / SHORT_RUN_FACTOR));
     if (fitsAll(rows)) return Infinity;
-    // If the estimate was too high, the first comparison was so short that it has mostly measured
-    // its start. One that is planned from it would stop early, and leave no time for another.
+    // If the estimate was too high, the first comparison had very few rows, and most of its time
+    // went into starting tasks. Its cost for each row is then too high as well. A last comparison
+    // that was sized by that cost would take too few rows, so a short one first measures it again.
     const needsMeasuring = this.#comparisons === 1 && estimate > measured;
     return (needsMeasuring ? MEASURING_SHARE : PLANNED_SHARE) * rows;
   }

@@ -31,7 +31,7 @@ export interface Head {
    * output.
    */
   readonly skipped?: ReadonlySet<string>;
-  /** If the layout `isDivided`, further tasks begin at the records that this selects. */
+  /** Selects records at which a new task must begin. Only a layout that `isDivided` uses it. */
   readonly startsTask?: RecordTest | undefined;
 }
 

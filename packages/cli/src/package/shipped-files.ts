@@ -1,5 +1,5 @@
-// Lists the files of a folder that belong to Lisping, without those that other programs leave there.
-// Such a file would give two clones of one commit different versions.
+// Lists the files of a folder that belong to Lisping, without those that other programs leave
+// there. Such a file would give two clones of one commit different versions.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDesktopFile } from '@lisping/io';
