@@ -21,6 +21,7 @@ import {
   printSynchronously,
 } from '@lisping/host';
 import { FileSystems, localFileSystem } from '@lisping/io';
+import { createGarbageLimiter, usedBytes } from '@lisping/runtime';
 import { auditDataset } from './audit/audit.ts';
 import { Budget, Meter } from './budget.ts';
 import { guardPartitionFilters, interceptExit } from './guard.ts';
@@ -34,6 +35,12 @@ import { failOnProvenBugs } from './verdict.ts';
  * tests.
  */
 const SHARE_MIN = 1 / 4;
+
+/**
+ * The memory by which the thread may grow before a check frees the buffers of its finished tasks.
+ * What the thread held before the check does not count, since it is mostly the caller's live data.
+ */
+const GARBAGE_BYTES = 96 * 2 ** 20;
 
 /**
  * Checks a program. It yields to the event loop between tasks and properties.
@@ -126,6 +133,7 @@ async function prepare(
     budget,
     copies,
     directory,
+    limitGarbage: createGarbageLimiter(usedBytes() + GARBAGE_BYTES),
   };
 }
 

@@ -1,5 +1,6 @@
 // The parsed input records on which properties are tested.
 import { classOf, isDate, recordText, type RecordRef } from '@lisping/core';
+import { CIRCULAR, findObjects, isCircular } from './circular.ts';
 import type { Counterexample } from './result.ts';
 
 /** A record as `map` receives it, and its position for `context.input`. */
@@ -7,6 +8,8 @@ export interface InputRecord {
   readonly file: string;
   readonly offset: number;
   readonly value: unknown;
+  /** The bytes that it takes in its file. Absent if unknown, as in a compressed file. */
+  readonly fileBytes?: number;
 }
 
 /** A counterexample that may still be large shows at most this many records. */
@@ -42,17 +45,54 @@ export function firstRecords(
  * Copies a record or an emitted value, which a parser may reuse and a job may modify. An instance
  * of a user's class is shared, because its private fields cannot be copied.
  */
-export function snapshot(value: unknown, depth = 0): unknown {
-  if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return value;
+export function snapshot(value: unknown): unknown {
+  try {
+    return copyTree(value, 0);
+  } catch (error) {
+    if (error !== CIRCULAR) throw error;
+    return copyCircular(value);
+  }
+}
+
+/** The parts of a value that lie deeper than this are shared. */
+const DEPTH_MAX = 8;
+/** A circular value with this many objects is shared. It may link to the whole of its document. */
+export const CIRCULAR_OBJECTS_MAX = 1000;
+
+function copyTree(value: unknown, depth: number): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (depth <= DEPTH_MAX) return copyLevel(value, (part) => copyTree(part, depth + 1));
+  if (isCircular(value)) throw CIRCULAR;
+  return value;
+}
+
+/** Copies each object of a circular value once, so that the copy has the same cycles. */
+function copyCircular(value: unknown): unknown {
+  const objects = findObjects(value, CIRCULAR_OBJECTS_MAX);
+  if (objects.size === CIRCULAR_OBJECTS_MAX) return value;
+  const copies = new Map<unknown, object>();
+  for (const object of objects)
+    copies.set(
+      object,
+      copyLevel(object, (part) => part),
+    );
+  for (const [original, copy] of copies) {
+    if (copy === original) continue;
+    for (const [name, part] of Object.entries(copy))
+      Reflect.set(copy, name, copies.get(part) ?? copyTree(part, 0));
+  }
+  return copies.get(value);
+}
+
+/** Copies an object, and its elements or properties with `copyPart`. */
+function copyLevel(value: object, copyPart: (part: unknown) => unknown): object {
   if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
   if (isDate(value)) return new Date(value.getTime());
-  if (Array.isArray(value)) return value.map((item) => snapshot(item, depth + 1));
+  if (Array.isArray(value)) return value.map((item) => copyPart(item));
   const prototype = classOf(value);
   if (prototype !== null && prototype !== Object.prototype) return value;
   const copy: Record<string, unknown> = { ...value };
-  for (const name of Object.keys(copy)) copy[name] = snapshot(copy[name], depth + 1);
-  return prototype === null ? Object.setPrototypeOf(copy, null) : copy;
+  for (const name of Object.keys(copy)) copy[name] = copyPart(copy[name]);
+  if (prototype === null) Object.setPrototypeOf(copy, null);
+  return copy;
 }
-
-/** Ends the recursion in a cyclic value. */
-const DEPTH_MAX = 8;

@@ -189,9 +189,10 @@ export interface CheckResult {
     readonly inputBytes: number;
     /**
      * About how much of the input that is, from 0 to 1. For a dataset, at most the `share` of its
-     * least covered function.
+     * least covered function. Null if it is unknown, as for a job that has read a part of a
+     * compressed file.
      */
-    readonly share: number;
+    readonly share: number | null;
     /** For a dataset: that share of each input, by its name. */
     readonly inputs?: Readonly<Record<string, number>>;
     /** Whether every pass was tested on its whole input. */

@@ -5,6 +5,7 @@ import { checkProgram, type CheckProgress, type CheckResult } from '@lisping/che
 import {
   count,
   job,
+  LispingError,
   max,
   pipeline,
   sum,
@@ -12,7 +13,7 @@ import {
   type InputFormat,
 } from '@lisping/core';
 import { resolveSettings, type SettingOptions } from '@lisping/driver';
-import { lines } from '@lisping/formats';
+import { lines, wholeFiles } from '@lisping/formats';
 import { compileExport } from '@lisping/host';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Meter } from '../src/budget.ts';
@@ -75,6 +76,23 @@ function failureOf({ properties }: CheckResult) {
   return properties.find(({ status }) => status === 'failed') ?? expect.unreachable();
 }
 
+/** Stops the clock of the check, so that only the test decides how much time has passed. */
+function stopClock(): { ms: number } {
+  const clock = { ms: 0 };
+  const spy = vi.spyOn(Meter.prototype, 'spent', 'get').mockImplementation(() => clock.ms);
+  onTestFinished(() => spy.mockRestore());
+  return clock;
+}
+
+/** Lets the sampling seem to take ten minutes, so that a first comparison has only 100 records. */
+function withSlowSampling(): Options {
+  const clock = stopClock();
+  const progress = ({ kind }: CheckProgress): void => {
+    if (kind === 'sampling') clock.ms = 600_000;
+  };
+  return { progress };
+}
+
 const firstValue = () =>
   job({
     map: (line: string, emit) => emit(keyOf(line), idOf(line)),
@@ -98,6 +116,27 @@ const withRare = (rare: (context: { random: () => number }) => unknown) => () =>
   job({
     map: (line: string, emit, context) =>
       emit(keyOf(line), idOf(line) === 1490 ? rare(context) : 0),
+  });
+
+/** Emits the keys that occur twice, of which the sample has none. */
+const repeatedKeys = () =>
+  job({
+    map: (line: string, emit) => emit(keyOf(line), 1),
+    reduce(key: string, ones: Iterable<number>, emit) {
+      if (sum(ones) > 1) emit(key);
+    },
+  });
+
+/** Returns a job whose combiner throws unless `accepts` the ids of a key. */
+const withCombiner = (accepts: (ids: number[]) => boolean) => () =>
+  job({
+    map: (line: string, emit) => emit(keyOf(line), idOf(line)),
+    combine(key: string, values: Iterable<number>, emit) {
+      const ids = [...values];
+      if (!accepts(ids)) throw new Error('Unexpected ids');
+      emit(key, max(ids));
+    },
+    reduce: (key: string, ids: Iterable<number>, emit) => emit(key, max(ids)),
   });
 
 /** Emits a sale in the first file, and its refund in the second. Other records have own keys. */
@@ -172,6 +211,14 @@ describe('a wrong job fails', () => {
     });
   });
 
+  test('for an error of its combiner, as a run does', async () => {
+    const result = await check(withCombiner((ids) => !ids.includes(LAST)));
+    expect(failureOf(result)).toMatchObject({
+      name: 'runs',
+      message: 'combine() threw Error: Unexpected ids',
+    });
+  });
+
   test('for a tie between two parts of a map-only pass, of which the earlier is larger', async () => {
     const copy = job({ map: (line: string, emit) => emit(line) });
     const first = job({
@@ -214,6 +261,22 @@ describe.each<[string, () => unknown]>([
   });
 });
 
+test('`allow` does not accept the clock in a job that is aware of its tasks', async () => {
+  const program = withRare(({ random }) => random() + Date.now());
+  expect(failureOf(await check(program, { allow: ['LISPING_W_PROPERTY'] })).name).toBe('retry');
+});
+
+test.each<[string, () => unknown]>([
+  ['the whole runs have none either', () => job({ map() {} })],
+  [
+    'it has left a later job untested',
+    () => pipeline([repeatedKeys(), job({ input: lines(), map: (line, emit) => emit(line) })]),
+  ],
+])('the warning that the sample has no output stays if %s', async (_, program) => {
+  const { warnings } = await check(program);
+  expect(warnings.map(({ code }) => code)).toContain('LISPING_W_EMPTY_OUTPUT');
+});
+
 describe('a right job passes, with every record compared,', () => {
   const expectCompared = ({ verdict, warnings, sample }: CheckResult): void =>
     expect({ verdict, warnings, compared: sample.compared }).toEqual({
@@ -249,13 +312,6 @@ describe('a right job passes, with every record compared,', () => {
   });
 
   test('although the first records alone would differ', async () => {
-    // The sampling seems to take ten minutes, so that the first comparison takes only 100 records.
-    const clock = { ms: 0 };
-    const spy = vi.spyOn(Meter.prototype, 'spent', 'get').mockImplementation(() => clock.ms);
-    onTestFinished(() => spy.mockRestore());
-    const progress = ({ kind }: CheckProgress): void => {
-      if (kind === 'sampling') clock.ms += 600_000;
-    };
     const scores: Record<number, number> = { 80: 1, 81: 1, 1490: 2 };
     const program = () =>
       job({
@@ -266,7 +322,31 @@ describe('a right job passes, with every record compared,', () => {
         reduce: (key: string, all: Iterable<{ id: number; score: number }>, emit) =>
           emit(key, [...all].sort((a, b) => b.score - a.score)[0]?.id),
       });
-    expectCompared(await check(program, { progress }));
+    expectCompared(await check(program, withSlowSampling()));
+  });
+
+  test('if its cleanup needs a record, and a first comparison ends with a file', async () => {
+    const program = () => {
+      let least = Infinity;
+      return job({
+        input: wholeFiles(),
+        map: (text) => void (least = Math.min(least, idOf(text))),
+        mapCleanup: (emit) => emit('least', least),
+        reduce: (key: string, ids: Iterable<number>, emit) => emit(key, Math.min(...ids)),
+      });
+    };
+    const starts = Array.from({ length: 120 }, (_, file) => 25 * file);
+    const { verdict, sample } = await check(program, { ...withSlowSampling(), starts, only: [] });
+    expect(verdict).toBe('passed');
+    expect(sample.compared).toEqual({ records: starts.length, isWhole: true });
+  });
+
+  test('if only its sample has no output', async () => {
+    const warnings = async (options: Options) => (await check(repeatedKeys, options)).warnings;
+    expect(await warnings({ keepsToSample: true })).toMatchObject([
+      { code: 'LISPING_W_EMPTY_OUTPUT', hint: expect.stringContaining('--sample all') as unknown },
+    ]);
+    expectCompared(await check(repeatedKeys));
   });
 
   test('if its records come from a source', async () => {
@@ -340,6 +420,18 @@ describe('a right job passes, and is not compared, if it', () => {
       /instances of a class/,
     ],
     [
+      'has a combiner that rejects only the reverse order',
+      withCombiner(([first]) => first !== LAST),
+      /combiner has failed on reversed.*Unexpected ids/,
+    ],
+    [
+      'needs more memory than the check has',
+      withRare(() => {
+        throw new LispingError('LISPING_E_TASK_MEMORY', 'Task output exceeds the buffer limit');
+      }),
+      /buffer limit/,
+    ],
+    [
       'has a source of random records',
       () =>
         job({
@@ -357,6 +449,55 @@ describe('a right job passes, and is not compared, if it', () => {
       obstacle: expect.stringMatching(reason) as unknown,
     });
   });
+});
+
+describe('a call that outlasts the whole runs', () => {
+  const sleep = (): void => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+
+  /** The watchdog waits for the rest of the time limit, and then for the timeout. */
+  function checkBriefly(program: () => unknown): Promise<CheckResult> {
+    stopClock();
+    return check(program, { only: [], limit: { seconds: 0.1 }, taskTimeoutMs: 1000 });
+  }
+
+  const slowReduce = () =>
+    job({
+      map: (line: string, emit) => emit(keyOf(line), 1),
+      reduce: (key: string, ones: Iterable<number>, emit) => (sum(ones) > 1 ? sleep() : emit(key)),
+    });
+
+  function slowCleanup() {
+    let hasLast = false;
+    return job({
+      map(line: string, emit) {
+        hasLast ||= idOf(line) === LAST;
+        emit(keyOf(line));
+      },
+      mapCleanup() {
+        if (hasLast) sleep();
+      },
+    });
+  }
+
+  test.each([slowReduce, slowCleanup])('leaves %o not compared', async (program) => {
+    const { error, sample } = await checkBriefly(program);
+    expect(error).toBeUndefined();
+    expect(sample.compared?.obstacle).toMatch(/slow or never ends/);
+  });
+
+  test('fails a job if it is one of map()', async () => {
+    expect((await checkBriefly(withRare(sleep))).error?.code).toBe('LISPING_E_TASK_STUCK');
+  });
+});
+
+test('no whole run begins once the sample has taken all of the time', async () => {
+  const clock = stopClock();
+  const progress = (event: CheckProgress): void => {
+    if (event.kind === 'tested' && event.result.name === 'value-order') clock.ms = 3_600_000;
+  };
+  const { verdict, sample } = await check(firstValue, { only: ['value-order'], progress });
+  expect(verdict).toBe('passed');
+  expect(sample.compared).toEqual({ records: 0, isWhole: false });
 });
 
 test('a limit in rows, as that of `sim`, keeps a job to its sample', async () => {

@@ -25,7 +25,7 @@ const SOURCE_LENGTH_MAX = 60;
 export function shareOfInput(
   { request: { inputs } }: Check,
   read: ReadonlyMap<string, Coverage>,
-): Omit<CheckResult['sample'], 'isWhole'> {
+): Omit<CheckResult['sample'], 'isWhole'> & { readonly share: number } {
   const inputBytes = totalBytes(inputs);
   let records = 0;
   let bytes = 0;

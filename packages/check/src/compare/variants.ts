@@ -45,8 +45,9 @@ export interface ComparedProgram {
   /** Supplies the code of one pass of a variant. */
   observe(plan: PassPlan, variant: Variant): Pick<PassObserver, 'prepare' | 'createJob'>;
   /**
-   * Selects the records that two runs have treated differently. Such a record may depend on the one
-   * before it, which a task that begins with it would show.
+   * Selects the records for which `map` has emitted different pairs in two runs. The cause may be a
+   * variable that the preceding record has set. To find out, a further run begins a task at each
+   * selected record, so that no record precedes it.
    */
   findSuspects?(one: Variant, other: Variant): RecordTest;
 }
@@ -133,7 +134,7 @@ export async function runVariant(
 }
 
 function threw(error: LispingError): Unfinished {
-  return { kind: 'threw', error, pass: undefined, isCertain: false };
+  return { kind: 'threw', error, pass: undefined, task: undefined, isCertain: false };
 }
 
 function createEngine(
@@ -156,8 +157,9 @@ function createEngine(
 
 /**
  * Returns the settings of a compared run. The driver normally derives the splits and the reduce
- * tasks from the input size, which differs if only one of two compared runs skips files. So both
- * are fixed, except that a program which may depend on its number of reduce tasks keeps that.
+ * tasks from the input size, which differs if only one of two compared runs skips files. So these
+ * settings fix the splits and the reduce tasks. Only a program whose output may depend on its
+ * number of reduce tasks keeps the user's number.
  */
 function settingsFor({ program, request }: Check, layout: Head['layout']): RunSettings {
   const chosen = isDivided(layout) ? MANY_REDUCES : 1;

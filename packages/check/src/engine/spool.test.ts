@@ -67,3 +67,11 @@ test.each([
   ]);
   expect(() => Array.from({ length: 3000 }, add)).toThrow(/not plain rows/);
 });
+
+test('refuses a record that cannot be encoded with an error of the format, not of the job', () => {
+  const { spool } = createSpool();
+  const add = (): void => spool.add({ holes: new Array<number>(2), text: TEXT }, 0, ORIGIN);
+  expect(() => Array.from({ length: 3000 }, add)).toThrow(
+    expect.objectContaining({ code: 'LISPING_E_FORMAT' }),
+  );
+});

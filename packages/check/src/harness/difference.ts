@@ -204,7 +204,7 @@ function show({ showLine = String }: Outcome, lines: readonly string[]): string[
 }
 
 /** Removes one line for each of `others` that equals it. */
-function without(lines: readonly string[], others: readonly string[]): string[] {
+export function without(lines: readonly string[], others: readonly string[]): string[] {
   const counts = new Map<string, number>();
   for (const line of others) counts.set(line, (counts.get(line) ?? 0) + 1);
   return lines.filter((line) => {

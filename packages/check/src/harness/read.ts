@@ -20,8 +20,9 @@ import {
 } from '@lisping/core';
 import { createDecoder, inputFormatOf } from '@lisping/formats';
 import { readRange, readSplit, type FileRef, type OpenFile } from '@lisping/io';
+import { findObjects, isCircular } from '../circular.ts';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
-import { snapshot, type InputRecord } from '../records.ts';
+import { CIRCULAR_OBJECTS_MAX, snapshot, type InputRecord } from '../records.ts';
 
 /** A job, and the way to open its files. */
 interface Reader {
@@ -55,6 +56,8 @@ const STRIDE_MAX = 8;
 const SCAN_BYTES_MAX = 2 ** 30;
 /** Records are dropped in blocks, because neighbors often share a key. */
 const BLOCK_RECORDS = 32;
+/** The size that is assumed for each object of a circular record, as for a short XML element. */
+const CIRCULAR_OBJECT_BYTES = 16;
 
 /** Thrown from the record callback to stop a parser or a source once the quota is spent. */
 const FULL = new Error('The budget is spent');
@@ -68,7 +71,7 @@ export function readRecords(
 ): SampleRead {
   const { job } = reader;
   if (job.source !== null)
-    return collect(SOURCE_FILE, { ...budget, strideMax: STRIDE_MAX }, (onRecord) =>
+    return collect(SOURCE_FILE, null, { ...budget, strideMax: STRIDE_MAX }, (onRecord) =>
       readSource(job, onRecord),
     );
   const bySize = spread(
@@ -99,6 +102,9 @@ export function spread<T>(items: readonly T[], count: number): readonly T[] {
 }
 
 function sizeOf(value: unknown): number {
+  // A circular record has no text, but its size must still limit the sample.
+  if (isCircular(value))
+    return CIRCULAR_OBJECT_BYTES * findObjects(value, CIRCULAR_OBJECTS_MAX).size;
   return 1 + (value instanceof Uint8Array ? value : recordText(value)).length;
 }
 
@@ -203,7 +209,10 @@ function sampleRange(
 ): SampleRead {
   const { path } = file;
   const split = { start, length: end - start };
-  return collect(path, quota, (onRecord, counters) => {
+  // The offsets in a compressed file count decompressed bytes, and a format that plans its splits,
+  // such as Parquet, does not store a record in one place.
+  const hasByteOffsets = compressionOf(path) === null && !inputFormatOf(job).planSplits;
+  return collect(path, hasByteOffsets ? end : null, quota, (onRecord, counters) => {
     const parse = (input: MapInput): void =>
       feedParser(path, input, onRecord, {
         decode: createDecoder(),
@@ -218,9 +227,13 @@ function sampleRange(
  * Collects the records of `read` until the quota is spent, but at least one. To reach further into
  * the input, it may then drop every other block of records and read on, keeping one block in 2,
  * then one in 4, up to `strideMax`.
+ *
+ * @param end - The offset at which the range of `read` ends, or null if the offsets of its records
+ * are no positions in the file.
  */
 function collect(
   file: string,
+  end: number | null,
   quota: Quota,
   read: (onRecord: (value: unknown, offset: number) => void, counters: CounterSet) => void,
 ): SampleRead {
@@ -231,8 +244,10 @@ function collect(
     let seen = 0;
     let stride = 1;
     let isStopped = false;
+    const spans = new RecordSpans(end);
     const onRecord = (value: unknown, offset: number): void => {
       tracker.step();
+      spans.noteOffset(offset);
       if (seen > 0 && (records.length >= quota.records || bytes >= quota.bytes)) {
         isStopped = stride >= (quota.strideMax ?? 1) || records.length < 2 * BLOCK_RECORDS;
         if (isStopped) throw FULL;
@@ -249,8 +264,41 @@ function collect(
     } catch (error) {
       if (!isStopped) throw error;
     }
-    return { records, isWhole: !isStopped && stride === 1, counters: counters.snapshot() };
+    return {
+      records: spans.withFileBytes(records),
+      isWhole: !isStopped && stride === 1,
+      counters: counters.snapshot(),
+    };
   }, READ_TIMEOUT_MS);
+}
+
+/** Derives the bytes that each record of a range takes in its file from the offset of the next. */
+class RecordSpans {
+  /** The offset at which the range ends. Null if the offsets do not tell the records' sizes. */
+  #end: number | null;
+  readonly #offsets: number[] = [];
+
+  constructor(end: number | null) {
+    this.#end = end;
+  }
+
+  /** Called for every record, in order. */
+  noteOffset(offset: number): void {
+    // The records of one compressed block, as in Avro, share that block's offset.
+    if (offset <= (this.#offsets.at(-1) ?? -1)) this.#end = null;
+    if (this.#end !== null) this.#offsets.push(offset);
+  }
+
+  /** `records` are some of those that were noted, in order. */
+  withFileBytes(records: readonly InputRecord[]): readonly InputRecord[] {
+    const end = this.#end;
+    if (end === null) return records;
+    let next = 0;
+    return records.map(({ file, offset, value }) => {
+      while ((this.#offsets[next] ?? Infinity) <= offset) next++;
+      return { file, offset, value, fileBytes: Math.max(0, (this.#offsets[next] ?? end) - offset) };
+    });
+  }
 }
 
 function blockOf(index: number): number {

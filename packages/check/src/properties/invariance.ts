@@ -11,7 +11,7 @@ import { changesFinalLines, compareFinalOutputs } from '../harness/downstream.ts
 import type { Subject } from '../harness/harness.ts';
 import type { PropertyName, PropertyResult } from '../result.ts';
 
-const ROUNDING_HINT =
+export const ROUNDING_HINT =
   'Floating-point addition is not associative. Add fractions with exactSum, as in `combine: exactSum` and `exactSum(values)` in reduce(), or scale them to integers (such as cents). For a mean, pass on [sum, count], and divide only at the end.';
 
 /** A result, without the property and the pass that it belongs to. */

@@ -1,5 +1,6 @@
 // Variants of the job's own records do not make it hang or exit. It may reject them with an error.
 import { recordText, type AnyJob } from '@lisping/core';
+import { isCircular } from '../../circular.ts';
 import type { Subject } from '../../harness/harness.ts';
 import {
   passed,
@@ -22,7 +23,12 @@ function test(subject: Subject): Finding {
   if (subject.pass > 0 || subject.job.source !== null) {
     return skipped('The job produces these records itself');
   }
-  const variants = originalsOf(subject)
+  const originals = originalsOf(subject);
+  // The links in a changed copy would lead back to the original, as in no record of the format.
+  if (originals.some(({ value }) => isCircular(value))) {
+    return skipped('The records are circular, so they cannot be varied');
+  }
+  const variants = originals
     .flatMap((record) => variantsOf(record.value).map((variant) => ({ record, variant })))
     .slice(0, MAX_VARIANTS);
   if (variants.length === 0) {

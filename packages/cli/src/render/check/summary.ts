@@ -128,16 +128,12 @@ function skewOf(
 }
 
 /** Says how much of the input was tested. */
-function sampleRows(
-  { sample, kind, passes, functions, verdict }: CheckResult,
-  output: Output,
-): string[] {
+function sampleRows(result: CheckResult, output: Output): string[] {
+  const { sample, kind, passes, verdict } = result;
   if (passes.length === 0 || (kind === 'dataset' && verdict === 'failed' && !sample.isWhole))
     return [];
   const { records, isWhole, rounds } = sample;
-  const size = isWhole
-    ? ['the whole input']
-    : [...describeInput(sample), ...describeLeastCovered(sample, functions)];
+  const size = isWhole ? ['the whole input'] : describePart(result);
   return [row('Sample', [plural(records, 'record'), ...size, ...describeLoop(rounds)], output)];
 }
 
@@ -153,6 +149,16 @@ function comparedRows({ sample: { compared } }: CheckResult, output: Output): st
 
 function describeLoop(rounds: number | undefined): string[] {
   return rounds === undefined ? [] : [`the first ${plural(rounds, 'round')} of a loop`];
+}
+
+/** Describes a sample that is not the whole input. */
+function describePart({ kind, sample, functions }: CheckResult): string[] {
+  if (kind === 'dataset')
+    return [...describeInput(sample), ...describeLeastCovered(sample, functions)];
+  const { share, inputBytes } = sample;
+  // A job with a `source` has no files, and a pipeline may have sampled only a later pass.
+  if (inputBytes === 0 || share === 1) return [];
+  return [`${share === null ? 'a part' : formatShare(share)} of ${formatBytes(inputBytes)}`];
 }
 
 function describeInput({ bytes, inputBytes, inputs = {} }: CheckResult['sample']): string[] {

@@ -35,7 +35,8 @@ function propertyNotes({ checked, title }: SimReply): string[] {
   if (checked === undefined) return [];
   const notes: string[] = [];
   if (!checked.isWhole) {
-    const part = checked.share < 1 ? `${percent(checked.share)} of the input` : 'a sample';
+    const { share } = checked;
+    const part = share !== null && share < 1 ? `${percent(share)} of the input` : 'a sample';
     const cost = title.kind === 'job' ? `, which takes ${JOB_COST}` : '';
     notes.push(
       `The properties were tested on ${part}. To test every record, add --sample all${cost}.`,

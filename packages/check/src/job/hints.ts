@@ -1,0 +1,44 @@
+// Hints that depend on how two outputs of a job differ. A job gets them both if it fails on its
+// sample, and if it fails in the two whole runs.
+import { compareStrings } from '@lisping/core';
+import type { DifferingLines } from '../compare/output-difference.ts';
+import { countAlike, propertyOrderHints } from '../compare/wording.ts';
+import { without } from '../harness/difference.ts';
+import { ROUNDING_HINT } from '../properties/invariance.ts';
+import type { PropertyName, PropertyResult } from '../result.ts';
+
+const FRACTIONS_HINT =
+  'Adding fractions with + also depends on their order, even if the result is rounded. Use exactSum, as in `exactSum(values)`.';
+/** The properties that a job violates if it adds fractions with +. */
+const ABOUT_SUMS: ReadonlySet<PropertyName> = new Set(['value-order', 'combiner', 'fold']);
+/** Matches a number that is no part of a name, a path, a date or a time, as in `p12` or `12:30`. */
+const NUMBER = /(?<![\w./-]|\d:)-?\d+(?:\.\d+)?(?:e[+-]?\d+)?(?![\w./:-])/g;
+
+/** Returns the hint about `exactSum` if a violation of the property has changed some numbers. */
+export function fractionsHints(name: PropertyName, difference: DifferingLines): string[] {
+  if (!ABOUT_SUMS.has(name)) return [];
+  const isAlike = countAlike(difference, (line) => line.replaceAll(NUMBER, '0')) > 0;
+  // A list such as [1, 2] has the same numbers as [2, 1], so its order is at fault, and no sum.
+  const [left, right] = difference.map(({ lines }) =>
+    (lines.join('\n').match(NUMBER) ?? []).toSorted(compareStrings).join(),
+  );
+  return isAlike && left !== right ? [FRACTIONS_HINT] : [];
+}
+
+/** Adds the hints that fit the counterexample of a property which was tested on the sample. */
+export function withHintsForLines(result: PropertyResult): PropertyResult {
+  const { name, status, failsAs, hint, counterexample } = result;
+  const [one, other] = counterexample?.outputs ?? [];
+  const isViolated = status === 'failed' || failsAs !== undefined;
+  if (!isViolated || hint === undefined || one === undefined || other === undefined) return result;
+  const difference: DifferingLines = [
+    { lines: without(one.lines, other.lines) },
+    { lines: without(other.lines, one.lines) },
+  ];
+  const hints = [
+    ...propertyOrderHints(difference, { output: 'line' }),
+    hint,
+    ...(hint === ROUNDING_HINT ? [] : fractionsHints(name, difference)),
+  ];
+  return { ...result, hint: hints.join('\n') };
+}
