@@ -199,10 +199,9 @@ export interface SimReply extends Omit<
 }
 
 /** How far the test of the properties has come. */
-export interface CheckedInput extends Pick<
-  CheckResult['sample'],
-  'share' | 'isWhole' | 'compared'
-> {
+export interface CheckedInput extends Pick<CheckResult['sample'], 'share' | 'isWhole'> {
+  /** For a dataset, the rows on which two whole runs have agreed. `sim` never compares a job. */
+  readonly compared?: NonNullable<CheckResult['sample']['compared']>;
   /** The functions of a dataset that no row reached. */
   readonly unreached: CheckResult['functions'];
   /** An error that a sample may have caused. It has left records or passes untested. */

@@ -17,7 +17,10 @@ export interface TestOptions<Progress> {
   readonly nameNode?: string | undefined;
   /** `all` tests the job's properties on the whole input, in memory. [default: a sample by key] */
   readonly sample?: 'all' | undefined;
-  /** Any string or number. The same seed gives the same result. [default: random] */
+  /**
+   * Any string or number. The same seed gives the same result, except that a time limit lets a
+   * slower machine test fewer records. [default: random]
+   */
   readonly seed?: string | number | undefined;
   /** Stops the test. A job object stops only when progress is reported. */
   readonly signal?: AbortSignal | undefined;
