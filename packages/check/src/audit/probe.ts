@@ -13,6 +13,7 @@ import {
 import { createRowCodec } from '@lisping/formats';
 import { hashText, mixKey } from '@lisping/host/instruments';
 import { isOutOfBudget } from '../budget.ts';
+import { isCircular } from '../circular.ts';
 import { LINES_MAX, toExcerpt, type Excerpt } from '../harness/difference.ts';
 
 /**
@@ -76,10 +77,10 @@ export function fingerprintOf(value: unknown): string {
 
 /**
  * Replaces each long string in a huge value by its prefix and its length, so that a probe does not
- * cost far more than the real call. Other values are returned unchanged.
+ * cost far more than the real call. Other values, including circular ones, are returned unchanged.
  */
 function withoutBulk(value: unknown): unknown {
-  if (estimateBytes(value) <= VALUE_BYTES_MAX) return value;
+  if (estimateBytes(value) <= VALUE_BYTES_MAX || isCircular(value)) return value;
   const clip = (item: unknown): unknown => {
     if (typeof item === 'string')
       return item.length > CLIPPED_LENGTH
