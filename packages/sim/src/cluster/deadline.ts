@@ -171,10 +171,12 @@ export class ShuffleProgress {
  * version, and restarts all reduces, since they may hold the old one. A restarted reduce can then
  * meet the next damaged output. So the reduces may have to start once for each damaged output.
  *
- * Each of these rounds fits into the usual time: its reduces reach a damaged segment no later than
- * they would have finished, and its maps are among those that remained at healing. An output that
- * is written after healing stays intact, so each map ends at most one round. A further version of
- * the same map therefore does not count, and a livelock runs out of progress.
+ * Call the time between two such restarts a round. In one round, the reduces run at most once, and
+ * some of the damaged maps run again. That work was part of the remaining work at healing, so a
+ * round fits into the usual time. The deadline therefore starts again with each round.
+ *
+ * An output that is written after healing stays intact, so each map ends at most one round. A
+ * further version of the same map therefore does not count, and a livelock runs out of progress.
  */
 export class ReplacedOutputs {
   private readonly maps = new Set<string>();
