@@ -170,7 +170,7 @@ describe('a job that does not run', () => {
     const loops = failing(() => {
       for (;;);
     });
-    const records = [{ file: 'in', offset: 2, value: 'bad' }];
+    const records = [{ file: 'in', offset: 2, value: 'bad', bytes: 4 }];
     const subject = createSubject({ ...OPTIONS, job: loops, reduces: 0, records });
     const { error } = subject.run({ splits: [records], timeoutMs: 1000 });
     expect(error).toMatchObject({ code: 'LISPING_E_TASK_STUCK', record });
@@ -184,7 +184,12 @@ describe('a job that does not run', () => {
         emit(key, Array.from(values, () => Atomics.wait(cell, 0, 0, 16)).length);
       },
     });
-    const records = Array.from({ length: 80 }, (_, offset) => ({ file: 'in', offset, value: 'a' }));
+    const records = Array.from({ length: 80 }, (_, offset) => ({
+      file: 'in',
+      offset,
+      value: 'a',
+      bytes: 2,
+    }));
     const subject = createSubject({ ...OPTIONS, job: slow, reduces: 1, records });
     const outcome = subject.run({ splits: [records], timeoutMs: 1000 });
     expect(outcome).toMatchObject({ error: null, lines: ['all\t80'] });

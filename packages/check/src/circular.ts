@@ -11,20 +11,31 @@ export const CIRCULAR: Error = new Error('The value is circular');
 /** Returns true if a value is circular. The search ends with the first path that is too deep. */
 export function isCircular(value: unknown, depth = 0): boolean {
   if (!hasParts(value)) return false;
-  return depth === DEPTH_MAX || Object.values(value).some((part) => isCircular(part, depth + 1));
+  return depth === DEPTH_MAX || partsOf(value).some((part) => isCircular(part, depth + 1));
 }
 
-/** Returns the objects that can be reached from a value, but no more than `countMax`. */
-export function findObjects(value: unknown, countMax: number): Set<object> {
+/**
+ * Returns the objects that can be reached from a value, but no more than `countMax`. The search
+ * does not enter the `known` objects.
+ */
+export function findObjects(
+  value: unknown,
+  countMax: number,
+  known?: WeakSet<object>,
+): Set<object> {
   const found = new Set(hasParts(value) ? [value] : []);
   // The loop also visits the objects that it adds.
   for (const object of found) {
-    for (const part of Object.values(object)) {
+    for (const part of partsOf(object)) {
       if (found.size === countMax) return found;
-      if (hasParts(part)) found.add(part);
+      if (hasParts(part) && known?.has(part) !== true) found.add(part);
     }
   }
   return found;
+}
+
+function partsOf(value: object): readonly unknown[] {
+  return Array.isArray(value) ? value : Object.values(value);
 }
 
 function hasParts(value: unknown): value is object {

@@ -8,6 +8,8 @@ export interface InputRecord {
   readonly file: string;
   readonly offset: number;
   readonly value: unknown;
+  /** The approximate size of `value`, which limits how many records a sample has. */
+  readonly bytes: number;
   /** The bytes that it takes in its file. Absent if unknown, as in a compressed file. */
   readonly fileBytes?: number;
 }

@@ -41,7 +41,7 @@ describe('a job whose output depends on the order of values', () => {
 
   test('is told of exactSum if it rounds a sum', async () => {
     const roundedSum = (values: string[]) =>
-      values.reduce((total, value) => total + Number(value), 0).toFixed(1);
+      `${values.reduce((total, value) => total + Number(value), 0).toFixed(1)}ms`;
     expect(await hintFor(roundedSum, ['0.05', '0.1', '0.2'])).toContain('exactSum');
   });
 
@@ -70,9 +70,9 @@ describe('the share of a sample', () => {
 
   test('is that of the file, although parsed rows are larger', async () => {
     const columns = ['a'.repeat(100), 'b'.repeat(100)];
-    const { share, records } = await sampleOf(csv({ columns }), fileOf(rows));
-    expect(records).toBeLessThan(RECORDS / 2);
-    expect(share).toBeCloseTo(records / RECORDS, 3);
+    const many = Array.from({ length: 4 }, () => rows).flat();
+    const { share, records } = await sampleOf(csv({ columns }), fileOf(many));
+    expect(share).toBeCloseTo(records / many.length, 3);
   });
 
   test('is that of the records if the file is compressed', async () => {
@@ -82,9 +82,23 @@ describe('the share of a sample', () => {
     expect(share).toBe(records / RECORDS);
   });
 
-  test('is unknown if a compressed file was not read to its end', async () => {
-    const bytes = gzipSync(fileOf(Array.from({ length: 1000 }, () => 'x'.repeat(30_000))).bytes);
-    expect((await sampleOf(lines(), { path: 'input.gz', bytes })).share).toBeNull();
+  const longLines = `${'x'.repeat(30_000)}\n`.repeat(100);
+
+  const numbering: InputFormat<string> = {
+    name: 'numbering',
+    splittable: false,
+    open(split, emit, context) {
+      let number = 0;
+      return lines().open(split, (line) => emit(line, number++), context);
+    },
+  };
+
+  test.each([
+    ['a file without offsets', numbering, 'input', () => Buffer.from(longLines)],
+    ['a compressed file', lines(), 'input.gz', () => gzipSync(longLines)],
+    ['UTF-16', lines({ encoding: 'utf-16le' }), 'input', () => Buffer.from(longLines, 'utf16le')],
+  ])('is unknown if only a part of %s was read', async (_, input, path, encode) => {
+    expect((await sampleOf(input, { path, bytes: encode() })).share).toBeNull();
   });
 });
 
@@ -148,4 +162,19 @@ describe('a job whose records link to their parents and siblings', () => {
     });
     expect((await check(program, file)).error?.code).toBe('LISPING_E_VALUE_ORDER');
   });
+});
+
+test('a graph to which all records link counts only once toward the size of the sample', async () => {
+  class Vertex {
+    readonly graph: Vertex[];
+
+    constructor(graph: Vertex[]) {
+      this.graph = graph;
+    }
+  }
+  const graph: Vertex[] = [];
+  for (let id = 0; id < 1200; id++) graph.push(new Vertex(graph));
+  const program = job({ source: graph, map: (_, emit) => emit('key') });
+  const { sample } = await check(program, fileOf([]), { inputs: [], only: [] });
+  expect(sample).toMatchObject({ records: graph.length, isWhole: true });
 });

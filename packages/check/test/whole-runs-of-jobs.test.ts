@@ -127,10 +127,11 @@ const repeatedKeys = () =>
     },
   });
 
-/** Returns a job whose combiner throws unless `accepts` the ids of a key. */
+/** Returns a job whose combiner throws unless `accepts` the ids of a key. 1 and 2 share a key. */
 const withCombiner = (accepts: (ids: number[]) => boolean) => () =>
   job({
-    map: (line: string, emit) => emit(keyOf(line), idOf(line)),
+    map: (line: string, emit) =>
+      emit([1, 2].includes(idOf(line)) ? 'pair' : keyOf(line), idOf(line)),
     combine(key: string, values: Iterable<number>, emit) {
       const ids = [...values];
       if (!accepts(ids)) throw new Error('Unexpected ids');
@@ -219,6 +220,16 @@ describe('a wrong job fails', () => {
     });
   });
 
+  test('for a combiner that rejects the reverse order of the same pairs', async () => {
+    // The sample has these records, so its test of the order is left out.
+    const program = withCombiner(([first, second]) => first !== 2 || second !== 1);
+    const result = await check(program, { only: [] });
+    expect(failureOf(result)).toMatchObject({
+      name: 'value-order',
+      counterexample: { records: [] },
+    });
+  });
+
   test('for a tie between two parts of a map-only pass, of which the earlier is larger', async () => {
     const copy = job({ map: (line: string, emit) => emit(line) });
     const first = job({
@@ -266,15 +277,16 @@ test('`allow` does not accept the clock in a job that is aware of its tasks', as
   expect(failureOf(await check(program, { allow: ['LISPING_W_PROPERTY'] })).name).toBe('retry');
 });
 
-test.each<[string, () => unknown]>([
-  ['the whole runs have none either', () => job({ map() {} })],
+test.each<[string, () => unknown, RegExp]>([
+  ['the whole runs have none either', () => job({ map() {} }), /^The whole input gives no output/],
   [
     'it has left a later job untested',
     () => pipeline([repeatedKeys(), job({ input: lines(), map: (line, emit) => emit(line) })]),
+    /--sample all/,
   ],
-])('the warning that the sample has no output stays if %s', async (_, program) => {
+])('the warning that the sample has no output stays if %s', async (_, program, hint) => {
   const { warnings } = await check(program);
-  expect(warnings.map(({ code }) => code)).toContain('LISPING_W_EMPTY_OUTPUT');
+  expect(warnings.find(({ code }) => code === 'LISPING_W_EMPTY_OUTPUT')?.hint).toMatch(hint);
 });
 
 describe('a right job passes, with every record compared,', () => {
@@ -409,6 +421,20 @@ describe('a right job passes, and is not compared, if it', () => {
     });
   }
 
+  function checkingGaps() {
+    let previous: number | undefined;
+    return job({
+      map(line: string, emit) {
+        emit(keyOf(line), idOf(line) - (previous ?? idOf(line)));
+        previous = idOf(line);
+      },
+      combine(key: string, gaps: Iterable<number>, emit) {
+        for (const gap of gaps) emit(key, gap < 0 ? expect.unreachable() : 0);
+      },
+      reduce: (key: string, _: Iterable<number>, emit) => emit(key),
+    });
+  }
+
   test.each<[string, () => unknown, RegExp, Options?]>([
     ['rejects a descending id', () => ascending(() => expect.unreachable()), /relies on the order/],
     ['skips a descending id', () => ascending(() => {}), /relies on the order/],
@@ -419,11 +445,7 @@ describe('a right job passes, and is not compared, if it', () => {
       () => job({ input: reusing, map: ({ id }, emit) => emit(String(id)) }),
       /instances of a class/,
     ],
-    [
-      'has a combiner that rejects only the reverse order',
-      withCombiner(([first]) => first !== LAST),
-      /combiner has failed on reversed.*Unexpected ids/,
-    ],
+    ['has a combiner that rejects a negative gap', checkingGaps, /combiner has failed only on rev/],
     [
       'needs more memory than the check has',
       withRare(() => {

@@ -8,6 +8,7 @@ import {
   compressionOf,
   CounterSet,
   readSource,
+  describeValue,
   recordText,
   feedParser,
   runParser,
@@ -20,7 +21,7 @@ import {
 } from '@lisping/core';
 import { createDecoder, inputFormatOf } from '@lisping/formats';
 import { readRange, readSplit, type FileRef, type OpenFile } from '@lisping/io';
-import { findObjects, isCircular } from '../circular.ts';
+import { findObjects } from '../circular.ts';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
 import { CIRCULAR_OBJECTS_MAX, snapshot, type InputRecord } from '../records.ts';
 
@@ -91,7 +92,7 @@ export function readRecords(
 
 /** Returns the approximate size of records in bytes. */
 export function bytesOf(records: readonly InputRecord[]): number {
-  return records.reduce((sum, { value }) => sum + sizeOf(value), 0);
+  return records.reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 /** Returns at most `count` evenly spaced items, including the first and the last. */
@@ -101,11 +102,18 @@ export function spread<T>(items: readonly T[], count: number): readonly T[] {
   return Array.from({ length: count }, (_, index) => items[Math.round(index * step)]!);
 }
 
-function sizeOf(value: unknown): number {
-  // A circular record has no text, but its size must still limit the sample.
-  if (isCircular(value))
-    return CIRCULAR_OBJECT_BYTES * findObjects(value, CIRCULAR_OBJECTS_MAX).size;
-  return 1 + (value instanceof Uint8Array ? value : recordText(value)).length;
+/**
+ * Returns the length of a record's text. A circular record has no text, so its objects are counted
+ * instead. Many records may link to one document, so the `counted` objects are not counted again.
+ */
+function sizeOf(value: unknown, counted: WeakSet<object>): number {
+  if (value instanceof Uint8Array) return 1 + value.length;
+  const text = recordText(value);
+  const hasText = typeof value !== 'object' || text !== describeValue(value);
+  if (hasText) return 1 + text.length;
+  const objects = findObjects(value, CIRCULAR_OBJECTS_MAX, counted);
+  for (const object of objects) counted.add(object);
+  return 1 + Math.max(text.length, CIRCULAR_OBJECT_BYTES * objects.size);
 }
 
 /** Gives each item an equal share of what the earlier ones have left. */
@@ -209,9 +217,12 @@ function sampleRange(
 ): SampleRead {
   const { path } = file;
   const split = { start, length: end - start };
-  // The offsets in a compressed file count decompressed bytes, and a format that plans its splits,
-  // such as Parquet, does not store a record in one place.
-  const hasByteOffsets = compressionOf(path) === null && !inputFormatOf(job).planSplits;
+  // The offsets in a compressed file count decompressed bytes, and those in another encoding may
+  // count bytes of UTF-8. A format that plans its splits, such as Parquet, does not store a record
+  // in one place.
+  const format = inputFormatOf(job);
+  const hasByteOffsets =
+    compressionOf(path) === null && format.encoding === undefined && !format.planSplits;
   return collect(path, hasByteOffsets ? end : null, quota, (onRecord, counters) => {
     const parse = (input: MapInput): void =>
       feedParser(path, input, onRecord, {
@@ -219,7 +230,7 @@ function sampleRange(
         count: (counter, n) => counters.add(counter, n),
         warn: (kind, describe) => counters.warn(kind, describe),
       });
-    readSplit({ format: inputFormatOf(job), open, file, split }, parse);
+    readSplit({ format, open, file, split }, parse);
   });
 }
 
@@ -228,8 +239,8 @@ function sampleRange(
  * the input, it may then drop every other block of records and read on, keeping one block in 2,
  * then one in 4, up to `strideMax`.
  *
- * @param end - The offset at which the range of `read` ends, or null if the offsets of its records
- * are no positions in the file.
+ * @param end - The offset at which the range of `read` ends, in the file. Null if the records'
+ * offsets count something else, such as decompressed bytes.
  */
 function collect(
   file: string,
@@ -245,6 +256,7 @@ function collect(
     let stride = 1;
     let isStopped = false;
     const spans = new RecordSpans(end);
+    const counted = new WeakSet<object>();
     const onRecord = (value: unknown, offset: number): void => {
       tracker.step();
       spans.noteOffset(offset);
@@ -256,8 +268,10 @@ function collect(
         bytes = bytesOf(records);
       }
       if (blockOf(seen++) % stride !== 0) return;
-      records.push({ file, offset, value: snapshot(value) });
-      bytes += sizeOf(value);
+      const copy = snapshot(value);
+      const size = sizeOf(copy, counted);
+      records.push({ file, offset, value: copy, bytes: size });
+      bytes += size;
     };
     try {
       read(onRecord, counters);
@@ -292,11 +306,14 @@ class RecordSpans {
   /** `records` are some of those that were noted, in order. */
   withFileBytes(records: readonly InputRecord[]): readonly InputRecord[] {
     const end = this.#end;
-    if (end === null) return records;
+    // A user's format may pass the numbers of its records, which then seem to take one byte each.
+    const areNumbers = this.#offsets.at(-1) === (this.#offsets[0] ?? 0) + this.#offsets.length - 1;
+    if (end === null || (areNumbers && this.#offsets.length > 1)) return records;
     let next = 0;
-    return records.map(({ file, offset, value }) => {
+    return records.map((record) => {
+      const { offset } = record;
       while ((this.#offsets[next] ?? Infinity) <= offset) next++;
-      return { file, offset, value, fileBytes: Math.max(0, (this.#offsets[next] ?? end) - offset) };
+      return { ...record, fileBytes: Math.max(0, (this.#offsets[next] ?? end) - offset) };
     });
   }
 }

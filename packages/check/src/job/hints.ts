@@ -11,14 +11,14 @@ const FRACTIONS_HINT =
   'Adding fractions with + also depends on their order, even if the result is rounded. Use exactSum, as in `exactSum(values)`.';
 /** The properties that a job violates if it adds fractions with +. */
 const ABOUT_SUMS: ReadonlySet<PropertyName> = new Set(['value-order', 'combiner', 'fold']);
-/** Matches a number that is no part of a name, a path, a date or a time, as in `p12` or `12:30`. */
-const NUMBER = /(?<![\w./-]|\d:)-?\d+(?:\.\d+)?(?:e[+-]?\d+)?(?![\w./:-])/g;
+/** Matches `1.5`, also in `1.5ms`. It skips the digits of a name, a path, a date or a time. */
+const NUMBER = /(?<![\w./-]|\d:)-?\d+(?:\.\d+)?(?:e[+-]?\d+)?(?![\d_./:-])/g;
 
 /** Returns the hint about `exactSum` if a violation of the property has changed some numbers. */
 export function fractionsHints(name: PropertyName, difference: DifferingLines): string[] {
   if (!ABOUT_SUMS.has(name)) return [];
   const isAlike = countAlike(difference, (line) => line.replaceAll(NUMBER, '0')) > 0;
-  // A list such as [1, 2] has the same numbers as [2, 1], so its order is at fault, and no sum.
+  // The lists [1, 2] and [2, 1] have the same numbers. Only their order differs, and no sum does.
   const [left, right] = difference.map(({ lines }) =>
     (lines.join('\n').match(NUMBER) ?? []).toSorted(compareStrings).join(),
   );

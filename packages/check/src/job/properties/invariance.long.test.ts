@@ -19,7 +19,7 @@ function findings(userJob: AnyJob, lines = READINGS, progress = (_: CheckProgres
   const subject = createSubject({
     pass: 0,
     job: userJob,
-    records: lines.map((value, offset) => ({ file: 'input', offset, value })),
+    records: lines.map((value, offset) => ({ file: 'input', offset, value, bytes: value.length })),
     seed: 'test',
     reduces: userJob.reduces ?? 1,
     parameters: {},

@@ -24,9 +24,10 @@ function test(subject: Subject): Finding {
     return skipped('The job produces these records itself');
   }
   const originals = originalsOf(subject);
-  // The links in a changed copy would lead back to the original, as in no record of the format.
+  // In a changed copy of a node, each child would still link to the original as its parent. The
+  // format never gives such a record, so a hang on it would prove nothing.
   if (originals.some(({ value }) => isCircular(value))) {
-    return skipped('The records are circular, so they cannot be varied');
+    return skipped('The records are circular or very deep, so they cannot be varied');
   }
   const variants = originals
     .flatMap((record) => variantsOf(record.value).map((variant) => ({ record, variant })))
