@@ -77,10 +77,12 @@ export function fingerprintOf(value: unknown): string {
 
 /**
  * Replaces each long string in a huge value by its prefix and its length, so that a probe does not
- * cost far more than the real call. Other values, including circular ones, are returned unchanged.
+ * cost far more than the real call. A circular value is replaced by its description. Other values
+ * are returned unchanged.
  */
 function withoutBulk(value: unknown): unknown {
-  if (estimateBytes(value) <= VALUE_BYTES_MAX || isCircular(value)) return value;
+  if (isCircular(value)) return recordText(value);
+  if (estimateBytes(value) <= VALUE_BYTES_MAX) return value;
   const clip = (item: unknown): unknown => {
     if (typeof item === 'string')
       return item.length > CLIPPED_LENGTH
