@@ -65,6 +65,8 @@ export function onRegister(
   if (request.incarnation < replica.incarnation) return sendEpochNotice(state, from);
   if (request.incarnation > replica.incarnation) onNewIncarnation(state, replica, request);
   if (request.snapshot < replica.snapshot) return;
+  if (isAdvancing(replica, request)) replica.lastAdvancedAt = now;
+  else expireStalledRegistration(state, now, replica);
   if (request.snapshot > replica.snapshot) beginSnapshot(replica, request);
   // Ignore a snapshot that began before the replica was lost. The replica will start a new one.
   if (replica.status === 'lost' || request.page > replica.nextSnapshotPage) return;
@@ -82,6 +84,36 @@ export function onRegister(
   const registered = replica.status !== 'joining';
   const attemptsToKill = registered ? killsToSend(replica, state.timing.pageSize) : NO_ATTEMPTS;
   sendRegisterResponse(state, replica, request.page, registered, attemptsToKill);
+}
+
+/**
+ * Returns true unless a page only repeats what the primary has answered. A first page does not show
+ * that responses arrive, since a replica that gets none starts a new snapshot. A replica that waits
+ * for the journal is not at fault.
+ */
+function isAdvancing(replica: ReplicaRecord, { page }: RegisterRequest): boolean {
+  if (replica.status === 'lost' || replica.pendingMembership !== null) return true;
+  return page > 0 && page === replica.nextSnapshotPage;
+}
+
+/**
+ * Reschedules the work of a replica whose registration has not advanced for the expiry timeout.
+ *
+ * Suppose that a replica's requests arrive, but the responses are lost or late. The replica then
+ * registers forever, so it is never declared lost. But it sends no reports while it registers, so
+ * its attempts would never end. If its snapshot is incomplete, its map outputs are dropped too,
+ * because fetch failures count only against a member.
+ */
+function expireStalledRegistration(
+  state: PrimaryState,
+  now: Microseconds,
+  replica: ReplicaRecord,
+): void {
+  if (now < state.gracePeriodUntil) return;
+  if (now - replica.lastAdvancedAt <= state.timing.expiryTimeout) return;
+  replica.lastAdvancedAt = now;
+  for (const live of replica.live.slice()) killAttempt(state, live);
+  if (replica.status === 'joining') unregisterAllOutputs(state, replica);
 }
 
 /** Handles a replica restart by dropping the attempts and outputs of its previous incarnation. */
@@ -271,6 +303,7 @@ export function onHeartbeat(
     return sendHeartbeatResponse(state, replica, message, true);
   }
   recordContact(state, now, replica);
+  replica.lastAdvancedAt = now;
   replica.heartbeat = message.number;
   replica.status = 'member';
   replica.isDraining = message.draining;

@@ -30,6 +30,7 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
       inJournal: false,
       pendingMembership: null,
       lastHeardAt: 0,
+      lastAdvancedAt: 0,
       newerEpochAt: null,
       heartbeat: 0,
       acceptsWork: false,

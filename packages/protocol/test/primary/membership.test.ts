@@ -2,7 +2,7 @@
 // timeout and limit is tested on both sides.
 import { describe, expect, test } from 'vitest';
 import { createPrimary, epoch, type Timing } from '../../src/index.ts';
-import { attempt, EPOCH, NODES, TIMING } from '../support/fixtures.ts';
+import { attempt, EPOCH, NODES, TIMING, type MessageOf } from '../support/fixtures.ts';
 import { PrimaryDriver, summary } from '../support/primary-driver.ts';
 
 const { suspectTimeout, expiryTimeout, tickInterval, lostReplicaRetention } = TIMING;
@@ -91,6 +91,57 @@ describe('registration', () => {
     ]);
     expect(driver.last('assign')).toMatchObject({ incarnation: 6, heartbeatSeen: 1 });
     expect(driver.stateOf('A')).toBe('mapping');
+  });
+});
+
+describe('a replica that keeps registering', () => {
+  const snapshot = { outputs: [summary('map-0/3.0', 1)], running: [attempt('map-1/3.0')] };
+
+  /** Sends a page of A's snapshot after each quarter of the expiry timeout, and no heartbeat. */
+  function registerUntilTimeout(
+    driver: PrimaryDriver,
+    page: (index: number) => Partial<MessageOf<'register'>> = () => ({}),
+  ): void {
+    for (let index = 0; index < 4; index++) {
+      driver.silent.add('A');
+      driver.advance(expiryTimeout / 4);
+      driver.register('A', { ...snapshot, ...page(index) });
+    }
+    driver.silent.add('A');
+  }
+
+  test.each([
+    { pages: 1, mapOutputs: 1 },
+    { pages: 2, mapOutputs: 0 },
+  ])('loses its attempts, and its outputs if it never sends the last page: %j', (row) => {
+    const { pages, mapOutputs } = row;
+    const driver = withOneOutput();
+    registerUntilTimeout(driver, () => ({ pages }));
+    expect(driver.running()).toEqual(['map-1/3.0 on A']);
+    driver.advance(1);
+    driver.register('A', { ...snapshot, pages });
+    expect(driver.running()).toEqual([]);
+    expect(driver.primary.scoreboard()).toMatchObject([{ mapOutputs }]);
+  });
+
+  test('keeps its attempts while it sends further pages', () => {
+    const driver = withOneOutput();
+    registerUntilTimeout(driver, (page) => ({ snapshot: 9, page, pages: 5 }));
+    driver.advance(1);
+    driver.register('A', { ...snapshot, snapshot: 9, page: 3, pages: 5 });
+    expect(driver.running()).toEqual(['map-1/3.0 on A']);
+  });
+
+  test('keeps its attempts while its membership is being journaled', () => {
+    const driver = withOneOutput();
+    // The journal must not list A when the next primary adopts its attempt.
+    driver.silent.add('A');
+    driver.advance(expiryTimeout + 1);
+    driver.restart();
+    driver.holding.add('journal-write');
+    registerUntilTimeout(driver);
+    registerUntilTimeout(driver);
+    expect(driver.running()).toEqual(['map-1/3.0 on A']);
   });
 });
 

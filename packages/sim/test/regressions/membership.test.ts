@@ -221,3 +221,25 @@ test('an assignment that is lost on a link that stays cut in one direction is re
   });
   expect(statuses).toEqual(['succeeded', 'succeeded']);
 });
+
+// Each response came after the replica had begun its next snapshot, so it registered forever. The
+// new primary had adopted its finished map, and waited for a report that was never sent.
+test('a map is run again if its replica never completes its registration', () => {
+  const { statuses } = runSchedule('default', {
+    replicas: 5,
+    seed: 'a registration without end',
+    knobs: { heartbeat: 500_000, livenessMode: true },
+    faults: [
+      {
+        at: 500_000,
+        kind: 'delay',
+        target: 'primary->replica-0',
+        until: 30_000_000,
+        by: 2_501_154,
+        perMille: 1000,
+      },
+      { at: 4_000_000, kind: 'crash', target: 'primary', disk: 'kept', until: 4_100_000 },
+    ],
+  });
+  expect(statuses).toEqual(['succeeded']);
+});
