@@ -8,7 +8,7 @@
  * shuffle-stall.ts fails the job.
  */
 import { unreachable } from '@lisping/core';
-import { nodeId, type AttemptId, type Microseconds, type NodeId } from '../ids.ts';
+import { nodeId, sameAttempt, type AttemptId, type Microseconds, type NodeId } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
 import { withItem } from '../lists.ts';
 import { findAttempt, killAttempt } from './attempts.ts';
@@ -44,7 +44,10 @@ export function onFetchFailure(
   const live = findAttempt(reporter, message.attempt);
   // Never drop map outputs on the report of an attempt that has been killed or has ended.
   if (live === undefined || live.ended) return;
-  if (source.status === 'member') recordFailedFetch(state, now, live.task, source, message);
+  if (source.status === 'member') {
+    const isFirstRepair = !isReaderCorrupt && reportsFirstDamage(state, message);
+    recordFailedFetch(state, now, live.task, source, message, isFirstRepair);
+  }
   switch (message.problem) {
     case 'corrupt':
       return isReaderCorrupt ? killAttempt(state, live) : invalidateOutputs(state, source, message);
@@ -55,6 +58,15 @@ export function onFetchFailure(
     default:
       return unreachable(message.problem);
   }
+}
+
+/** Returns true if a report lists damaged outputs, and no earlier output of their maps was. */
+function reportsFirstDamage(state: PrimaryState, { problem, outputs }: FetchFailure): boolean {
+  if (problem === 'unreachable') return false;
+  return outputs.every((output) => {
+    const first = findTask(state, output)?.firstDamagedOutput ?? output;
+    return sameAttempt(first, output);
+  });
 }
 
 /**
@@ -204,6 +216,7 @@ function invalidateOutput(
 ): void {
   const task = findTask(state, attempt);
   if (task === undefined || !task.copies.some((copy) => copy.replica === source)) return;
+  task.firstDamagedOutput ??= attempt;
   queueKill(source, attempt);
   // Re-run elsewhere: the source may corrupt the output again, and a different source also helps to
   // expose a faulty reader.

@@ -5,6 +5,10 @@
  *
  * A successful fetch is no sign of progress, because a reduce that has moved fetches the same
  * segments again. Progress is a reduce that has more segments than any of its earlier attempts had.
+ *
+ * The first repair of a map's output does not count toward the timeout either. Suppose that one
+ * corrupt disk holds 50 outputs. The reduces find them a page at a time, which can take long, but
+ * each re-run leaves one damaged output fewer. A map that is damaged a second time does count.
  */
 import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
@@ -28,13 +32,18 @@ export function recordShuffleProgress(task: Task, progress: number): void {
   task.job.shuffleStalls.delete(task);
 }
 
-/** Records a failed fetch, and fails the job if the stall has lasted for the shuffle timeout. */
+/**
+ * Records a failed fetch, and fails the job if the stall has lasted for the shuffle timeout.
+ *
+ * @param isFirstRepair The remedy is the first re-run of the listed maps for a damaged output.
+ */
 export function recordFailedFetch(
   state: PrimaryState,
   now: Microseconds,
   task: Task,
   source: ReplicaRecord,
   { problem, failures }: FetchFailure,
+  isFirstRepair: boolean,
 ): void {
   const { shuffleTimeout } = state.timing;
   const { job } = task;
@@ -46,7 +55,7 @@ export function recordFailedFetch(
     sources: [],
   };
   job.shuffleStalls.set(task, stall);
-  const gap = Math.max(0, now - stall.reportedAt);
+  const gap = isFirstRepair ? 0 : Math.max(0, now - stall.reportedAt);
   stall.duration += failures > 1 ? gap : Math.min(gap, shuffleTimeout * MAX_GAP_FRACTION);
   stall.reportedAt = now;
   if (problem !== stall.problem) stall.sources = [];

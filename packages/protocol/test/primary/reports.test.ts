@@ -377,6 +377,20 @@ describe('a fetch failure', () => {
     expect(driver.jobStatus().status).toBe(row.expected);
   });
 
+  test.each([
+    { source: 'A', output: 'map-0/3.0', expected: 'running' },
+    { source: 'C', output: 'map-2/3.0', expected: 'running' },
+    { source: 'A', output: 'map-0/3.1', expected: 'failed' },
+  ] as const)('counts toward the timeout only the second damaged output of a map: %j', (row) => {
+    const driver = shuffling();
+    driver.failFetch('D', REDUCE, 'A', { problem: 'missing' });
+    driver.finish('A', 'map-0/3.1');
+    driver.advance(shuffleTimeout);
+    const outputs = [attempt(row.output)];
+    driver.failFetch('D', REDUCE, row.source, { problem: 'missing', failures: 2, outputs });
+    expect(driver.jobStatus().status).toBe(row.expected);
+  });
+
   test('does not count a pause of the primary toward the timeout', () => {
     const driver = shuffling();
     driver.failFetch('D', REDUCE, 'A');

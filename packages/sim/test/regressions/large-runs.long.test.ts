@@ -116,3 +116,24 @@ test('slow reduces that restart for one corrupt page after another finish in tim
   expect(tasks.map.attempts).toBe(200 + 40);
   expect(tasks.reduce.attempts).toBeGreaterThan(16 * 16);
 });
+
+// Each rerun restarted the reduces, which then found the next corrupt output before they had caught
+// up with their earlier attempts. The primary took those repairs for a stall, and failed the job.
+test('corrupt outputs that are found one at a time do not stall the shuffle', () => {
+  const { statuses } = runSchedule(referenceOptions(), {
+    seed: '98ec4b3d40b61992',
+    replicas: 20,
+    faults: [
+      { at: 54_818_815, kind: 'corruption', target: 'replica-1', partition: 39 },
+      { at: 57_465_253, kind: 'corruption', target: 'replica-2', partition: 35 },
+      { at: 394_054_156, kind: 'crash', target: 'primary', disk: 'kept', until: 394_143_904 },
+    ],
+    knobs: {
+      page: 1,
+      extraTransferTime: 25_000_000,
+      nondeterministicMaps: true,
+      noSpeculation: true,
+    },
+  });
+  expect(statuses).toEqual(['succeeded']);
+});
