@@ -46,7 +46,7 @@ export function onFetchFailure(
   if (live === undefined || live.ended) return;
   if (source.status === 'member') {
     const isFirstRepair = !isReaderCorrupt && reportsFirstDamage(state, message);
-    recordFailedFetch(state, now, live.task, source, message, isFirstRepair);
+    recordFailedFetch(state, now, live, source, message, isFirstRepair);
   }
   switch (message.problem) {
     case 'corrupt':

@@ -14,13 +14,13 @@ import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
 import { SHUFFLE_SHARE, type TaskError } from '../plan.ts';
 import { proposeOutcome } from './commit.ts';
-import type { PrimaryState, ReplicaRecord, ShuffleStall, Task } from './state.ts';
+import type { LiveAttempt, PrimaryState, ReplicaRecord, ShuffleStall, Task } from './state.ts';
 import { describeFailingSources } from './wait-reason.ts';
 
 /**
- * The time between two reports counts in full if the reducer was retrying one source. Otherwise it
- * counts for at most this fraction of the timeout, so that two unrelated failures cannot fail a job
- * whose maps take long to run again.
+ * The time between two reports counts in full if the reducer was retrying one source, and fetched
+ * nothing else. Otherwise it counts for at most this fraction of the timeout, so that two failures
+ * cannot fail a job whose maps take long to run again, or whose segments take long to fetch.
  */
 const MAX_GAP_FRACTION = 1 / 4;
 
@@ -40,7 +40,7 @@ export function recordShuffleProgress(task: Task, progress: number): void {
 export function recordFailedFetch(
   state: PrimaryState,
   now: Microseconds,
-  task: Task,
+  { task, advancedAt }: LiveAttempt,
   source: ReplicaRecord,
   { problem, failures }: FetchFailure,
   isFirstRepair: boolean,
@@ -56,7 +56,8 @@ export function recordFailedFetch(
   };
   job.shuffleStalls.set(task, stall);
   const gap = isFirstRepair ? 0 : Math.max(0, now - stall.reportedAt);
-  stall.duration += failures > 1 ? gap : Math.min(gap, shuffleTimeout * MAX_GAP_FRACTION);
+  const wasOnlyRetrying = failures > 1 && advancedAt <= stall.reportedAt;
+  stall.duration += wasOnlyRetrying ? gap : Math.min(gap, shuffleTimeout * MAX_GAP_FRACTION);
   stall.reportedAt = now;
   if (problem !== stall.problem) stall.sources = [];
   stall.problem = problem;

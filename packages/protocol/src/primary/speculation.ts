@@ -39,7 +39,7 @@ function speculateOn(
   for (const { task, replica: original, startedAt } of stragglers) {
     const mayPreempt = now - startedAt > preemptAfter;
     const replica =
-      takeOfferForSpeculation(state, original) ??
+      takeOfferForSpeculation(state, task, original) ??
       (mayPreempt ? preemptForSpeculation(state, task, original) : undefined);
     // Keep going: a slot that does not suit this straggler may suit the next one.
     if (replica === undefined) continue;
@@ -59,7 +59,7 @@ function preemptForSpeculation(
 ): ReplicaRecord | undefined {
   if (task.kind === 'reduce') return undefined;
   const youngest = youngestReduce(state, task.job, task, (replica) =>
-    suitsSpeculation(state, original, replica),
+    suitsSpeculation(state, task, original, replica),
   );
   if (youngest === null) return undefined;
   killAttempt(state, youngest);
@@ -119,11 +119,12 @@ function isOnlyAttempt({ task, ended }: LiveAttempt): boolean {
 
 function takeOfferForSpeculation(
   state: PrimaryState,
+  task: Task,
   original: ReplicaRecord,
 ): ReplicaRecord | undefined {
   const skipped: ReplicaRecord[] = [];
   let replica = takeOffer(state);
-  while (replica !== undefined && !suitsSpeculation(state, original, replica)) {
+  while (replica !== undefined && !suitsSpeculation(state, task, original, replica)) {
     skipped.push(replica);
     replica = takeOffer(state);
   }
@@ -133,18 +134,30 @@ function takeOfferForSpeculation(
 
 /**
  * Returns true if a speculative attempt may run on `replica`. It never runs beside the original,
- * and avoids slow replicas if there are others: a task gets only one speculative attempt at a time.
+ * and avoids doubtful replicas if there are others: a task gets only one speculative attempt at a
+ * time.
  */
 function suitsSpeculation(
   state: PrimaryState,
+  task: Task,
   original: ReplicaRecord,
   replica: ReplicaRecord,
 ): boolean {
   if (replica === original) return false;
-  if (!state.slowReplicas.has(replica)) return true;
+  if (!isDoubtful(state, task, replica)) return true;
   for (const other of state.replicas.values()) {
-    if (other.status === 'member' && other !== original && !state.slowReplicas.has(other))
+    if (other.status === 'member' && other !== original && !isDoubtful(state, task, other))
       return false;
   }
   return true;
+}
+
+/**
+ * Returns true if a replica is slow, or if the task is a reduce that was moved away from it. A
+ * replica that cannot fetch always has a free slot, so it would get one speculative attempt after
+ * another. Their failed fetches would count as a stall, although the original is running well.
+ */
+function isDoubtful(state: PrimaryState, task: Task, replica: ReplicaRecord): boolean {
+  if (state.slowReplicas.has(replica)) return true;
+  return task.kind === 'reduce' && task.avoid.includes(replica.id);
 }

@@ -378,6 +378,23 @@ describe('a fetch failure', () => {
   });
 
   test.each([
+    { progress: 0, expected: 'failed' },
+    { progress: 0.1, expected: 'running' },
+  ])('does not count in full the time in which a new attempt catches up: %j', (row) => {
+    const driver = shuffling();
+    driver.progress.set(REDUCE, 0.2);
+    driver.advance(1);
+    expect(driver.report('D', REDUCE, aborted('lease-expired'))).toContain(
+      'assign reduce-0/3.1 to A',
+    );
+    driver.failFetch('A', 'reduce-0/3.1', 'B');
+    driver.progress.set('reduce-0/3.1', row.progress);
+    driver.advance(shuffleTimeout);
+    driver.failFetch('A', 'reduce-0/3.1', 'B', { failures: 2 });
+    expect(driver.jobStatus().status).toBe(row.expected);
+  });
+
+  test.each([
     { source: 'A', output: 'map-0/3.0', expected: 'running' },
     { source: 'C', output: 'map-2/3.0', expected: 'running' },
     { source: 'A', output: 'map-0/3.1', expected: 'failed' },

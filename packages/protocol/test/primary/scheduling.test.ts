@@ -162,6 +162,22 @@ describe('speculation', () => {
     expect(driver.advance(TIMING.speculationDelay)).toEqual([]);
     expect(driver.advance(1)).toEqual(['assign reduce-0/3.1 to A']);
   });
+
+  test.each([
+    { hasThird: false, expected: 'B' },
+    { hasThird: true, expected: 'C' },
+  ])('returns to the replica that a reduce has left only if there is no other: %j', (row) => {
+    const driver = new PrimaryDriver({ A: 1, B: 1 });
+    driver.submit('a', 1, 1);
+    driver.finish('A', 'map-0/3.0');
+    driver.report('B', 'reduce-0/3.0', { kind: 'aborted', reason: 'lease-expired' });
+    if (row.hasThird) driver.join('C');
+    driver.progress.set('reduce-0/3.1', 0.1);
+    driver.advance(1);
+    expect(driver.advance(TIMING.speculationDelay + 1)).toEqual([
+      `assign reduce-0/3.2 to ${row.expected}`,
+    ]);
+  });
 });
 
 describe('the location log', () => {
