@@ -56,6 +56,7 @@ export function recordFailedFetch(
   };
   job.shuffleStalls.set(task, stall);
   const gap = isFirstRepair ? 0 : Math.max(0, now - stall.reportedAt);
+  // An attempt that has advanced since the last report has fetched other segments in the gap.
   const wasOnlyRetrying = failures > 1 && advancedAt <= stall.reportedAt;
   stall.duration += wasOnlyRetrying ? gap : Math.min(gap, shuffleTimeout * MAX_GAP_FRACTION);
   stall.reportedAt = now;

@@ -133,9 +133,9 @@ function takeOfferForSpeculation(
 }
 
 /**
- * Returns true if a speculative attempt may run on `replica`. It never runs beside the original,
- * and avoids doubtful replicas if there are others: a task gets only one speculative attempt at a
- * time.
+ * Returns true if a speculative attempt may run on `replica`. It never runs beside the original.
+ * A task gets only one speculative attempt at a time, so that attempt runs on a replica that the
+ * task should avoid only if there is no other.
  */
 function suitsSpeculation(
   state: PrimaryState,
@@ -144,20 +144,22 @@ function suitsSpeculation(
   replica: ReplicaRecord,
 ): boolean {
   if (replica === original) return false;
-  if (!isDoubtful(state, task, replica)) return true;
+  if (!shouldAvoid(state, task, replica)) return true;
   for (const other of state.replicas.values()) {
-    if (other.status === 'member' && other !== original && !isDoubtful(state, task, other))
+    if (other.status === 'member' && other !== original && !shouldAvoid(state, task, other))
       return false;
   }
   return true;
 }
 
 /**
- * Returns true if a replica is slow, or if the task is a reduce that was moved away from it. A
- * replica that cannot fetch always has a free slot, so it would get one speculative attempt after
- * another. Their failed fetches would count as a stall, although the original is running well.
+ * Returns true if a replica is slow, or if the task is a reduce that was moved away from it.
+ *
+ * For example, a reduce leaves a replica that cannot fetch. That frees a slot there, so the replica
+ * would get one speculative attempt of the reduce after another. The failed fetches of those
+ * attempts would count as a stalled shuffle, although the original attempt is making progress.
  */
-function isDoubtful(state: PrimaryState, task: Task, replica: ReplicaRecord): boolean {
+function shouldAvoid(state: PrimaryState, task: Task, replica: ReplicaRecord): boolean {
   if (state.slowReplicas.has(replica)) return true;
   return task.kind === 'reduce' && task.avoid.includes(replica.id);
 }
