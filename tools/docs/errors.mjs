@@ -1,6 +1,6 @@
 // Formats the list of error and warning codes.
 import { ERRORS } from '../../packages/core/dist/errors/codes.js';
-import { isAdvisory, WARNINGS } from '../../packages/core/dist/errors/warnings.js';
+import { VARIANTS, WARNINGS } from '../../packages/core/dist/errors/warning-codes.js';
 import { escapeMarkdown } from './escape.mjs';
 
 /** The meaning of each exit code but 0. */
@@ -40,17 +40,26 @@ function formatSection([exit, heading]) {
   return `\n## Exit code ${exit}: ${heading}\n\n${entries.join('\n')}`;
 }
 
-const ADVISORY_NOTE = ' The output is right, so `--strict` accepts this warning.';
+const SEVERITY_LABELS = { note: 'Note', doubt: 'Doubt', stop: 'Stop' };
 
-const warnings = Object.entries(WARNINGS).map(
-  ([code, { summary, hint }]) =>
-    `\n### ${code}\n\n**${escapeMarkdown(summary)}.** ${escapeMarkdown(hint)}${isAdvisory(code) ? ADVISORY_NOTE : ''}\n`,
-);
+function formatWarningEntry({ severity, summary, hint }) {
+  return `_${SEVERITY_LABELS[severity]}._ **${escapeMarkdown(summary)}.** ${escapeMarkdown(hint)}`;
+}
+
+/** Formats a code, and below it the variants that share the code. */
+function formatWarning([code, entry]) {
+  const variants = Object.values(VARIANTS).filter((variant) => variant.code === code);
+  return `\n### ${code}\n\n${[entry, ...variants].map(formatWarningEntry).join('\n\n')}\n`;
+}
 
 export const errorsPage = `${INTRODUCTION}${[...EXIT_CODES].map(formatSection).join('')}
 ## Warnings
 
-A warning does not stop a job, but says that its output may be wrong or that it is slow. With \`--json\`, \`warnings\` lists the
-\`code\`, \`count\`, first \`message\` and \`hint\` of each. \`--strict\` turns a warning of the first kind into an error,
-unless \`--allow CODE\` names it.
-${warnings.join('')}`;
+Each warning has one of three severities. A code that covers several problems lists each with its own severity.
+
+- A _note_ leaves the output right, and never fails a run.
+- A _doubt_ says that the output may be wrong. With \`--strict\`, it fails the run with \`LISPING_E_STRICT\`.
+- A _stop_ says that data would be lost, or that the output would be wrong. It fails the run with \`LISPING_E_STOPPED\`, before anything is committed.
+
+\`--allow CODE\` accepts a doubt or a stop. With \`--json\`, \`warnings\` lists the \`code\`, \`severity\`, \`count\`, first \`message\` and \`hint\` of each warning.
+${Object.entries(WARNINGS).map(formatWarning).join('')}`;

@@ -29,6 +29,21 @@ export function shellQuote(text: string): string {
 }
 
 /**
+ * Formats a command, or some of its flags, for a message or a hint. Every value is quoted as one
+ * word for the shell. Users paste such commands, and whoever delivers a file chooses its name.
+ *
+ * @example
+ * shellCommand`lisping head ${'my file.csv'}`; // "`lisping head 'my file.csv'`"
+ */
+export function shellCommand(
+  literals: TemplateStringsArray,
+  ...values: readonly (string | number)[]
+): string {
+  const words = values.map((value) => shellQuote(String(value)));
+  return `\`${String.raw({ raw: literals }, ...words)}\``;
+}
+
+/**
  * Quotes the text of a record or key, which makes spaces at either end and control characters
  * visible. The JSON of an object or array is already escaped, and is left as it is.
  */

@@ -58,13 +58,13 @@ export interface SettingOptions {
    */
   readonly optimize?: boolean | undefined;
   /**
-   * Fails with `LISPING_E_STRICT`, and leaves no output, if a warning says that the output may be
-   * wrong. [default: false]
+   * Fails with `LISPING_E_STRICT`, and leaves no output, if a warning is a doubt, which says that
+   * the output may be wrong. A warning that is a stop fails a run even without it. [default: false]
    */
   readonly strict?: boolean | undefined;
   /**
-   * The codes of the warnings that fail neither `strict` nor a test, such as
-   * `['LISPING_W_EMPTY_OUTPUT']`. The result still has these warnings. An unknown code fails with
+   * The codes of the warnings that neither stop a run, nor fail `strict` or a test, such as
+   * `['LISPING_W_EMPTY_INPUT']`. The result still has these warnings. An unknown code fails with
    * `LISPING_E_USAGE`. [default: none]
    */
   readonly allow?: readonly WarningCode[] | undefined;

@@ -49,6 +49,7 @@ export type {
   Result,
   SourceRef,
   WarningCode,
+  WarningSeverity,
 } from '@lisping/core';
 export type { JoinSummary, PassSummary, TableSummary, UpdateSummary } from '@lisping/driver';
 export type { HdfsPart, Via } from '@lisping/hadoop-bridge';

@@ -55,13 +55,14 @@ export const settingFlags = {
   }),
   strict: Flags.boolean({
     ...PROGRAM,
-    summary: 'Fail, and write no output, if a warning says that the output may be wrong',
+    summary: 'Also fail, and write no output, if a warning only says that the output may be wrong',
   }),
   allow: Flags.string({
     ...PROGRAM,
     ...REPEATABLE,
     helpValue: 'CODE',
-    summary: 'Accept the warning with this code, so that it fails neither --strict nor a test',
+    summary:
+      'Accept the warning with this code, so that it does not stop a run, or fail --strict or a test',
   }),
 };
 

@@ -1,5 +1,5 @@
 // Reads what the tasks of a job have printed, through the primary.
-import { LispingError, plural, type Warning } from '@lisping/core';
+import { createWarning, LispingError, plural, type Warning } from '@lisping/core';
 import type { AttemptLog, ClusterLogs } from '../transport/logs-api.ts';
 import { latestKnown } from './cancel.ts';
 import { withConnection, type ConnectionOptions } from './connection.ts';
@@ -64,7 +64,7 @@ function warningsOf(replica: ClusterLogs[number]): Warning[] {
   const name = `Replica ${replica.id} at ${replica.address}`;
   const warnings: Warning[] = [];
   const warn = (message: string, hint: string): void =>
-    void warnings.push({ code: 'LISPING_W_LOGS_INCOMPLETE', message, hint, count: 1 });
+    void warnings.push(createWarning('LISPING_W_LOGS_INCOMPLETE', message, hint));
   if ('problem' in replica) {
     const hint = 'Its logs are on its disk. Check that it runs, and that the primary can reach it.';
     warn(`${name} could not be asked: ${replica.problem}`, hint);

@@ -60,6 +60,11 @@ export interface TaskInstructions {
    * lookup may fail.
    */
   readonly lacksRows?: boolean | undefined;
+  /**
+   * Present if the run publishes its output. A task then fails at a warning that is a stop, unless
+   * this list has its code.
+   */
+  readonly allowedStops?: readonly string[] | undefined;
 }
 
 /** The limits for one map task of a trial, in bytes of a broadcast table. */
@@ -78,6 +83,7 @@ const TARGET = 'lisping.target';
 const REWRITTEN = 'lisping.rewritten';
 const UPDATE = 'lisping.update';
 const LACKS_ROWS = 'lisping.lacks_rows';
+const ALLOWED_STOPS = 'lisping.allowed_stops';
 
 /** Adds instructions to the parameters of a pass. */
 export function withInstructions(
@@ -91,6 +97,7 @@ export function withInstructions(
     rewrittenInputs = [],
     isUpdate,
     lacksRows,
+    allowedStops,
   }: TaskInstructions,
 ): Parameters {
   return {
@@ -103,6 +110,7 @@ export function withInstructions(
     ...(rewrittenInputs.length > 0 && { [REWRITTEN]: rewrittenInputs.join() }),
     ...(isUpdate === true && { [UPDATE]: 'true' }),
     ...(lacksRows === true && { [LACKS_ROWS]: 'true' }),
+    ...(allowedStops !== undefined && { [ALLOWED_STOPS]: JSON.stringify(allowedStops) }),
   };
 }
 
@@ -129,6 +137,7 @@ export function instructionsOf(context: {
     rewrittenInputs: decode(REWRITTEN, (text) => text.split(',').map(Number)),
     isUpdate: decode(UPDATE, Boolean),
     lacksRows: decode(LACKS_ROWS, Boolean),
+    allowedStops: decode(ALLOWED_STOPS, (text) => JSON.parse(text) as string[]),
   };
 }
 
@@ -303,14 +312,15 @@ export function warningsIn(counters: Counters): Warning[] {
   return Object.entries(counters).flatMap(([name, total]): Warning[] => {
     const kind = warningKindOf(name);
     if (kind === null) return [];
-    const { code, summary, hint: usualHint } = warningEntry(kind);
+    const { code, severity, summary, hint: usualHint } = warningEntry(kind);
     const sample = name.slice(WARNING_PREFIX.length + kind.length + 1);
     const [message, hint = usualHint] = parseSample(sample);
     // Each task repeats a warning about the whole run, and the number of tasks means nothing to the
     // user.
     const count = isAboutWholeRun(code) ? 1 : total;
-    if (message === undefined) return [{ code, message: summary, hint, count, isSummary: true }];
-    return [{ code, message, hint, count }];
+    if (message === undefined)
+      return [{ code, severity, message: summary, hint, count, isSummary: true }];
+    return [{ code, severity, message, hint, count }];
   });
 }
 

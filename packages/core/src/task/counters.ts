@@ -11,6 +11,9 @@ import {
 } from '../plan/exchange.ts';
 import { compareStrings } from '../strings.ts';
 
+/** Called with the first occurrence of each kind of warning. It may throw, to fail the task. */
+export type OnWarning = (kind: WarningKind, description: ReturnType<DescribeWarning>) => void;
+
 /** Accumulates counters while a task runs. */
 export class CounterSet {
   readonly #totals = new Map<string, number>();
@@ -18,6 +21,11 @@ export class CounterSet {
   readonly #warnings = new Map<string, string>();
   /** True after `snapshot`. Later increments would be lost. */
   isClosed = false;
+  readonly #onWarning: OnWarning | undefined;
+
+  constructor(onWarning?: OnWarning) {
+    this.#onWarning = onWarning;
+  }
 
   add(name: string, n: number): void {
     this.#totals.set(name, (this.#totals.get(name) ?? 0) + n);
@@ -36,7 +44,9 @@ export class CounterSet {
   warn(kind: WarningKind, describe: DescribeWarning): void {
     let name = this.#warnings.get(kind);
     if (name === undefined) {
-      name = encodeWarning(kind, describe());
+      const description = describe();
+      this.#onWarning?.(kind, description);
+      name = encodeWarning(kind, description);
       this.#warnings.set(kind, name);
     }
     this.add(name, 1);

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
-import { WARNINGS } from '../errors/warnings.ts';
 import { publicCounters, trackReads, warningsIn, type Counters } from '../plan/exchange.ts';
 import { CounterSet, sumCounters } from './counters.ts';
-import { createWarning, rejectWarnings, unusedWarnings } from './job-warnings.ts';
+import { unusedWarnings } from './job-warnings.ts';
 
 const parameters = { c: '', a: '', b: '', d: '' };
 
@@ -50,23 +49,4 @@ test('a side file is tracked apart from a parameter of the same name', () => {
   expect(unusedWarnings('files', files, counters.snapshot())).toMatchObject([
     { message: 'The job never read --file a' },
   ]);
-});
-
-test('--strict gives the hint of several warnings once', () => {
-  const warnings = ['a', 'b'].map((pass) =>
-    createWarning('LISPING_W_EMPTY_OUTPUT', pass, 'Fix it.'),
-  );
-  const hint = 'Fix it. If this is expected, pass `--allow LISPING_W_EMPTY_OUTPUT`.';
-  expect(() => rejectWarnings(warnings, [])).toThrow(expect.objectContaining({ hint }));
-});
-
-test('the hint of a warning leaves --allow to the error of --strict', () => {
-  expect(Object.values(WARNINGS).filter(({ hint }) => hint.includes('--allow'))).toEqual([]);
-});
-
-test('--allow exempts only its own code', () => {
-  const empty = createWarning('LISPING_W_EMPTY_OUTPUT', 'Empty');
-  const blank = createWarning('LISPING_W_BLANK_ROW', 'Blank');
-  expect(() => rejectWarnings([empty], [empty.code])).not.toThrow();
-  expect(() => rejectWarnings([empty, blank], [empty.code])).toThrow(/^Blank \(\w+\)$/);
 });

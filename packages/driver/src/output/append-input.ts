@@ -5,7 +5,7 @@
 // modification times and input tables are left out, since they may differ in a true retry, as after
 // a second download.
 import { createHash } from 'node:crypto';
-import { createWarning, isLispingError, rejectWarnings, type ErrorCode } from '@lisping/core';
+import { createWarning, enforceWarnings, isLispingError, type ErrorCode } from '@lisping/core';
 import type { AppendInput } from '@lisping/tables';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 import { listUserParameters, type RunSettings } from '../settings.ts';
@@ -44,7 +44,7 @@ export function createAppendInput(settings: RunSettings, input: InputSizes): App
       if (difference === null) return [];
       const message = `Nothing was added to ${table}: it already has the append "${name}", which had ${difference}`;
       const warnings = [createWarning('LISPING_W_APPEND_SKIPPED', message)];
-      if (settings.strict) rejectWarnings(warnings, settings.allow);
+      enforceWarnings(warnings, settings);
       return warnings;
     },
   };

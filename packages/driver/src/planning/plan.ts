@@ -36,6 +36,11 @@ export interface PlanRequest extends Pick<PassPlan, 'environment' | 'limit'> {
   readonly inputs: ResolvedInputs;
   /** Absent if the run commits nothing, as in the simulator. */
   readonly output?: OutputPlan | undefined;
+  /**
+   * True if the user gets the whole output, so that a stop fails the run. A test or a preview sees
+   * only some rows, and reports a stop like any other warning.
+   */
+  readonly publishes?: boolean | undefined;
 }
 
 /**
@@ -162,6 +167,7 @@ export async function planPass(
       rewrittenInputs: outline.inputs.flatMap((input, at) => (isRewritten(input) ? at : [])),
       isUpdate: isOutput && request.output?.update !== undefined,
       lacksRows: capacity.lacksRows,
+      allowedStops: request.publishes === true ? settings.allow : undefined,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
     }),
     environment,

@@ -70,6 +70,7 @@ test.each<[string, Case, string]>([
   expect(await warningsOf(given)).toEqual([
     {
       code: 'LISPING_W_UNDIVIDED_FILE',
+      severity: 'note',
       message: expect.stringContaining(`because ${reason}`),
       hint: expect.stringContaining(remedy),
       count: 1,

@@ -7,6 +7,7 @@
 // memory. It then replaces the shuffle by a stand-in, a pass that joins `sales` with a broadcast of
 // `shops`.
 import {
+  enforceWarnings,
   isOptimized,
   isLispingError,
   LispingError,
@@ -65,7 +66,7 @@ export interface RunRequest extends PlanRequest {
  * Runs a program on an engine. The caller commits the `outputs`, which are null if the engine ended
  * the run early.
  *
- * @throws The engine's error, with its pass, or `LISPING_E_STRICT`.
+ * @throws The engine's error, with its pass, `LISPING_E_STOPPED` or `LISPING_E_STRICT`.
  * @example
  * const inputs = await resolveInputs(program, { command: 'run', inputs: ['books'] }, fileSystems);
  * const { summary, outputs } = await runPasses(program, { ...request, inputs }, engine);
@@ -82,8 +83,7 @@ export async function runPasses(
     ...skippedInputWarnings(request.inputs, request.output?.ownInputs),
     ...program.facts.warnings,
   ];
-  const { strict, allow } = request.settings;
-  if (strict) rejectWarnings(before, allow);
+  applyPolicy(before, request);
   assertPartsApply(program, request.settings);
   assertSideFilesBound(program, request);
   const run = new Run(program, request, engine);
@@ -96,8 +96,13 @@ export async function runPasses(
     joins,
     warnings: [...before, ...planWarnings],
   });
-  if (isComplete && strict) rejectWarnings(summary.warnings, allow);
+  if (isComplete) applyPolicy(summary.warnings, request);
   return { summary, outputs: isComplete ? run.outputs : null };
+}
+
+function applyPolicy(warnings: readonly Warning[], { settings, publishes }: RunRequest): void {
+  if (publishes === true) enforceWarnings(warnings, settings);
+  else if (settings.strict) rejectWarnings(warnings, settings.allow);
 }
 
 function assertSideFilesBound({ facts }: Program, { inputs }: RunRequest): void {

@@ -7,6 +7,7 @@ import type { InputPosition } from '../../job/context.ts';
 import { isValidRange, invalidRangeError, attachRangeEmitter } from '../../job/emit-range.ts';
 import { FailureTracker } from '../failure-tracker.ts';
 import { CounterSet } from '../counters.ts';
+import { failOnStops } from '../task-stops.ts';
 import { createSortingCollector } from './sorting-collector.ts';
 import { createStreamingCollector } from './streaming-collector.ts';
 import type { StreamingOutput } from './streaming-output.ts';
@@ -82,13 +83,13 @@ export function beginMapTask(
   const { job, decode = decodeUtf8 } = config;
   let { file } = config;
   let base: FileBase | undefined;
-  const counters = new CounterSet();
   let current: unknown;
   // The text is cached, because each value that waits in a fold's table asks for it.
   let currentText: string | undefined;
   const text = (): string => (currentText ??= recordText(current));
   const position: Position = { kind: 'record', input: file, offset: 0, text };
   const failures = new FailureTracker(position, config.onLate);
+  const counters = new CounterSet(failOnStops(config, failures));
   let readsFileName = false;
   let skipsRest = false;
   let fileStart = 0;

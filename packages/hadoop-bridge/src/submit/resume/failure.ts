@@ -11,6 +11,7 @@ import { Workspace } from './workspace.ts';
 
 /** The errors that are not worth resuming from, since the resumed run would fail again. */
 const FINAL_ERRORS: readonly ErrorCode[] = [
+  'LISPING_E_STOPPED',
   'LISPING_E_STRICT',
   'LISPING_E_ITERATIONS',
   'LISPING_E_EXPECTATION',
