@@ -1,7 +1,7 @@
 // The changes of a `merge()`: ties among them, and the keys of the rows that they insert.
 import { csv } from '@lisping/formats';
-import { expect, test } from 'vitest';
-import { desc, fromRows, read } from '../src/index.ts';
+import { describe, expect, test } from 'vitest';
+import { desc, fromRows, outputs, read } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const schema = { id: 'int', at: 'int', status: 'string' } as const;
@@ -48,6 +48,38 @@ test.each([
   ['in consulted rows', old.merge(old.semiJoin(newest(1), 'id', 'id'), 'id', 'id')],
 ])('a tie %s does not warn', async (_, program) => {
   expect(await findWarnings(program, '5,a 5,b')).toEqual([]);
+});
+
+describe('changes that tie, and differ only in the status', () => {
+  const tied = newest(1);
+  type Change = { id: number; at: number; status: string };
+  const resolving = (resolve: (row: unknown, change: Change) => unknown) =>
+    old.merge(tied, 'id', 'id', resolve as never);
+  const merging = (changes: unknown) => old.merge(changes as typeof tied, 'id', 'id');
+  const toRow = ({ id, at }: Change) => ({ id, at });
+
+  // prettier-ignore
+  test.each<[string, boolean, unknown]>([
+    ['is dropped', false, merging(tied.drop('status'))],
+    ['is not selected', false, merging(tied.select('id', 'at'))],
+    ['is left out by a map', false, merging(tied.map((change) => ({ id: change.id })))],
+    ['is left out by a helper', false, resolving((_, change) => toRow(change))],
+    ['is left out of a rest', false, resolving((_, { status: _status, ...rest }) => rest)],
+    ['is left out of a rest in the body', false, resolving((_, change) => { const { status: _status, ...rest } = change; return rest; })],
+    ['is dropped after the merge', false, merging(tied).drop('status')],
+    ['is dropped after a lookup', false, merging(tied.lookup(old, 'id', 'id', { was: 'at' }).drop('status'))],
+    ['is only logged', false, outputs({ table: merging(tied.drop('status')), log: tied })],
+    ['stays while another column is dropped', true, merging(tied.drop('at'))],
+    ['is renamed', true, merging(tied.map(({ status, ...rest }) => ({ ...rest, state: status })))],
+    ['decides a filter', true, merging(tied.filter(({ status }) => status !== 'a').drop('status'))],
+    ['decides the function', true, resolving((row, { status, ...rest }) => (status === 'a' ? row : rest))],
+    ['is also read from the whole change', true, resolving((_, change) => { const { status: _status, ...rest } = change; return { ...rest, copy: change }; })],
+    ['is the key of a lookup', true, merging(tied.lookup(old, 'status', 'status', { was: 'at' }).drop('status'))],
+    ['reaches one of two tables', true, outputs({ a: merging(tied.drop('status')), b: merging(tied) })],
+  ])('which %s, warn: %s', async (_, warns, program) => {
+    const message = expect.stringContaining('which differ in "status"');
+    expect(await findWarnings(program, '5,a 5,b')).toMatchObject(warns ? [{ message }] : []);
+  });
 });
 
 test.each([3, '2', null])('the change of key 2 cannot insert the key %j', async (id) => {

@@ -153,14 +153,6 @@ describe('the warning about dropped rows', () => {
   });
 });
 
-test('a tryRead gets a format that warns only if nothing handles its rejected records', () => {
-  const tried = tryRead('t', jsonLines());
-  const isReplaced = (program: Program): boolean =>
-    nodesOfKind(rewrite(program, {}), 'read')[0]?.format !==
-    nodesOfKind(planOf(program), 'read')[0]?.format;
-  expect([tried.rows, outputs({ ...tried }), t].map(isReplaced)).toEqual([true, false, false]);
-});
-
 describe('the warning about tied changes', () => {
   const latest = u.groupBy('k').sortBy('n').limit(1);
   const merging = (changes: Dataset<{ k: number }>) => t.merge(changes, 'k', 'k');
@@ -182,7 +174,7 @@ describe('the warning about tied changes', () => {
     ],
   ])('is given only by a limit whose rows become changes: %s', (_, program, warns) => {
     const [limit] = nodesOfKind(rewrite(program), 'flatMapGroups');
-    expect(limit?.body).toEqual({ kind: 'limit', n: 1, ...(warns && { warnsOfTies: true }) });
+    expect(limit?.body).toEqual({ kind: 'limit', n: 1, ...(warns && { changeIndex: 0 }) });
   });
 });
 

@@ -19,9 +19,10 @@ export {
 export { CallerWatch } from './running/caller-watch.ts';
 export {
   type CountRequest,
+  type FilesRequest,
   type Header,
   type HeaderLengthRequest,
-  type HeaderRequest,
+  type InvalidFile,
   type PartitionRequest,
   type PartitionVerdicts,
   type Program,
@@ -36,9 +37,9 @@ export {
   pathsOf,
   type ResolvedInputs,
   resolveInputs,
-  skippedInputWarnings,
   withFiltersOfTasks,
 } from './inputs/inputs.ts';
+export { skippedInputWarnings } from './inputs/missing-input.ts';
 export { countPartitions, type InputPartitions } from './inputs/skipped-partitions.ts';
 export { LocalCopies } from './inputs/local-copies.ts';
 export type { JoinSummary } from './planning/joins/chooser.ts';

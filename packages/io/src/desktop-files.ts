@@ -1,8 +1,6 @@
 // Recognizes the files that a desktop creates in a folder without being asked. They hold nothing of
 // the user's, so they never keep a run from writing a directory.
 import { posix } from 'node:path';
-import { createWarning, type Warning } from '@lisping/core';
-import type { FileRef } from './file-system.ts';
 
 const DESKTOP_NAMES: readonly RegExp[] = [
   // macOS: Finder's settings, and a folder's translated name and icon.
@@ -22,15 +20,4 @@ const DESKTOP_NAMES: readonly RegExp[] = [
 export function isDesktopFile(path: string): boolean {
   const name = posix.basename(path);
   return DESKTOP_NAMES.some((pattern) => pattern.test(name));
-}
-
-/**
- * Warns of the desktop's files among the files of an input. They are not skipped, since Hadoop
- * would read them.
- */
-export function desktopFileWarnings(files: readonly FileRef[]): Warning[] {
-  const found = files.filter(({ path, size }) => size > 0 && isDesktopFile(path));
-  if (found[0] === undefined) return [];
-  const message = `The input includes ${found[0].path}, which Windows or macOS has created, and which is read as data`;
-  return [{ ...createWarning('LISPING_W_DESKTOP_FILE', message), count: found.length }];
 }

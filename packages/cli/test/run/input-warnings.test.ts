@@ -1,30 +1,12 @@
 // Input that would be parsed wrongly, read twice or dropped, and correct input that looks alike.
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { csv, job, read, run } from 'lisping';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { createInput, type Files } from '../support/input-files.ts';
 
-type Files = Record<string, string | Uint8Array>;
 type Row = Record<string, string>;
-
-/** Creates files below `in`, in a new working directory. `-> PATH` is a symbolic link. */
-function create(files: Files): void {
-  const [start, root] = [process.cwd(), mkdtempSync(join(tmpdir(), 'lisping-input-'))];
-  process.chdir(root);
-  onTestFinished(() => {
-    process.chdir(start);
-    rmSync(root, { recursive: true });
-  });
-  for (const [name, content] of Object.entries(files)) {
-    const path = join('in', name);
-    mkdirSync(dirname(path), { recursive: true });
-    if (typeof content === 'string' && content.startsWith('-> '))
-      symlinkSync(content.slice(3), path);
-    else writeFileSync(path, content);
-  }
-}
 
 async function outcome(program: Parameters<typeof run>[0], input = 'in', output = 'out') {
   const { parts, warnings } = await run(program, { input, output, recursive: true });
@@ -76,7 +58,7 @@ test.each<[string, Parameters<typeof run>[0], Files, RegExp[]]>([
   ['no blank row', stops, { a: '\r\nstop\r\nQuay\r\n""\r\n', b: 'stop\nMill' }, []],
   ['a blank line among two columns', stops, { a: `${JAN}\nMill,2\n\n` }, []],
 ])('CSV: %s', async (_, program, files, expected) => {
-  create(files);
+  createInput(files);
   const { warnings } = await outcome(program);
   expect(warnings).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
 });
@@ -88,7 +70,7 @@ test.each([
   ['stop;fare\nQuay;1,5\n', stops, 'delimiter: ";"'],
   ['"stop";"n"\n"Quay";"1"\n', stops, 'delimiter: ";"'],
 ])('the error for %j names the remedy', async (a, program, remedy) => {
-  create({ a });
+  createInput({ a });
   await expect(outcome(program)).rejects.toMatchObject({ hint: expect.stringContaining(remedy) });
 });
 
@@ -107,10 +89,16 @@ test.each<[string, Files, string, string[], RegExp?]>([
   ['a link before its file', { a: '-> b', b: 'x' }, 'in', ['in/b'], SKIPPED],
   ['two links to one file', { _f: 'x', a: '-> _f', b: '-> _f' }, 'in/a,in/b', ['in/a'], SKIPPED],
   ['one link, and an equal file', { _f: 'x', a: '-> _f', b: 'x' }, 'in', ['in/a', 'in/b']],
-  ['a path that is given twice', { f: 'x' }, 'in,in/f', ['in/f', 'in/f'], /more than once/],
+  ['a path that is given twice', { f: 'x' }, 'in,in/f', ['in/f'], /more than once/],
+  ['patterns that overlap', { ab: 'x', ac: 'x', db: 'x' }, 'in/a*,in/{a,d,a}b', ['in/ab', 'in/ac', 'in/db'], /more than once/],
+  ['the files of a desktop and an editor', { f: 'x', 'f~': 'x', 'desktop.ini': 'x' }, 'in', ['in/f'], /^DESKTOP_FILE: Skipped in.desktop/],
+  ['the same, in a glob', { f: 'x', 'f~': 'x', 'f:Zone.Identifier': 'x' }, 'in/f*', ['in/f'], /^DESKTOP_FILE/],
+  ['the same, by name', { 'desktop.ini': 'x' }, 'in/desktop.ini', ['in/desktop.ini']],
+  ['suffixes that a glob spells', { 'f~': 'x', 'd/f.tmp': 'x' }, 'in/**/*{~,.tmp}', ['in/d/f.tmp', 'in/f~']],
+  ['directories with such suffixes', { 'p=a~/f': 'x', 'p=a.tmp/f': 'x' }, 'in', ['in/p=a.tmp/f', 'in/p=a~/f']],
   ['a valid name with U+FFFD', { '\uFFFD': 'x' }, 'in', ['in/\uFFFD']],
 ])('paths: %s', async (_, files, input, lines, warning) => {
-  create(files);
+  createInput(files);
   const warnings = warning ? [expect.stringMatching(warning)] : [];
   expect(await outcome(names, input)).toEqual({ lines, warnings });
 });
@@ -119,7 +107,7 @@ test.each(['in', 'in/*/f', 'in/**/f'])(
   '%s refuses a name that is not UTF-8',
   { tags: 'needs-byte-names' },
   async (input) => {
-    create({ 'd/f': 'x' });
+    createInput({ 'd/f': 'x' });
     mkdirSync(Buffer.from('in/caf\xe9', 'latin1'));
     await expect(outcome(names, input)).rejects.toThrow(/in.caf\uFFFD.* is not valid UTF-8/);
   },
@@ -133,7 +121,7 @@ test.each([
   ['in/**/*.log', 'in/out', false],
   ['in', 'input', false],
 ])('--input %s --output %s warns: %s', async (input, output, warns) => {
-  create({ 'd/a.log': 'x', _link: '-> d' });
+  createInput({ 'd/a.log': 'x', _link: '-> d' });
   const { warnings } = await outcome(names, input, output);
   expect(warnings).toEqual(warns ? [expect.stringMatching(/^OUTPUT_IN_INPUT/)] : []);
 });

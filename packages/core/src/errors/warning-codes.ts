@@ -3,6 +3,22 @@
 
 /** All warning codes, each with its severity, summary and default hint. */
 export const WARNINGS = {
+  LISPING_W_ALL_REJECTED: {
+    severity: 'stop',
+    summary: 'Every row, or every record of one file, was rejected or skipped',
+    hint: 'Correct the input, or the schema or the function that rejects it. `lisping head PROGRAM` shows the reasons of the rejected rows. If this may happen, pass `{ maxRejected: 1 }` to tryRead() or tryMap().',
+  },
+  LISPING_W_ALREADY_COMMITTED: {
+    severity: 'stop',
+    summary:
+      'An interrupted run has already changed the table, and this run differs from it in its input or its program',
+    hint: 'If this run is a retry, the table already has its change. To make a further change, remove from the input what the interrupted run has applied, and pass `--no-resume`.',
+  },
+  LISPING_W_APPEND_SKIPPED: {
+    severity: 'stop',
+    summary: 'An append was skipped, since a run with other input has already used its name',
+    hint: 'Pass only the files that the table lacks, with a new name for `--append`. A new name loads every file of the input again, so the rows of an old file would be there twice. If this run has added rows to another member of outputs(), restore that member first.',
+  },
   LISPING_W_ARCHITECTURE: {
     severity: 'note',
     summary: 'Tasks ran on another processor architecture than this command',
@@ -23,6 +39,17 @@ export const WARNINGS = {
     summary: 'The Hadoop configuration may belong to another cluster',
     hint: 'Check that the NameNode and the ResourceManager belong to the same cluster.',
   },
+  LISPING_W_COLUMN_OVERRIDDEN: {
+    severity: 'stop',
+    summary:
+      "A run would replace a file, and lose the value of a column that the file's directory overrides",
+    hint: "To keep both values, rename the column in the file. If the file's value is the right one, move its row to the directory of that value.",
+  },
+  LISPING_W_DECIMAL_EQUALITY: {
+    severity: 'doubt',
+    summary: 'A Decimal, a Date or a sum is tested with === or !==, which do not compare its value',
+    hint: 'Use compare(), as in `row.vat.compare(0) === 0`. For Dates, compare the results of getTime(). To test a sum for zero, write `decimal(total).compare(0) === 0`.',
+  },
   LISPING_W_DECORATOR_METADATA: {
     severity: 'doubt',
     summary: 'The bundler does not emit the type metadata of decorators',
@@ -34,14 +61,15 @@ export const WARNINGS = {
     hint: 'Set `delimiter` in csv().',
   },
   LISPING_W_DESKTOP_FILE: {
-    severity: 'doubt',
-    summary: 'A file that a desktop has created, such as desktop.ini, was read as data',
-    hint: "Delete that file, or select the data with a pattern such as `--input 'logs/*.log'`.",
+    severity: 'note',
+    summary:
+      "An input directory has a desktop's file or an editor's backup, such as desktop.ini or a.csv~, which was skipped",
+    hint: 'If the file holds data, name it with `--input`, or rename it.',
   },
   LISPING_W_DUPLICATE_INPUT: {
-    severity: 'doubt',
-    summary: 'The input paths reach a file twice',
-    hint: 'Remove the link or the path, or narrow --input.',
+    severity: 'note',
+    summary: 'The paths of an input reach a file twice, and it was read once',
+    hint: 'Remove the link or the path, or narrow --input. To get its rows twice, take the union() of two inputs.',
   },
   LISPING_W_EMPTY_INPUT: {
     severity: 'stop',
@@ -94,26 +122,20 @@ export const WARNINGS = {
     hint: 'Convert the file, as with `iconv -f WINDOWS-1252 -t UTF-8`.',
   },
   LISPING_W_INPUT_SKIPPED: {
-    severity: 'doubt',
+    severity: 'stop',
     summary: 'The filters have skipped all partitions of an input',
     hint: 'Check that the partition has arrived, and that the filter spells its value as the input does.',
   },
-  LISPING_W_APPEND_SKIPPED: {
+  LISPING_W_INTERMEDIATE_ORDER: {
     severity: 'doubt',
-    summary: 'An append was skipped, since a run with other input has already used its name',
-    hint: 'Pass only the files that the table lacks, with a new name for `--append`. A new name loads every file of the input again, so the rows of an old file would be there twice. If this run has added rows to another member of outputs(), restore that member first.',
-  },
-  LISPING_W_ALREADY_COMMITTED: {
-    severity: 'stop',
     summary:
-      'An interrupted run has already changed the table, and this run differs from it in its input or its program',
-    hint: 'If the input still has the rows of that run, they are applied twice. Pass only the new input, unless the change can be repeated, as an upsert can.',
+      "The order of values changes the pairs between two jobs, but not the pipeline's output on the tested records",
+    hint: 'Other data could expose the difference. To remove it, sort a list before you emit it, break ties, and add fractions with exactSum.',
   },
   LISPING_W_INVALID_FIELD: {
-    severity: 'doubt',
-    summary:
-      "A field of Hive's text does not fit its type, and was read as null or rounded, as in Hive",
-    hint: "Check that the schema has the table's columns and types. If the schema is right, the file has invalid values, which Hive reads in the same way.",
+    severity: 'stop',
+    summary: "A field of Hive's text does not fit the schema, in a file that is read by its path",
+    hint: 'Give the schema the columns and types of the table, or read it as table://DATABASE.NAME, which checks them. If the schema is right, the file has invalid values, which Hive reads as null or rounds.',
   },
   LISPING_W_JOIN_KEY_TYPES: {
     severity: 'doubt',
@@ -141,20 +163,21 @@ export const WARNINGS = {
       'A load of some partitions would delete the rows of a member of outputs() that has no partitions',
     hint: 'To keep the rows of earlier loads, partition that member too. To replace it in every load, name it with `--overwrite-partitions MEMBER`.',
   },
-  LISPING_W_MIXED_INPUT: {
-    severity: 'doubt',
-    summary: 'A directory has a file with the name of the input, but its other files were read too',
-    hint: 'Bind the input by name, with `--input NAME=PATH`.',
-  },
   LISPING_W_MISSING_COLUMN: {
     severity: 'doubt',
     summary: 'A file or a row lacks a column that the job reads, or that allows null',
     hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
   },
   LISPING_W_MISSING_DIRECTORY: {
-    severity: 'doubt',
-    summary: 'The metastore names a directory that does not exist',
-    hint: 'If a load of the table was interrupted, run it again. If the files were moved, correct it with `ALTER TABLE … SET LOCATION`. If it is meant to be empty, create it.',
+    severity: 'stop',
+    summary: 'The metastore names a partition whose directory does not exist',
+    hint: 'If a load of the table was interrupted, run it again. If the files were moved, correct the partition with `ALTER TABLE … SET LOCATION`. If it is meant to be empty, create the directory.',
+  },
+  LISPING_W_MIXED_INPUT: {
+    severity: 'stop',
+    summary:
+      'A directory has a file with the name of the input and other files, so it may be one input or several',
+    hint: 'Bind the file or the whole directory by name, with `--input NAME=PATH`.',
   },
   LISPING_W_MULTILINE_RECORD: {
     severity: 'doubt',
@@ -171,26 +194,30 @@ export const WARNINGS = {
     summary: 'An error ended the minimization of a failure',
     hint: 'The failure and its replay command are still valid. Pass `--no-shrink` to skip this step.',
   },
+  LISPING_W_NO_CHECKPOINT: {
+    severity: 'note',
+    summary: 'A Delta Lake table lacks a recent checkpoint',
+    hint: 'The rows are complete, but each reader must replay the commits since the last checkpoint. The next run that writes to the table tries to add one.',
+  },
   LISPING_W_NO_COUNTERS: {
     severity: 'doubt',
     summary: 'Hadoop returned no counters, so lost records and warnings would go unnoticed',
     hint: 'Counters come from the MapReduce history server. If the cluster has none, start it with `mapred --daemon start historyserver`. `lisping doctor` checks its address. With `--via cli`, they come from the log of the `hadoop` command, so its `log4j.properties` must print INFO messages to the console, in a pattern that ends with `%m%n`.',
-  },
-  LISPING_W_OUTPUT_IN_INPUT: {
-    severity: 'doubt',
-    summary: 'The output directory is inside an input directory',
-    hint: 'Choose an --output outside the input.',
   },
   LISPING_W_OUTPUT_ESCAPED: {
     severity: 'doubt',
     summary: 'A tab or line break in the output was escaped',
     hint: "For a table, emit the fields as an array and set `output: csv({ delimiter: '\\t' })`. Use `output: json()` to keep any text, or `output: text()` to accept the escapes.",
   },
-  LISPING_W_INTERMEDIATE_ORDER: {
+  LISPING_W_OUTPUT_IN_INPUT: {
     severity: 'doubt',
-    summary:
-      "The order of values changes the pairs between two jobs, but not the pipeline's output on the tested records",
-    hint: 'Other data could expose the difference. To remove it, sort a list before you emit it, break ties, and add fractions with exactSum.',
+    summary: 'The output directory is inside an input directory',
+    hint: 'Choose an --output outside the input.',
+  },
+  LISPING_W_OUTSIDE_TABLE: {
+    severity: 'stop',
+    summary: "A table's metadata names a file outside the table's directory",
+    hint: 'Check who has written the table, since its metadata can list any file that you may read. A shallow clone, a table with imported files and a Hive partition with a location of its own do this on purpose.',
   },
   LISPING_W_PROPERTY: {
     severity: 'doubt',
@@ -202,45 +229,30 @@ export const WARNINGS = {
     summary: 'The job sets its own number of reduce tasks',
     hint: 'Remove --reduces, or remove `reduces` from the job if its output does not depend on it.',
   },
+  LISPING_W_REJECTED_UNUSED: {
+    severity: 'stop',
+    summary: 'Rows were rejected, and no output has them',
+    hint: 'Write them too, as in `outputs({ rows, rejected })`, or accept a share of them with `maxRejected`. If no row should be rejected, use read() or map(), which fail instead.',
+  },
   LISPING_W_SHARED_STATE: {
     severity: 'doubt',
     summary: 'Simulated tasks share module-level variables',
     hint: 'Remove the top-level `await`, for example by loading the data in mapSetup() or reduceSetup().',
-  },
-  LISPING_W_OUTSIDE_TABLE: {
-    severity: 'doubt',
-    summary: "A table's metadata names a file outside the table's directory",
-    hint: 'A shallow clone or a table with imported files does this. For any other table, check who has written it, since its metadata can list any file that you may read.',
-  },
-  LISPING_W_NO_CHECKPOINT: {
-    severity: 'note',
-    summary: 'A Delta Lake table lacks a recent checkpoint',
-    hint: 'The rows are complete, but each reader must replay the commits since the last checkpoint. The next run that writes to the table tries to add one.',
   },
   LISPING_W_SMALL_SAMPLE: {
     severity: 'note',
     summary: 'The time limit of a check left a function only a small part of its rows',
     hint: 'Raise `--time-limit`, pass `--sample all`, or check a smaller input that is complete.',
   },
-  LISPING_W_ALL_REJECTED: {
+  LISPING_W_SORTED_AS_TEXT: {
     severity: 'doubt',
-    summary: 'Every row was rejected',
-    hint: 'Look at the reasons in the rejected rows. To fail such a run before it writes anything, pass `{ maxRejected: 0.01 }`.',
-  },
-  LISPING_W_REJECTED_UNUSED: {
-    severity: 'doubt',
-    summary: 'Rows were rejected, and no output has them',
-    hint: 'Write them too, as in `outputs({ rows, rejected })`, or accept a share of them with `maxRejected`. If no row should be rejected, use read() or map(), which fail instead.',
+    summary: 'sortValues sorted numbers as text',
+    hint: 'Set `value` to sortableNumber(), or to a tuple() that starts with the fields to sort by, as in `tuple(sortableNumber(), json())`.',
   },
   LISPING_W_SORT_IGNORED: {
     severity: 'doubt',
     summary: 'Nothing uses the order of a sortBy()',
     hint: 'Sort last, or remove the call. The methods that keep an order are map(), flatMap(), filter(), select(), drop(), dropNulls(), sample(), updateWhere(), deleteWhere(), limit() and the expectations. Break ties in one call, as in `sortBy("day", "rank")`. To order the rows of a group, write `groupBy(...).sortBy(...).flatMapGroups(...)`, or pass the order to `a.first(n, ...)`.',
-  },
-  LISPING_W_SORTED_AS_TEXT: {
-    severity: 'doubt',
-    summary: 'sortValues sorted numbers as text',
-    hint: 'Set `value` to sortableNumber(), or to a tuple() that starts with the fields to sort by, as in `tuple(sortableNumber(), json())`.',
   },
   LISPING_W_STALE_PARTITION: {
     severity: 'stop',
@@ -253,16 +265,17 @@ export const WARNINGS = {
     summary: 'CSV fields beyond the last column were dropped',
     hint: 'Check for an unquoted delimiter in a field. To set such rows aside, remove `relaxColumnCount`, and use tryRead().',
   },
-  LISPING_W_DECIMAL_EQUALITY: {
-    severity: 'doubt',
-    summary: 'A Decimal, a Date or a sum is tested with === or !==, which do not compare its value',
-    hint: 'Use compare(), as in `row.vat.compare(0) === 0`. For Dates, compare the results of getTime(). To test a sum for zero, write `decimal(total).compare(0) === 0`.',
+  LISPING_W_TEMPORARY_FILE: {
+    severity: 'stop',
+    summary:
+      'An input directory has a file that may be incomplete, since its name ends in .tmp, .part or .crdownload',
+    hint: "Wait until the file is complete and has its final name, or delete it. To leave it out, select the other files with a pattern, such as `--input 'data/*.csv'`.",
   },
   LISPING_W_TIED_CHANGES: {
-    severity: 'doubt',
+    severity: 'stop',
     summary:
-      'Different changes of a merge have equal sort keys, so the one that was kept may not be the newest',
-    hint: "Add a column that breaks the tie to sortBy(). If the later record of the feed wins, write `map((row, { input }) => ({ ...row, file: input.file, offset: input.offset }))` after read(), and end the sortBy() with `desc('file'), desc('offset')`.",
+      'Changes of a merge have equal sort keys but differ, so the one that is kept may not be the newest',
+    hint: "Add a column that breaks the tie to sortBy(). If the later record of the feed wins, write `map((row, { input }) => ({ ...row, file: input.file, offset: input.offset }))` after read(), and end the sortBy() with `desc('file'), desc('offset')`. If the column that differs is not for the table, drop() it before merge().",
   },
   LISPING_W_TIME_SPELLING: {
     severity: 'doubt',
@@ -305,9 +318,15 @@ export type WarningCode = keyof typeof WARNINGS;
  * description per kind, so each of them needs a kind of its own.
  */
 export const VARIANTS = {
+  'LISPING_W_ALL_REJECTED.unused': {
+    code: 'LISPING_W_ALL_REJECTED',
+    severity: 'doubt',
+    summary: 'Every row was rejected, in a program that uses only the rejected rows',
+    hint: 'Check in their reasons that the schema or the function is right. If this may happen, pass `{ maxRejected: 1 }`.',
+  },
   'LISPING_W_CALENDAR.read': {
     code: 'LISPING_W_CALENDAR',
-    severity: 'doubt',
+    severity: 'stop',
     summary: 'A file has a day before 1582-10-15, and does not name its calendar',
     hint: 'If Spark or Hive before 3.1 wrote the file, the day is right. If Hive 3.1 did, copy the table in Hive with `CAST(… AS STRING)` for its days and times, and read the copy.',
   },
@@ -316,6 +335,19 @@ export const VARIANTS = {
     severity: 'doubt',
     summary: 'The output has an old day or time that Apache Hive 3.1 shows as another',
     hint: 'Hive 2 and Spark show the right value. For Hive 3.1, replace it in map() with null or a value after 1900, or load it as a string into another table, and copy that with `INSERT` in Hive.',
+  },
+  'LISPING_W_INPUT_SKIPPED.empty': {
+    code: 'LISPING_W_INPUT_SKIPPED',
+    severity: 'doubt',
+    summary: 'The only partitions of an input that the filters accept are empty',
+    hint: 'Check that these partitions are meant to have no rows.',
+  },
+  'LISPING_W_INVALID_FIELD.table': {
+    code: 'LISPING_W_INVALID_FIELD',
+    severity: 'doubt',
+    summary:
+      "A field of a Hive table's text does not fit its type, and was read as null or rounded, as in Hive",
+    hint: 'Correct the file, or the type of the column in Hive.',
   },
   'LISPING_W_MISSING_COLUMN.read': {
     code: 'LISPING_W_MISSING_COLUMN',
@@ -334,6 +366,19 @@ export const VARIANTS = {
     severity: 'doubt',
     summary: 'A file lacks a column that allows null',
     hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
+  },
+  'LISPING_W_MISSING_DIRECTORY.table': {
+    code: 'LISPING_W_MISSING_DIRECTORY',
+    severity: 'doubt',
+    summary:
+      'The directory of a Hive table without partitions does not exist, so the table has no rows',
+    hint: 'If a load of the table was interrupted, run it again. If the files were moved, correct the table with `ALTER TABLE … SET LOCATION`. If it is meant to be empty, create the directory.',
+  },
+  'LISPING_W_MIXED_INPUT.selected': {
+    code: 'LISPING_W_MIXED_INPUT',
+    severity: 'doubt',
+    summary: 'A pattern or a list selects a file with the name of the input, and other files too',
+    hint: 'Bind the input by name, with `--input NAME=PATH`.',
   },
   'LISPING_W_UNBUNDLED.file': {
     code: 'LISPING_W_UNBUNDLED',

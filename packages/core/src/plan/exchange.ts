@@ -65,6 +65,14 @@ export interface TaskInstructions {
    * this list has its code.
    */
   readonly allowedStops?: readonly string[] | undefined;
+  /** See `ProgramFacts.changeColumns`. */
+  readonly changeColumns?: readonly ColumnSet[] | undefined;
+}
+
+/** The columns with these `names`, or with `isComplement`, all others. */
+export interface ColumnSet {
+  readonly names: readonly string[];
+  readonly isComplement: boolean;
 }
 
 /** The limits for one map task of a trial, in bytes of a broadcast table. */
@@ -84,6 +92,7 @@ const REWRITTEN = 'lisping.rewritten';
 const UPDATE = 'lisping.update';
 const LACKS_ROWS = 'lisping.lacks_rows';
 const ALLOWED_STOPS = 'lisping.allowed_stops';
+const CHANGE_COLUMNS = 'lisping.change_columns';
 
 /** Adds instructions to the parameters of a pass. */
 export function withInstructions(
@@ -98,6 +107,7 @@ export function withInstructions(
     isUpdate,
     lacksRows,
     allowedStops,
+    changeColumns = [],
   }: TaskInstructions,
 ): Parameters {
   return {
@@ -111,6 +121,7 @@ export function withInstructions(
     ...(isUpdate === true && { [UPDATE]: 'true' }),
     ...(lacksRows === true && { [LACKS_ROWS]: 'true' }),
     ...(allowedStops !== undefined && { [ALLOWED_STOPS]: JSON.stringify(allowedStops) }),
+    ...(changeColumns.length > 0 && { [CHANGE_COLUMNS]: JSON.stringify(changeColumns) }),
   };
 }
 
@@ -138,6 +149,7 @@ export function instructionsOf(context: {
     isUpdate: decode(UPDATE, Boolean),
     lacksRows: decode(LACKS_ROWS, Boolean),
     allowedStops: decode(ALLOWED_STOPS, (text) => JSON.parse(text) as string[]),
+    changeColumns: decode(CHANGE_COLUMNS, (text) => JSON.parse(text) as ColumnSet[]),
   };
 }
 
@@ -181,6 +193,8 @@ const PRIVATE_COUNTERS = {
    * fast.
    */
   earlyTasks: 'lisping.early_tasks',
+  /** The parts of files in which a task may have found no valid record. See `SuspectSlices`. */
+  suspectSlices: 'lisping.suspect_slices',
   /** The rows that the expectations have tested, if one of them has a `maxFailed`. */
   testedRows: 'lisping.tested_rows',
   /** The map tasks that have read `context.input` on CSV files whose header defines the columns. */

@@ -2,6 +2,7 @@
 import { codecName } from '../codec/wire.ts';
 import type { SplitObstacle } from '../input/format.ts';
 import type { DeclaredColumns } from '../input/table-file.ts';
+import { validRecordsOf } from '../input/valid-records.ts';
 import { withInput, type AnyJob } from '../job/any-job.ts';
 import { isOutputFormat, type FileSchema } from '../job/output-format.ts';
 import type { AdaptiveJoin, InputAlternative } from './adaptive-join.ts';
@@ -93,6 +94,8 @@ export interface InputOutline {
   readonly hiveColumns?: DeclaredColumns | undefined;
   /** True if the format has a `headerLength` function. */
   readonly hasHeader?: boolean;
+  /** True if the format drops malformed records, and the run must stop if a file has no others. */
+  readonly needsValidRecords?: boolean;
 }
 
 export function outlineProgram(program: CompiledProgram): ProgramOutline {
@@ -158,6 +161,7 @@ export function outlinePass(
       // The default formats accept lines.
       acceptsLines: input === null || input.openNumbered !== undefined,
       hasHeader: input?.headerLength !== undefined,
+      needsValidRecords: validRecordsOf(input) !== null,
       hiveColumns: input?.hiveColumns,
       parsesColumns: input !== null && ['csv', 'json', 'jsonLines'].includes(input.name),
     };

@@ -20,6 +20,8 @@ export interface ProgramOperator {
   readonly sides?: readonly string[];
   /** True if a `maxRejected` limits its rejected rows. */
   readonly hasLimit?: boolean;
+  /** True for a `tryRead` or `tryMap` of which the program uses only the rejected rows. */
+  readonly usesOnlyRejected?: boolean;
 }
 
 /** What one task has counted for one operator. */

@@ -6,6 +6,7 @@ import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './des
 import type { Expectation } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
 import { groupsOf, isListed, isShuffle, isStep } from './properties.ts';
+import { listRejectionUses } from './rejection-uses.ts';
 import { nodesOf } from './traverse.ts';
 
 /**
@@ -20,15 +21,20 @@ export function listOperators(plan: Plan): Map<MethodCall, ProgramOperator> {
     new Set(listed.map(({ call }) => call)).size === listed.length,
     'each listed node has a currentCall() of its own, under which its rows are counted',
   );
-  const limited = new Set(nodes.filter(({ kind }) => kind === 'expect').map(({ call }) => call));
+  const rejections = listRejectionUses(plan);
   const operators = new Map<MethodCall, ProgramOperator>(
     nodes.flatMap((node) => {
       const { call } = node;
       const description = describeOperator(node);
-      const hasLimit = limited.has(call);
-      return description === null
-        ? []
-        : [[call, { ...description, site: call.site, ...(hasLimit && { hasLimit }) }]];
+      if (description === null) return [];
+      const use = rejections.get(call);
+      const operator = {
+        ...description,
+        site: call.site,
+        ...(use?.limit !== undefined && { hasLimit: true }),
+        ...(use?.usesRows === false && { usesOnlyRejected: true }),
+      };
+      return [[call, operator]];
     }),
   );
   for (const { call } of nodes) {

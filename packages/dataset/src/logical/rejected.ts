@@ -90,10 +90,31 @@ export function warningOfRejected<R>(accepting: InputFormat<R>): InputFormat<R> 
   return adaptParsers(accepting, ({ emit, context }, file) => {
     const reject: typeof context.reject = ({ offset, reason }) =>
       context.warn('LISPING_W_REJECTED_UNUSED', () => ({
-        message: `tryRead() dropped the record in ${file} at byte ${offset}: ${reason}`,
+        message: `tryRead() rejected the record in ${file} at byte ${offset}, and no output has it: ${reason}`,
       }));
     return { emit, context: { ...context, reject } };
   });
+}
+
+/**
+ * Marks the result of `acceptedRecordsOf` or `outcomesOf` as needing a valid record in each file.
+ * See `InputFormat.validRecords`.
+ */
+export function needingValidRecords(
+  format: InputFormat<unknown>,
+  givesOutcomes: boolean,
+): InputFormat<unknown> {
+  const validRecords = adaptParsers(format, ({ emit, context }, file) => {
+    const reject: typeof context.reject = ({ offset, reason }) =>
+      context.warn('LISPING_W_MALFORMED_RECORD', () => ({
+        message: `${reason} in ${file} at byte ${offset}`,
+      }));
+    const emitIfValid: OnRecord<unknown> = (record, offset) => {
+      if (!givesOutcomes || Array.isArray(record)) emit(record, offset);
+    };
+    return { emit: emitIfValid, context: { ...context, reject } };
+  });
+  return withOverrides(format, { validRecords });
 }
 
 interface Receivers<R> {
@@ -124,7 +145,6 @@ function separating<R>(
   });
   // Disable the CSV split scan. It finds record boundaries by pairing quotes, and a malformed
   // record may have an unpaired quote.
-  return format.csv
-    ? withOverrides(adapted, { csv: { ...format.csv, scanSplits: null } })
-    : adapted;
+  const csv = format.csv && { csv: { ...format.csv, scanSplits: null } };
+  return withOverrides(adapted, { ...csv, validRecords: null });
 }

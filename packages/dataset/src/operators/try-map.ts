@@ -42,7 +42,10 @@ export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
       task.report('rejectedRecords', 1);
       task.rows.rejected++;
       if (warns)
-        task.warn?.('LISPING_W_REJECTED_UNUSED', `tryMap() dropped a row: ${tried.reason}`);
+        task.warn?.(
+          'LISPING_W_REJECTED_UNUSED',
+          `tryMap() rejected a row, and no output has it: ${tried.reason}`,
+        );
       push({ ...task.place(), row, reason: tried.reason } satisfies Outcome);
     };
   };

@@ -1,27 +1,35 @@
-// tryRead or tryMap  →  the same, with a warning for each rejected row
+// tryRead or tryMap  →  the same, with the stops that keep rejected rows from vanishing
 //
-// The rule applies if the program neither uses nor limits the rejected rows. A mistake in a schema
-// or a function could otherwise drop most rows silently.
+// If the program neither uses nor limits the rejected rows, the first of them stops the run. A
+// mistake in a schema or a function could otherwise drop most rows silently. If the program uses
+// the valid records of a `tryRead`, each file must also have one, unless `maxRejected` is 1.
 //
-// The warning would be wrong if the program handled the rejected rows. So the rule needs the whole
-// plan, and does not apply to a preview of one output.
-import { warningOfRejected } from '../logical/rejected.ts';
-import type { Node, Plan } from '../logical/nodes.ts';
-import { nodesOf, transformUp } from '../logical/traverse.ts';
+// The first stop would be wrong if the program handled the rejected rows. So the rule needs the
+// whole plan, and does not apply to a preview of one output.
+import type { Node, Plan, ReadNode } from '../logical/nodes.ts';
+import { needingValidRecords, warningOfRejected } from '../logical/rejected.ts';
+import { listRejectionUses, type RejectionUse } from '../logical/rejection-uses.ts';
+import { transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
 export function warnOfDroppedRows(plan: Plan, { isPreview }: RuleContext): Plan {
   // A preview may compile only one of the outputs, and another output may use the rejected rows.
   if (isPreview === true) return plan;
-  // The expectation of a `maxRejected` has the call of its `tryRead` or `tryMap`.
-  const handlers = nodesOf(plan).filter(
-    (node) => node.kind === 'expect' || ('keeps' in node && node.keeps === 'rejected'),
-  );
-  const handledCalls = new Set(handlers.map(({ call }) => call));
+  const uses = listRejectionUses(plan);
   return transformUp(plan, (node): Node => {
-    if (handledCalls.has(node.call)) return node;
-    if (node.kind === 'tryMap') return { ...node, warns: true };
-    const isTryRead = node.kind === 'read' && node.keeps !== undefined;
-    return isTryRead ? { ...node, format: warningOfRejected(node.format) } : node;
+    const use = uses.get(node.call);
+    if (use === undefined) return node;
+    if (node.kind === 'read') return guardRead(node, use);
+    return node.kind === 'tryMap' && isDropped(use) ? { ...node, warns: true } : node;
   });
+}
+
+function isDropped({ usesRejected, limit }: RejectionUse): boolean {
+  return !usesRejected && limit === undefined;
+}
+
+function guardRead(node: ReadNode, use: RejectionUse): ReadNode {
+  if (isDropped(use)) return { ...node, format: warningOfRejected(node.format) };
+  if (node.keeps === 'rejected' || !use.usesRows || use.limit === 1) return node;
+  return { ...node, format: needingValidRecords(node.format, node.keeps === 'outcomes') };
 }

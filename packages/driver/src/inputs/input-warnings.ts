@@ -1,5 +1,5 @@
 // Warns of inputs that may hold other files than the user expects.
-import { createWarning, isLispingError, isUrl, splitPathList, type Warning } from '@lisping/core';
+import { createWarning, isUrl, splitPathList, type Warning } from '@lisping/core';
 import {
   contains,
   LocationResolver,
@@ -12,11 +12,11 @@ import {
 import { type InputRequest, type InputSource } from './input-request.ts';
 
 /**
- * Removes the duplicates of a file that symbolic links reach by several paths. It keeps the path
- * without links, or else the first. A path that is given twice is read twice, as on Hadoop. Both
- * cases add to `warnings`.
+ * Removes the duplicates of a file that an input reaches several times, through symbolic links or
+ * through paths that overlap. It keeps the path without links, or else the first, and adds a note
+ * to `warnings`.
  */
-export function withoutLinkedCopies(
+export function withoutDuplicates(
   files: readonly FileRef[],
   { memory }: FileSystems,
   warnings: Warning[],
@@ -26,25 +26,29 @@ export function withoutLinkedCopies(
   const identify = (file: FileRef, at: number): string | number => {
     if (memory.holds(file)) return at;
     const resolved = isUrl(file.location) ? file.location : resolver.resolve(file.location);
-    // Two partitions of a Hive table may have one directory, and each has its rows.
-    return file.base?.table ? JSON.stringify([resolved, file.base.table.constants]) : resolved;
+    const table = file.base?.table;
+    // Two partitions of a Hive table may have one directory, and two versions of a lake table may
+    // delete different rows of one file. Each of them has its own rows.
+    return table ? JSON.stringify([resolved, table.constants, table.deletedRows]) : resolved;
   };
   const identities = files.map(identify);
-  const chosen = new Map<string | number, FileRef>();
-  for (const [at, file] of files.entries())
-    if (!chosen.has(identities[at]!) || identities[at] === absolute(file))
-      chosen.set(identities[at]!, file);
+  const chosen = new Map<string | number, number>();
+  const hasNoLink = (at: number): boolean => identities[at] === absolute(files[at]!);
+  for (const [at, identity] of identities.entries()) {
+    const earlier = chosen.get(identity);
+    if (earlier === undefined || (hasNoLink(at) && !hasNoLink(earlier))) chosen.set(identity, at);
+  }
   const messages: string[] = [];
   const kept = files.filter((file, at) => {
-    const other = chosen.get(identities[at]!)!;
-    if (other === file) return true;
-    const isSamePath = absolute(other) === absolute(file);
+    const chosenAt = chosen.get(identities[at]!)!;
+    if (chosenAt === at) return true;
+    const other = files[chosenAt]!;
     messages.push(
-      isSamePath
-        ? `The input names ${file.path} more than once, so it was read each time`
+      absolute(other) === absolute(file)
+        ? `The input names ${file.path} more than once, and it was read once`
         : `Skipped ${file.path}, which is the same file as ${other.path}`,
     );
-    return isSamePath;
+    return false;
   });
   if (messages.length > 0)
     warnings.push({
@@ -52,18 +56,6 @@ export function withoutLinkedCopies(
       count: messages.length,
     });
   return kept;
-}
-
-/**
- * Starts the hint of a failed job with the warning about a desktop's file. A failed run shows no
- * warnings.
- */
-export function withDesktopFileHint(error: unknown, warnings: readonly Warning[]): unknown {
-  const warning = warnings.find(({ code }) => code === 'LISPING_W_DESKTOP_FILE');
-  if (warning === undefined || !isLispingError(error)) return error;
-  return error.replacing({
-    hint: `${warning.message}. ${warning.hint} If the error remains: ${error.hint}`,
-  });
 }
 
 /** Warns if the output is inside an input. */

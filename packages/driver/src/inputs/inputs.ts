@@ -10,7 +10,6 @@ import {
   assert,
   checkSideFileName,
   compareStrings,
-  createWarning,
   errorCode,
   isUrl,
   sideFileError,
@@ -21,7 +20,6 @@ import {
 } from '@lisping/core';
 import {
   contains,
-  desktopFileWarnings,
   escapeLiteralPaths,
   escapeName,
   fileAt,
@@ -29,6 +27,7 @@ import {
   isDesktopFile,
   isHidden,
   isTableName,
+  StrayFiles,
   toAbsolute,
   unescapeName,
   type FileRef,
@@ -41,7 +40,8 @@ import {
 import { otherTimeZone } from '@lisping/host';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
-import { outputWarnings, withoutLinkedCopies } from './input-warnings.ts';
+import { outputWarnings, withoutDuplicates } from './input-warnings.ts';
+import { emptyPathWarnings } from './missing-input.ts';
 import { findMixedInput, mixedInputWarnings, type MixedInput } from './mixed-input.ts';
 import { NewTables, type NewTable } from './new-tables.ts';
 import type { Program } from '../program.ts';
@@ -144,7 +144,6 @@ export async function resolveInputs(
     warnings: [
       ...warnings,
       ...listTableWarnings(tables),
-      ...desktopFileWarnings([...files.values()].flat()),
       ...mixedInputWarnings(files, request),
       ...(await outputWarnings(bound, request)),
     ],
@@ -263,23 +262,44 @@ class InputSearch {
       if (scan !== null) scans.set(location, scan);
       return scan?.files ?? null;
     };
+    const strays = new StrayFiles();
+    const emptyPaths = new Set<string>();
+    const findPlain = async (glob: string, skipper?: PartitionSkipper): Promise<FileRef[]> => {
+      let hasSkippedPartition = false;
+      const watched = skipper && {
+        ...skipper,
+        onSkipped(location: string) {
+          hasSkippedPartition = true;
+          skipper.onSkipped(location);
+        },
+      };
+      const files = await finder.find(glob, { depth, skipper: watched, onStray: strays.add });
+      if (files.length === 0 && !hasSkippedPartition) emptyPaths.add(glob);
+      return files;
+    };
     const find = (skipper?: PartitionSkipper): Promise<FileRef[]> =>
       this.#findFiles(sources, (list) =>
-        findInList(list, scanTable, (paths) => finder.find(paths, { depth, skipper })),
+        findInList(list, scanTable, (glob) => findPlain(glob, skipper)),
       );
-    const warnings: Warning[] = [];
+    const duplicates: Warning[] = [];
     const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
-      withoutLinkedCopies(found, this.#fileSystems, warnings);
+      withoutDuplicates(found, this.#fileSystems, duplicates);
+    const listWarnings = async (): Promise<Warning[]> => [
+      ...(await emptyPathWarnings([...emptyPaths], finder, this.#request)),
+      ...strays.listWarnings(),
+      ...duplicates,
+    ];
 
     if (filter === undefined) {
       const files = withoutCopies(await find());
-      return { files, tables: [...scans.values()], warnings };
+      return { files, tables: [...scans.values()], warnings: await listWarnings() };
     }
     const { unskipped, partitions, obstacle } = await findUnskipped(filter, {
       find,
       withoutCopies,
+      finder,
     });
-    const found = { files: unskipped, tables: [...scans.values()], warnings };
+    const found = { files: unskipped, tables: [...scans.values()], warnings: await listWarnings() };
     const inTables = found.tables.flatMap((scan) => scan.partitions?.skipped ?? []);
     const locations = [...partitions.locations, ...inTables];
     if (locations.length === 0) return { ...found, obstacle };
@@ -367,26 +387,6 @@ async function withoutNewTables(
 /** Returns true if the program's filters have kept a run from reading some files. */
 export function hasSkipped({ skipped = [], tables = [] }: ResolvedInputs): boolean {
   return skipped.length > 0 || tables.some(({ skippedFiles }) => skippedFiles > 0);
-}
-
-/**
- * Warns of each input whose partitions the filters have all skipped, as they do if today's
- * partition is late. The `ownInputs` read the table that the run loads, which is expected to lack
- * the new partition.
- */
-export function skippedInputWarnings(
-  { files, skipped = [], tables = [] }: ResolvedInputs,
-  ownInputs: readonly string[] = [],
-): Warning[] {
-  const skipping = [...skipped, ...tables.filter((scan) => scan.skipsAllPartitions)];
-  return [...new Set(skipping.map(({ input }) => input))]
-    .filter((input) => files.get(input)?.length === 0 && !ownInputs.includes(input))
-    .map((input) =>
-      createWarning(
-        'LISPING_W_INPUT_SKIPPED',
-        `The input "${input}" has no partition with files that the filters accept, so it gave no rows`,
-      ),
-    );
 }
 
 /**

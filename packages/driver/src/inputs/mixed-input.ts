@@ -3,17 +3,18 @@
 // For example, `--input input` gives a program with two inputs the files `orders.csv` and
 // `customers.csv` by their names. If the program reads only `orders`, the same flag binds the whole
 // directory, although the user may have meant one file. Binding only that file could drop data, so
-// the run warns, and explains the binding if it fails.
+// the run stops. Where the names are less clear, it only explains the binding if the run fails.
 import { basename } from 'node:path';
 import {
   createWarning,
   isLispingError,
-  shellQuote,
+  shellCommand,
+  splitPathList,
   type ErrorCode,
   type ErrorReport,
   type Warning,
 } from '@lisping/core';
-import type { FileRef } from '@lisping/io';
+import { isPattern, type FileRef } from '@lisping/io';
 import { splitName, type InputRequest } from './input-request.ts';
 
 export interface MixedInput {
@@ -40,27 +41,34 @@ type FilesByInput = ReadonlyMap<string, readonly FileRef[]>;
 function findOnlyInput(
   files: FilesByInput,
   { inputs: [given, other] }: InputRequest,
-): { name: string; given: string; paths: string[] } | undefined {
+): { name: string; given: string; found: readonly FileRef[]; paths: string[] } | undefined {
   const [only] = files;
   const isOneUnnamedPath =
     typeof given === 'string' && other === undefined && !splitName(given, true)[0];
   if (only === undefined || files.size > 1 || !isOneUnnamedPath) return undefined;
   const [name, found] = only;
-  return name === '' ? undefined : { name, given, paths: found.map(({ path }) => path) };
+  return name === '' ? undefined : { name, given, found, paths: found.map(({ path }) => path) };
 }
 
 /** Warns if the directory has exactly one file that is named after the input, and other files. */
 export function mixedInputWarnings(files: FilesByInput, request: InputRequest): Warning[] {
   const input = findOnlyInput(files, request);
   if (input === undefined) return [];
-  const { name, given, paths } = input;
+  const { name, given, found, paths } = input;
   const [named, ...alike] = paths.filter((path) => basename(path).startsWith(name));
   const other = paths.find((path) => path !== named);
   if (named === undefined || alike.length > 0 || other === undefined) return [];
   if (basename(named).split('.')[0] !== name) return [];
   const message = `The input "${name}" includes ${other}, and not only ${named}`;
   const hint = `Pass ${inputFlag(name, named)} for that file, or ${inputFlag(name, given)} for all.`;
-  return [createWarning('LISPING_W_MIXED_INPUT', message, hint)];
+  // Only a file directly in the directory would be bound by its name if there were several inputs.
+  // With a pattern or a list, the user has selected the files.
+  const isInDirectory = found.some(
+    ({ path, base }) => path === named && `${base?.directory ?? ''}${basename(path)}` === path,
+  );
+  const isAmbiguous = isInDirectory && !isPattern(given) && splitPathList(given).length === 1;
+  const kind = isAmbiguous ? 'LISPING_W_MIXED_INPUT' : 'LISPING_W_MIXED_INPUT.selected';
+  return [createWarning(kind, message, hint)];
 }
 
 /**
@@ -95,7 +103,7 @@ function commonDirectory(paths: readonly string[]): string {
 }
 
 function inputFlag(name: string, path: string): string {
-  return `\`--input ${shellQuote(`${name}=${path}`)}\``;
+  return shellCommand`--input ${`${name}=${path}`}`;
 }
 
 /**

@@ -3,8 +3,15 @@
 // is skipped without being listed.
 import { posix } from 'node:path';
 import { isUrl, type InputDirectory, type SkipObstacle } from '@lisping/core';
-import { resolveLinks, toAbsolute, type FileRef, type PartitionSkipper } from '@lisping/io';
+import {
+  resolveLinks,
+  toAbsolute,
+  type FileRef,
+  type InputFinder,
+  type PartitionSkipper,
+} from '@lisping/io';
 import type { Program } from '../program.ts';
+import { hasEmptyPartition } from './missing-input.ts';
 
 /** The partition directories that were skipped while listing one input. */
 export interface SkippedPartitions {
@@ -16,6 +23,8 @@ export interface SkippedPartitions {
    * reads them.
    */
   readonly parametersRead: readonly string[];
+  /** True if the input has no files, but has an empty partition that the filters accept. */
+  readonly acceptsEmptyPartition: boolean;
 }
 
 /** The filters of one input. They run in the thread that has evaluated the job file. */
@@ -40,6 +49,8 @@ export class InputJudge {
    * has accepted it.
    */
   obstacle: SkipObstacle | undefined;
+  /** The paths of the directories that the filters accept, as opposed to not being able to decide. */
+  readonly accepted: Set<string> = new Set();
   readonly #filter: InputFilter;
 
   constructor(filter: InputFilter) {
@@ -52,6 +63,10 @@ export class InputJudge {
     const { filterPartitions, input } = this.#filter;
     const { verdicts, parametersRead } = await filterPartitions({ input, directories });
     this.parametersRead = parametersRead;
+    for (const [at, verdict] of verdicts.entries()) {
+      if (verdict !== 'skip' && verdict.cause === 'accepts')
+        this.accepted.add(directories[at]!.path);
+    }
     // Directories are listed from the top down. A filter on `day` cannot decide at `year=2026`, but
     // can at the level below. So the reason from a later call replaces the earlier one.
     const obstacles = verdicts.filter((verdict) => verdict !== 'skip');
@@ -66,6 +81,7 @@ interface Search {
   readonly find: (skipper?: PartitionSkipper) => Promise<FileRef[]>;
   /** Removes the duplicates of a file that symbolic links reach by several paths. */
   readonly withoutCopies: (files: readonly FileRef[]) => FileRef[];
+  readonly finder: InputFinder;
 }
 
 /**
@@ -74,20 +90,29 @@ interface Search {
  */
 export async function findUnskipped(
   filter: InputFilter,
-  { find, withoutCopies }: Search,
+  { find, withoutCopies, finder }: Search,
 ): Promise<{
   unskipped: FileRef[];
   partitions: SkippedPartitions;
   obstacle?: SkipObstacle | undefined;
 }> {
   const locations = new Set<string>();
+  const accepted: string[] = [];
   const judge = new InputJudge(filter);
   const found = await find({
     rejects: (directories) => judge.rejects(directories),
     onSkipped: (location) => void locations.add(location),
+    onKept({ path }, location) {
+      if (judge.accepted.has(path)) accepted.push(location);
+    },
   });
   const { parametersRead, obstacle } = judge;
-  const partitions = { input: filter.input, locations: [...locations], parametersRead };
+  const partitions = {
+    input: filter.input,
+    locations: [...locations],
+    parametersRead,
+    acceptsEmptyPartition: found.length === 0 && (await hasEmptyPartition(accepted, finder)),
+  };
   if (locations.size === 0 || !found.some(isBehindLink))
     return { unskipped: withoutCopies(found), partitions, obstacle };
   // If `day=latest` is a link to `day=5`, its files belong to `day=5`, even if `day=5` is skipped.

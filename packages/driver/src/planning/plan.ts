@@ -166,6 +166,7 @@ export async function planPass(
       target,
       rewrittenInputs: outline.inputs.flatMap((input, at) => (isRewritten(input) ? at : [])),
       isUpdate: isOutput && request.output?.update !== undefined,
+      changeColumns: program.facts.changeColumns,
       lacksRows: capacity.lacksRows,
       allowedStops: request.publishes === true ? settings.allow : undefined,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,

@@ -28,8 +28,8 @@ import type {
   RunProgress,
 } from '../engine.ts';
 import { sampleHeaders } from '../inputs/headers.ts';
-import { withDesktopFileHint } from '../inputs/input-warnings.ts';
-import { skippedInputWarnings } from '../inputs/inputs.ts';
+import { invalidInputWarnings } from '../inputs/invalid-files.ts';
+import { skippedInputWarnings } from '../inputs/missing-input.ts';
 import { withMixedInputHint } from '../inputs/mixed-input.ts';
 import { CsvScans } from '../planning/csv-scans.ts';
 import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
@@ -88,7 +88,7 @@ export async function runPasses(
   assertSideFilesBound(program, request);
   const run = new Run(program, request, engine);
   const isComplete = await run.runAll().catch((error: unknown) => {
-    throw withMixedInputHint(withDesktopFileHint(error, before), request.inputs.mixed);
+    throw withMixedInputHint(error, request.inputs.mixed);
   });
   const { finished, joins, planWarnings } = run;
   const summary = summarize(program, request, {
@@ -96,8 +96,10 @@ export async function runPasses(
     joins,
     warnings: [...before, ...planWarnings],
   });
-  if (isComplete) applyPolicy(summary.warnings, request);
-  return { summary, outputs: isComplete ? run.outputs : null };
+  if (!isComplete) return { summary, outputs: null };
+  applyPolicy(summary.warnings, request);
+  applyPolicy(await invalidInputWarnings(program, request, finished), request);
+  return { summary, outputs: run.outputs };
 }
 
 function applyPolicy(warnings: readonly Warning[], { settings, publishes }: RunRequest): void {

@@ -109,12 +109,12 @@ export function allRejectedWarnings(
   operators: readonly ProgramOperator[],
   passes: readonly CountedPass[],
 ): Warning[] {
-  return operators.flatMap(({ name, hasLimit = false }, index) => {
+  return operators.flatMap(({ name, hasLimit = false, usesOnlyRejected = false }, index) => {
     const counts = countsOf(index, passes) ?? [];
     const rejected = sumOf(counts, (each) => each.rejected);
     if (hasLimit || rejected === 0 || rejected < sumOf(counts, (each) => each.in)) return [];
     return createWarning(
-      'LISPING_W_ALL_REJECTED',
+      usesOnlyRejected ? 'LISPING_W_ALL_REJECTED.unused' : 'LISPING_W_ALL_REJECTED',
       `${name} has rejected every row: ${plural(rejected, 'row')} in all`,
     );
   });

@@ -9,6 +9,7 @@ import type { Field } from '../types/column-type.ts';
 import { withoutRounding } from '../types/exact.ts';
 import type { Column } from './column.ts';
 import { findName } from './names.ts';
+import { toComparedColumn } from './overridden-columns.ts';
 import { isOverridden } from './partitions.ts';
 import { MismatchError, mismatchOf, partitionValue, reportMissing } from './read-row.ts';
 import { copyOfConstant, type ColumnSource } from './vectors.ts';
@@ -104,7 +105,7 @@ export function createColumnMatcher(
       };
     },
     matchRecords: (input, context) =>
-      columnsIn(input, context).map((column) => locateInRecords(column, input, context.base)),
+      columnsIn(input, context).map((column) => locateInRecords(column, input, context)),
   };
 }
 
@@ -118,16 +119,20 @@ function locate(
   if (name !== undefined && !isOverridden(column, input, context.base))
     return { column, index: names.indexOf(name), constant: null };
   const constant = partitionValue(column, input, context.base);
+  const compared = toComparedColumn(column, input, context);
+  if (name !== undefined && compared !== undefined)
+    return { column: compared, index: names.indexOf(name), constant: null };
   if (constant === undefined) reportMissing(column, input, names, context);
   return { column, index: -1, constant: constant ?? null };
 }
 
-function locateInRecords(column: Column, input: string, base: FileBase | undefined): RecordColumn {
-  const constant = partitionValue(column, input, base);
+function locateInRecords(column: Column, input: string, context: FormatContext): RecordColumn {
+  const constant = partitionValue(column, input, context.base);
+  const compared = toComparedColumn(column, input, context);
   return {
-    field: column,
+    field: compared ?? column,
     isInPath: constant !== undefined,
-    isRead: !isOverridden(column, input, base),
+    isRead: compared !== undefined || !isOverridden(column, input, context.base),
     whenAbsent() {
       if (constant !== undefined) return copyOfConstant(column, constant);
       return column.isNullable ? null : undefined;

@@ -1,13 +1,15 @@
 // Adds the columns of `column=value` directories to the rows of a text format without a schema.
 import {
   adaptParsers,
+  deepEqual,
   setProperty,
   type FormatContext,
   type OnRecord,
   type TableInput,
 } from '@lisping/core';
 import { isRow } from '../types/convert.ts';
-import { overridingTexts, partitionsOf } from './partitions.ts';
+import { comparesOverridden, warnOfLoss } from './overridden-columns.ts';
+import { overridingTexts, parseAsAnyType, partitionsOf } from './partitions.ts';
 
 /**
  * The `InputFormat.table` of a text format without a schema. An object from `day=1/a.csv` gets
@@ -27,11 +29,24 @@ export const UNTYPED_TEXT_TABLE: TableInput = {
 function addingColumns<R>(emit: OnRecord<R>, file: string, context: FormatContext): OnRecord<R> {
   const partitions = [...partitionsOf(file, context.base)];
   if (partitions.length === 0) return emit;
+  const isCompared = comparesOverridden(context);
   return (record, offset) => {
     if (isRow(record)) {
-      for (const [column, { text, overridesFile }] of partitions)
-        if (overridesFile || !Object.hasOwn(record, column)) setProperty(record, column, text);
+      for (const [column, { text, overridesFile }] of partitions) {
+        const isStored = Object.hasOwn(record, column);
+        if (isStored && !overridesFile) continue;
+        if (isStored && isCompared && !spellsValue(text, record[column]))
+          warnOfLoss({ file, column, stored: record[column], constant: text }, context);
+        setProperty(record, column, text);
+      }
     }
     emit(record, offset);
   };
+}
+
+/** Returns true if a directory's text means this value, as `03` means 3. */
+function spellsValue(text: string | null, value: unknown): boolean {
+  if (text === null || typeof value === 'object') return false;
+  const stored = String(value);
+  return deepEqual(parseAsAnyType(text) ?? text, parseAsAnyType(stored) ?? stored);
 }

@@ -20,6 +20,7 @@ import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../ty
 import { createRowChecker } from './check-row.ts';
 import { createColumnMatcher, type AdaptColumn, type ColumnMatcher } from './column-matcher.ts';
 import type { Column } from './column.ts';
+import { restoringOverridden } from './overridden-columns.ts';
 import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
 import { pruneFields } from './prune-fields.ts';
 import { openIfSkipped } from './skipped-files.ts';
@@ -154,7 +155,10 @@ export function inputOf(
     rangesBelow: (directory) => typedRangesBelow(columns, directory),
     createRowChecker: () => createRowChecker(schema, columns, options),
   };
-  const usual = reader(createColumnMatcher(columns, skips, adaptColumn));
+  const usual = restoringOverridden(
+    reader(createColumnMatcher(columns, skips, adaptColumn)),
+    columns,
+  );
   const own: InputFormat<unknown> = {
     // No file may be skipped if its malformed records must be counted.
     ...(skips ? usual : skippingFiles(usual, () => reader(createColumnMatcher([], skips)))),

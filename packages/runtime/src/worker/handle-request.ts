@@ -24,6 +24,8 @@ export function createRequestHandler(host: TaskHost, files: FileSystem): HandleR
         return await (await program()).planSplits(request);
       case 'read-headers':
         return await (await program()).readHeaders(request);
+      case 'find-invalid-files':
+        return await (await program()).findInvalidFiles(request);
       case 'header-length':
         return await (await program()).headerLength(request);
       case 'count-records':

@@ -150,5 +150,8 @@ function warnOfMissing(table: HiveTable, missing: readonly HiveDirectory[]): War
   const others =
     missing.length === 1 ? '' : `. The same goes for ${plural(missing.length - 1, 'other')}`;
   const message = `The directory ${first.location} of ${table.location} does not exist, so it has no rows${others}`;
-  return [createWarning('LISPING_W_MISSING_DIRECTORY', message)];
+  // A new table need not have a directory yet, but a load has registered each partition.
+  const isPartition = table.partitionColumns.length > 0;
+  const kind = isPartition ? 'LISPING_W_MISSING_DIRECTORY' : 'LISPING_W_MISSING_DIRECTORY.table';
+  return [createWarning(kind, message)];
 }

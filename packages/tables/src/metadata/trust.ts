@@ -5,7 +5,7 @@
 //
 // - A catalog may place a table on this machine only if the catalog is there too
 //   (`createLocationCheck`). A table elsewhere may list no local file (`resolveUrl` in files.ts).
-// - A run may read any file that the table lists, but warns of one outside the table's directory
+// - A run stops if the table lists a file outside its directory, unless the user allows that
 //   (`warnOfOutsideFiles`).
 // - A compaction copies, and a vacuum deletes, only files in that directory (`createPlaceFinder`).
 // - A vacuum deletes a file that no version lists only if the user has named the directory, or

@@ -3,6 +3,7 @@
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { recordText } from '../../errors/describe.ts';
 import type { FormatContext, OnRecord } from '../../input/format.ts';
+import { SuspectSlices, validRecordsOf } from '../../input/valid-records.ts';
 import type { InputPosition } from '../../job/context.ts';
 import { isValidRange, invalidRangeError, attachRangeEmitter } from '../../job/emit-range.ts';
 import { FailureTracker } from '../failure-tracker.ts';
@@ -129,19 +130,24 @@ export function beginMapTask(
   };
   attachRangeEmitter(emit, emitRange);
   const { rewrittenInputs = [] } = instructionsIn(config.parameters);
+  const suspects = validRecordsOf(job.input) && new SuspectSlices(counters);
 
   return {
     config,
     formatContext: {
       decode,
       isRewrite: rewrittenInputs.includes(job.selectedInput ?? 0),
-      count: (counter, n) => counters.add(counter, n),
+      count(counter, n) {
+        suspects?.noteCount(counter, n);
+        counters.add(counter, n);
+      },
       warn: (kind, describe) => counters.warn(kind, describe),
     },
     start() {
       if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));
     },
     beginFile(path, fileBase, start = 0) {
+      suspects?.endSlice(inputRecords);
       bytesOfEarlierFiles = bytesRead();
       fileStart = start;
       file = position.input = path;
@@ -182,6 +188,7 @@ export function beginMapTask(
       }
       const output = collector.finish();
       if (readsFileName && job.input?.csv?.columns) counters.report('tasksReadingFileName', 1);
+      suspects?.endSlice(inputRecords);
       counters.report('mapInputRecords', inputRecords);
       counters.report('mapOutputRecords', outputRecords);
       return { ...output, counters: counters.snapshot(), records: outputRecords };

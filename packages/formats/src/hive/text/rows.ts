@@ -134,6 +134,9 @@ export class RowParser implements FieldSource {
         hint: "The run would replace this file, and lose the value. The table is unchanged. Declare a type that holds it, such as 'string?'.",
       });
     }
-    this.#context.warn('LISPING_W_INVALID_FIELD', () => ({ message: describe() }));
+    // The schema of a table is checked against its metastore, so the run gives Hive's own answer.
+    const isOfTable = this.#context.base?.table !== undefined;
+    const kind = isOfTable ? 'LISPING_W_INVALID_FIELD.table' : 'LISPING_W_INVALID_FIELD';
+    this.#context.warn(kind, () => ({ message: describe() }));
   }
 }

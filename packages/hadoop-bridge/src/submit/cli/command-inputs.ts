@@ -1,5 +1,6 @@
 // Chooses the `-input` arguments and the split size of the `hadoop` command, which expands paths
 // and plans splits itself.
+import { posix } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { BLOCK_BYTES_DEFAULT, compressionOf, planSplits } from '@lisping/core';
 import {
@@ -53,7 +54,7 @@ export async function commandInput(
     return null;
   // Only Lisping finds a partition by its other spelling, such as `age=%3C18` for `age=<18`.
   const needsList = input.recursive || files.some(({ path }) => hasTwoSpellings(path));
-  if (input.paths !== null && !needsList && (await expandAlike(hdfs, input.paths)))
+  if (input.paths !== null && !needsList && (await expandAlike(hdfs, input.paths, files.length)))
     return { paths: input.paths, splitBytes };
   const paths = files.map(({ path }) => escapeName(path));
   const bytes = paths.reduce((sum, path) => sum + Buffer.byteLength(path) + BYTES_PER_INPUT, 0);
@@ -61,18 +62,27 @@ export async function commandInput(
 }
 
 /**
- * Returns true if Hadoop would expand `paths` to the same files as Lisping. Unlike Lisping, Hadoop
- * treats `**` as `*`, lets wildcards enter hidden directories, hides `_name=value`, and reads
- * unfinished uploads.
+ * Returns true if Hadoop would expand `paths` to the same files as Lisping, which has found
+ * `fileCount`. Unlike Lisping, Hadoop treats `**` as `*`, lets wildcards enter hidden directories,
+ * and hides `_name=value`. It also reads unfinished uploads, the files of desktops, and a file as
+ * often as the paths reach it.
  */
-async function expandAlike(hdfs: FileSystem, paths: readonly string[]): Promise<boolean> {
+async function expandAlike(
+  hdfs: FileSystem,
+  paths: readonly string[],
+  fileCount: number,
+): Promise<boolean> {
   const differs = (path: string): boolean => isHidden(path) !== HIDDEN_ON_HADOOP.test(path);
+  let countOnHadoop = 0;
   for (const pattern of paths) {
     if (matchesAnyDepth(pattern)) return false;
     const matches = await findPaths(hdfs, pattern);
-
     if (isPattern(pattern) && matches.some((match) => /\/[_.][^/]*\//.test(match))) return false;
-    if ([...matches, ...(await findPaths(hdfs, `${pattern}/*`))].some(differs)) return false;
+    const children = await findPaths(hdfs, `${pattern}/*`);
+    const reached = [...matches, ...children];
+    if (reached.some(differs)) return false;
+    const directories = new Set(children.map((child) => posix.dirname(child)));
+    countOnHadoop += reached.filter((path) => !directories.has(path) && !isHidden(path)).length;
   }
-  return true;
+  return countOnHadoop === fileCount;
 }

@@ -1,0 +1,55 @@
+// Stops a run that has dropped every record of a file as malformed, with `tryRead` or with
+// `malformed: 'skip'`. For example, one of 30 daily files spells its dates differently. That is 3%
+// of the rows, which a `maxRejected` may accept, but it is all rows of one day.
+//
+// The driver reads the files itself, so that the verdict depends neither on the splits nor on
+// Hadoop's counters. The counters only save that reading if no task has dropped much (ADR 128).
+import { createWarning, plural, statisticsOf, type Warning } from '@lisping/core';
+import type { PlanRequest } from '../planning/plan.ts';
+import type { InvalidFile, Program } from '../program.ts';
+import type { FinishedPass } from '../summary/summary.ts';
+
+const CODE = 'LISPING_W_ALL_REJECTED';
+const HINT =
+  'Correct the file, or the schema or the options of its format. If such a file may be dropped, read it with `tryRead(…, { maxRejected: 1 })`.';
+
+/** Returns nothing, and reads nothing, unless the warning would stop the run. */
+export async function invalidInputWarnings(
+  program: Program,
+  { publishes, settings }: PlanRequest,
+  finished: readonly FinishedPass[],
+): Promise<Warning[]> {
+  if (publishes !== true || settings.allow.includes(CODE)) return [];
+  for (const { plan } of finished.filter(mayHaveInvalidFile)) {
+    for (const [input, { needsValidRecords }] of plan.inputs.entries()) {
+      if (needsValidRecords !== true) continue;
+      const files = plan.files.filter((file) => file.input === input);
+      const invalid = await program.findInvalidFiles({ pass: plan.index, files });
+      const lost = selectLost(invalid, files.length);
+      if (lost[0] !== undefined) return [{ ...warnOf(lost[0]), count: lost.length }];
+    }
+  }
+  return [];
+}
+
+function mayHaveInvalidFile({ plan, result, trial }: FinishedPass): boolean {
+  // A later pass reads the same files again.
+  if (trial === 'abandoned' || plan.role === 'sample') return false;
+  const { mapInputRecords, suspectSlices } = statisticsOf(result.counters);
+  const lacksCounters = mapInputRecords === undefined;
+  return lacksCounters || suspectSlices !== undefined;
+}
+
+/**
+ * A file with a single record, which is malformed, is an ordinary bad record. It counts only if no
+ * other file of the input has a valid one.
+ */
+function selectLost(invalid: readonly InvalidFile[], fileCount: number): InvalidFile[] {
+  const recordsMin = invalid.length === fileCount ? 1 : 2;
+  return invalid.filter(({ records }) => records >= recordsMin);
+}
+
+function warnOf({ file, records, problem }: InvalidFile): Warning {
+  const message = `Every record of ${file.path} is malformed, ${plural(records, 'record')} in all. The first: ${problem}`;
+  return createWarning(CODE, message, HINT);
+}
