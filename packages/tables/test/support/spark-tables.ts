@@ -1,7 +1,7 @@
 // Gives tests the tables that Spark wrote. `testdata/write.py` describes each. A name is such as
 // `delta/vectors`.
 import { randomUUID } from 'node:crypto';
-import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { avro, parquet } from '@lisping/formats';
 import { localFileSystem as files } from '@lisping/io';
@@ -36,12 +36,19 @@ export function readSparkRows(name: string): { id: number; [column: string]: unk
  * can read that copy, since the recorded sizes of the rewritten files are stale, and its position
  * deletes have no field ids.
  */
-export async function copySparkTable(name: string, catalog: ServedCatalog): Promise<string> {
+export function copySparkTable(name: string, catalog: ServedCatalog): Promise<string> {
+  return copyTable(`${TESTDATA}/${name}`, catalog);
+}
+
+/** Like `copySparkTable`, for the table in any directory. */
+export async function copyTable(source: string, catalog: ServedCatalog): Promise<string> {
   const copy = `spark.${randomUUID()}`;
   const root = `${catalog.warehouse}/${copy}`;
-  cpSync(`${TESTDATA}/${name}`, root, { recursive: true });
-  if (name.startsWith('delta/')) return root;
-  const metadata = parseExactJson(readFileSync(locateSparkTable(name), 'utf8')) as TableMetadata;
+  cpSync(source, root, { recursive: true });
+  if (existsSync(`${root}/_delta_log`)) return root;
+  const metadata = parseExactJson(
+    readFileSync(`${root}/metadata/last.metadata.json`, 'utf8'),
+  ) as TableMetadata;
   const move = <T>(value: T): T => replaceWithin(value, String(metadata['location']), root) as T;
   for (const path of readdirSync(root, { recursive: true, encoding: 'utf8' })) {
     if (/^metadata.*\.avro$/.test(path)) await rewriteAvro(`${root}/${path}`, move);
