@@ -164,7 +164,7 @@ describe('after a death that follows the commit', () => {
     },
   );
 
-  test('an update whose input has changed warns, and fails every time under --strict', async () => {
+  test('an update whose input has changed stops every time, unless that is allowed', async () => {
     const stage = await prepare(['directory', 'update']);
     const { cluster } = stage;
     const settings = { files: { side: 'hdfs:///in/c' } };
@@ -172,16 +172,17 @@ describe('after a death that follows the commit', () => {
     await runUntil(cluster, command, AFTER_COMMIT);
     cluster.hdfs.write('/in/c', 'new');
     const code = 'LISPING_W_ALREADY_COMMITTED';
-    const strict = withOptions(command, { settings: { ...settings, strict: true } });
-    await expect(runToEnd(cluster, strict)).rejects.toThrow(code);
-    await expect(runToEnd(cluster, strict)).rejects.toThrow(code);
-    expect((await runToEnd(cluster, command)).warnings).toContainEqual(
+    await expect(runToEnd(cluster, command)).rejects.toThrow(code);
+    await expect(runToEnd(cluster, command)).rejects.toThrow(code);
+    await stage.expectRows();
+    const allowed = withOptions(command, { settings: { ...settings, allow: [code] } });
+    expect((await runToEnd(cluster, allowed)).warnings).toContainEqual(
       expect.objectContaining({ code }),
     );
     await stage.expectRows(['a1', 'b200']);
   });
 
-  test('an update with a moved side file warns, unless it has other parameters', async () => {
+  test('an update with a moved side file stops, unless it has other parameters', async () => {
     const stage = await prepare(['Delta Lake', 'update']);
     const { cluster } = stage;
     const command = (side: string, day = '1') =>
@@ -189,8 +190,6 @@ describe('after a death that follows the commit', () => {
         settings: {
           files: { side },
           parameters: { day },
-          strict: true,
-          allow: ['LISPING_W_UNUSED_OPTION'],
         },
       });
     await runUntil(cluster, command('hdfs:///in/b'), AFTER_COMMIT);

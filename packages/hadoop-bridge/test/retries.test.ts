@@ -37,6 +37,22 @@ test('after a death that follows the commit, changed input is loaded', async () 
   await stage.expectRows(['a1', 'b9']);
 });
 
+test('after a death that follows the commit, an update with changed input needs --no-resume', async () => {
+  const stage = await prepare(['directory', 'update']);
+  const { cluster } = stage;
+  const { program } = stage.command;
+  const options = { ...stage.command.options, settings: { files: { side: 'hdfs:///in/c' } } };
+  await runUntil(cluster, { program, options }, /"kind":"committed"/);
+  cluster.hdfs.write('/in/c', 'new');
+  await expect(runToEnd(cluster, { program, options })).rejects.toMatchObject({
+    code: 'LISPING_E_STOPPED',
+    hint: expect.stringContaining('`--no-resume`'),
+  });
+  await runToEnd(cluster, { program, options: { ...options, resume: false } });
+  await stage.expectRows(['a1', 'b200']);
+  expect(cluster.remains()).toEqual(['out']);
+});
+
 test('a client that cannot delete its log fails, since the next use of the command will be a retry', async () => {
   const stage = await prepare(['directory', 'update']);
   const { cluster, command } = stage;

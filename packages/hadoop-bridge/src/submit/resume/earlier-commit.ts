@@ -3,11 +3,12 @@
 //
 // This must come before the output is opened. After the commit, a run into a new directory would be
 // refused, and an `--update` would be applied to its own result.
-import { createWarning, LispingError, type Warning } from '@lisping/core';
+import { createWarning, LispingError, shellCommand, type Warning } from '@lisping/core';
 import { unlessGone } from '@lisping/driver';
 import {
   childOf,
   hasReceipt,
+  splitOrigin,
   type CommitRecord,
   type TableCommit,
   type TableCommits,
@@ -15,7 +16,7 @@ import {
 import { settingsOfOutput, type Context } from '../context.ts';
 import { findInputs } from '../preflight.ts';
 import { findChangedSource, identifyCommand, identifyInputs, identifyLoad } from './identity.ts';
-import { LOG_PREFIX, RETENTION_DAYS } from './clean-up.ts';
+import { LOG_PREFIX } from './clean-up.ts';
 import { findUndone, isStillInOutput, type Commits } from './later-changes.ts';
 import { RunLog, type CommitOutcome, type PlannedCommit, type RunStart } from './run-log.ts';
 import { Workspace } from './workspace.ts';
@@ -33,6 +34,9 @@ export type Decision =
     };
 
 const RUN = { kind: 'run', committedMembers: [], warnings: [] } as const;
+const SECOND_CHANGE_HINT =
+  'To make a further change, remove from the input what the interrupted run has applied, and pass `--no-resume`.';
+
 /**
  * Decides whether the logged run has already done this submission's work. If that run has begun its
  * commit, this client takes it over, and completes or undoes the commit.
@@ -74,6 +78,7 @@ export async function examineEarlierCommit(
     const warning = createWarning(
       'LISPING_W_ALREADY_COMMITTED',
       `${fact}. Since ${changed} has changed, this is a second change to the table`,
+      `If this run is a retry, the table already has its change. ${SECOND_CHANGE_HINT}`,
     );
     return { ...RUN, warnings: mayApplyTwice ? [warning] : [] };
   }
@@ -107,9 +112,11 @@ export function undoneAppendError(output: string): LispingError {
 }
 
 /**
- * Warns if another command has committed an update of the same table, with the same parameters, and
- * has not reported it. This submission may be its retry, with a program that was deployed again.
- * The other run is not taken over, since its own command may still be repeated.
+ * Returns a stop if another command has committed an update of the same table, with the same
+ * parameters, and has not reported it. This submission may be its retry, with a program that was
+ * deployed again. The other run is not taken over, since its own command may still be repeated.
+ *
+ * @throws `LISPING_E_LATER_FORMAT` or `LISPING_E_JOURNAL` if such a command's log is unreadable.
  */
 export async function checkUnreportedUpdates(context: Context): Promise<Warning[]> {
   const { options, output, logs, fileSystems: files } = context;
@@ -124,11 +131,22 @@ export async function checkUnreportedUpdates(context: Context): Promise<Warning[
     if (commits.size === 0) continue;
     const { undone } = await findUndone(context, log, log.plannedCommit, commits);
     if (undone.length > 0) continue;
-    const message = `An interrupted run with the same parameters has already updated ${options.output}. Since it had another program, path or flag, this is a second change to the table`;
-    const hint = `If this run is its retry, the change is applied twice. Unless \`--strict\` has stopped this run, check the table. To end this warning, repeat the earlier command, which only reports its run. Its log also expires after ${RETENTION_DAYS} days.`;
+    const message = `An interrupted run with the same parameters has already updated ${options.output}. Since it had another program, path, flag or version of Lisping, this is a second change to the table`;
+    const hint = `If this run is its retry, the table already has its change. ${SECOND_CHANGE_HINT} Once nothing will repeat the interrupted command, delete its files, so that later updates are not stopped: ${await forgetCommand(context, log)}.`;
     return [createWarning('LISPING_W_ALREADY_COMMITTED', message, hint)];
   }
   return [];
+}
+
+/** Returns the command that deletes the log and the workspace of a run that has committed. */
+async function forgetCommand(context: Context, log: RunLog): Promise<string> {
+  const nameNodes = context.route.nameNodes.join();
+  const [, directory] = splitOrigin(log.directory);
+  const workspace = await Workspace.find(context, log);
+  if (workspace === null)
+    return shellCommand`lisping hdfs rm --recursive ${directory} --namenode ${nameNodes}`;
+  const [, files] = splitOrigin(workspace.location);
+  return shellCommand`lisping hdfs rm --recursive ${directory} ${files} --namenode ${nameNodes}`;
 }
 
 /**
