@@ -373,7 +373,11 @@ describe('a stored record', () => {
     expectRefused(
       INTENT,
       (text) => [
-        ...varying(['id', 'output', 'removed', 'added', 'files'], [undefined, ...OUTSIDE])(text),
+        ...varying(
+          ['id', 'output', 'removed', 'added', 'files', 'summaryFiles'],
+          [undefined, ...OUTSIDE],
+        )(text),
+        ...varying(['format'], [0, 1.5, '1', null])(text),
         ...varying(
           ['removed', 'added', 'files', 'summaryFiles'],
           ['', ...OUTSIDE].map((path) => ['day=2', path]),
@@ -381,14 +385,6 @@ describe('a stored record', () => {
       ],
       'LISPING_E_TABLE_INCOMPLETE',
     ));
-
-  test('an intent needs no list of summary files', async () => {
-    const { trial, text } = await interrupt(INTENT);
-    const [shorter = ''] = varying(['summaryFiles'], [undefined])(text);
-    await createTree(trial.store, TABLE, { [INTENT]: shorter });
-    await trial.repair();
-    expect(partsOf(await trial.visible())).toEqual(partsOf(PARTITIONS.before));
-  });
 
   test('a lock that is cut at any length is not broken', () =>
     expectRefused(LOCK, prefixesOf, 'LISPING_E_TABLE_LOCKED'));

@@ -29,6 +29,7 @@ export {
   PROTOCOL_VERSION,
   type Route,
 } from './wire/codec.ts';
+export { journalEntrySchema } from './wire/journal.ts';
 export {
   attemptIdSchema,
   countersSchema,

@@ -1,6 +1,9 @@
 /**
  * The entries of the primary's write-ahead journal. The primary persists each decision before it
  * acts on it, so a successor that replays the journal learns every decision that took effect.
+ *
+ * A later release replays these entries too. Before you change one, see
+ * docs/reference/stored-formats.md.
  */
 import type { AttemptId, ContentChecksum, Endpoint, JobId, NodeId } from './ids.ts';
 import type { JobPlan, JobProgress, PartIdentity, TaskCounters, TaskError } from './plan.ts';

@@ -8,14 +8,17 @@ import { constants, readdirSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256Of } from '@lisping/bundle';
-import { errorCode, unreachable } from '@lisping/core';
+import { errorCode, parseJson, unreachable } from '@lisping/core';
 import {
+  effectId,
   epoch as asEpoch,
+  journalEntrySchema,
   type Effect,
   type EffectResult,
   type Epoch,
   type JournalEntry,
 } from '@lisping/protocol';
+import * as v from 'valibot';
 import { replaceFile, syncDirectory } from '../disk.ts';
 
 export type JournalEffect = Extract<Effect, { kind: `journal-${string}` }>;
@@ -55,6 +58,22 @@ export class JournalFiles {
       const isWrite = effect.kind === 'journal-write' || effect.kind === 'journal-checkpoint';
       return isWrite ? { kind: 'journal-written', ok: false } : { kind: 'journal-failed' };
     }
+  }
+
+  /**
+   * Returns true if the file that a primary would replay is corrupt. Unlike the primary's recovery,
+   * which first creates the file of its epoch, this changes nothing.
+   */
+  async isCorrupt(): Promise<boolean> {
+    const effect = effectId(0);
+    const listed = await this.perform({ kind: 'journal-list', effect });
+    const epochs = listed?.kind === 'journal-list' ? listed.epochs : [];
+    for (const epoch of epochs.toSorted((a, b) => b - a)) {
+      const result = await this.perform({ kind: 'journal-read', effect, epoch });
+      const isEmpty = result?.kind === 'journal-read' && result.entries.length === 0;
+      if (!isEmpty) return result?.kind === 'journal-corrupt';
+    }
+    return false;
   }
 
   async #perform(effect: JournalEffect): Promise<EffectResult | null> {
@@ -102,7 +121,22 @@ export class JournalFiles {
       this.problem = `The journal ${path} is corrupt at record ${Math.max(bad, 0) + 1}`;
       return { kind: 'journal-corrupt' };
     }
-    return { kind: 'journal-read', entries: records.flatMap((record) => record ?? []) };
+    const entries: JournalEntry[] = [];
+    for (const [index, record] of records.entries()) {
+      // A record with the right checksum is not torn, so it must be valid even if it is the last.
+      for (const json of record ?? []) {
+        const entry = v.safeParse(journalEntrySchema, json, { abortEarly: true });
+        if (!entry.success) {
+          const field = v.getDotPath(entry.issues[0]);
+          const reason =
+            field === null ? 'an entry is malformed' : `an entry has no valid "${field}"`;
+          this.problem = `The journal ${path} is corrupt at record ${index + 1}: ${reason}`;
+          return { kind: 'journal-corrupt' };
+        }
+        entries.push(entry.output);
+      }
+    }
+    return { kind: 'journal-read', entries };
   }
 
   #pathOf(epoch: Epoch): string {
@@ -116,11 +150,11 @@ function encodeRecord(entries: readonly JournalEntry[]): Buffer {
   return Buffer.concat([Buffer.from(`\n${checksumOf(body)}`), body, Buffer.from('\n')]);
 }
 
-function decodeRecord(line: Buffer): JournalEntry[] | null {
+/** Returns the entries of a record before their validation, or null if its checksum is wrong. */
+function decodeRecord(line: Buffer): unknown[] | null {
   const body = line.subarray(CHECKSUM_LENGTH);
   if (line.toString('latin1', 0, CHECKSUM_LENGTH) !== checksumOf(body)) return null;
-  // The checksum shows that `encodeRecord` wrote it.
-  return split(body, '\t').map((entry) => JSON.parse(entry.toString()) as JournalEntry);
+  return split(body, '\t').map((entry) => parseJson(entry.toString()));
 }
 
 function checksumOf(body: Buffer): string {

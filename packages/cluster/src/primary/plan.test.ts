@@ -36,7 +36,6 @@ test('rejects a job that is too large, has unsafe names, or lacks a file', async
       await putJob(stores, { version: '0.9.0' }),
       'submitted with Lisping 0.9.0, but the cluster runs Lisping 1.0.0',
     ],
-    [{ input: await putBlob(stores, '{"inputs":[]}') }, 'submitted with an older version'],
     [await putJob(stores, { files: [{ path: 'a', size: 5, source: blob }] }), 'the input a'],
   ] as const;
   for (const [change, message] of cases) {

@@ -64,7 +64,8 @@ const DRAIN_MS = 5000;
  * Starts a primary, and resolves once it has recovered its journal. Stopping it does not end jobs:
  * they continue when a primary is started on the same data directory.
  *
- * @throws LISPING_E_DATA_DIR_IN_USE, LISPING_E_PORT_IN_USE or LISPING_E_JOURNAL.
+ * @throws LISPING_E_DATA_DIR_IN_USE, LISPING_E_PORT_IN_USE, LISPING_E_LATER_FORMAT or
+ * LISPING_E_JOURNAL.
  */
 export async function startPrimary(options: PrimaryOptions): Promise<Daemon> {
   const directory = await openDataDirectory(options.dataDir, 'primary', [
@@ -79,10 +80,15 @@ export async function startPrimary(options: PrimaryOptions): Promise<Daemon> {
   }
 }
 
-/** Creates the folders, removes interrupted uploads, and returns the cluster id. */
+/**
+ * Creates the folders, removes interrupted uploads, and returns the cluster id. A directory with a
+ * later format or a corrupt journal is refused before anything in it is changed.
+ */
 async function prepare(directory: DataDirectory): Promise<string> {
   const { path } = directory;
   let identity = directory.readIdentity(identitySchema);
+  const journal = new JournalFiles(join(path, 'journal'));
+  if (await journal.isCorrupt()) throw stepDownError('journal-corrupt', journal.problem, path);
   if (identity === null) {
     identity = { cluster: randomBytes(8).toString('hex') };
     await directory.writeIdentity(identity);
@@ -131,7 +137,7 @@ async function serve(
     }
     if (effect.kind === 'step-down') {
       runner.stop();
-      finish(stepDownError(effect, journal.problem, directory.path));
+      finish(stepDownError(effect.reason, journal.problem, directory.path));
       return null;
     }
     assert(isJournalEffect(effect), `the primary emitted ${effect.kind}`);
@@ -249,11 +255,15 @@ async function applyRetention(
   }
 }
 
-function stepDownError({ reason }: StepDown, problem: string | null, path: string): LispingError {
+function stepDownError(
+  reason: StepDown['reason'],
+  problem: string | null,
+  path: string,
+): LispingError {
   const hints: Record<StepDown['reason'], string> = {
     superseded: `Run only one primary on ${path}, even if several machines can mount it.`,
     'journal-failed': `Free some space on the disk of ${path}, or repair it, and start the primary again. Its jobs will continue.`,
-    'journal-corrupt': `Check the disk. To start a new cluster, which discards the running jobs, delete ${path} and the data directories of the replicas.`,
+    'journal-corrupt': `Check the disk, and restore ${path} from a backup. To start a new cluster, which discards the running jobs, delete ${path} and the data directories of the replicas.`,
   };
   const message =
     reason === 'superseded'

@@ -20,6 +20,7 @@ import { contentOf, type FileSystem, type StagingArea } from '../file-system.ts'
 import { inParallel } from '../in-parallel.ts';
 import { childOf } from '../location.ts';
 import { toLocation } from '../native-path.ts';
+import { checkFormat } from '../stored-format.ts';
 import { StoredNames } from '../stored-names.ts';
 import {
   COMMIT_PREFIX,
@@ -32,6 +33,12 @@ import {
 import { CONCURRENCY, listFiles } from '../table/tree.ts';
 import { usesFences } from './fence.ts';
 import type { LockOptions, TableLock } from './lock.ts';
+
+/**
+ * The format of the intent, with its markers and its backup. Raise it if an earlier release would
+ * recover a commit wrongly (docs/reference/stored-formats.md).
+ */
+const INTENT_FORMAT = 1;
 
 /**
  * The changes to an output directory. The paths are relative to that directory, and exclude its
@@ -102,7 +109,8 @@ export class Journal {
     const intent = { id: randomBytes(6).toString('hex'), ...changes };
     let isCommitted = false;
     try {
-      await lock.editor.create(childOf(this.#table, INTENT), JSON.stringify(intent));
+      const record = JSON.stringify({ format: INTENT_FORMAT, ...intent });
+      await lock.editor.create(childOf(this.#table, INTENT), record);
       await this.#backUp(intent);
       await lock.assertHeld();
       await inParallel(CONCURRENCY, intent.added, (path) =>
@@ -255,10 +263,11 @@ export class Journal {
     const location = childOf(this.#table, INTENT);
     const record = await readRecord(this.#files, location);
     if (record === null) return null;
-    const { id, output, runId, removed, added, files, summaryFiles = [] } = record;
-    const isValid = isRelative(id) && (output === '' || isRelative(output));
+    const { id, output, runId, removed, added, files, summaryFiles } = record;
     if (
-      isValid &&
+      checkFormat(location, record, INTENT_FORMAT) &&
+      isRelative(id) &&
+      (output === '' || isRelative(output)) &&
       (runId === undefined || isRelative(runId)) &&
       arePaths(removed) &&
       arePaths(added) &&

@@ -598,6 +598,7 @@ describe('an interrupted commit', () => {
       removed: [],
       added: [],
       files: [],
+      summaryFiles: [],
       ...intent,
     }),
     '_lisping.commit-x/backed-up': '',

@@ -41,8 +41,8 @@ interface LeftWorkspace {
  * Completes or undoes an interrupted commit to the table that `location` belongs to, unlocks the
  * table, and deletes the workspaces of dead runs.
  *
- * @throws `LISPING_E_OUTPUT_MISSING`, `LISPING_E_USAGE`, `LISPING_E_TABLE_LOCKED` or
- * `LISPING_E_TABLE_INCOMPLETE`.
+ * @throws `LISPING_E_OUTPUT_MISSING`, `LISPING_E_USAGE`, `LISPING_E_TABLE_LOCKED`,
+ * `LISPING_E_TABLE_INCOMPLETE` or `LISPING_E_LATER_FORMAT`.
  */
 export async function repairTable(
   files: FileSystem,

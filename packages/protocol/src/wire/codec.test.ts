@@ -74,14 +74,3 @@ test('truncates a long error message, so that the failure is still reported', ()
   const text = encodeMessage(failed('x'.repeat(100_000)));
   expect(decodeMessage(text, 'replica-to-primary')).toEqual(failed(`${'x'.repeat(8191)}…`));
 });
-
-test('an error from the journal of an earlier build, whose record has no kind, is accepted', () => {
-  const record = { kind: 'record', input: 'a.txt', offset: 3, text: 'bad' } as const;
-  const message = report({
-    kind: 'failed',
-    error: { code: 'LISPING_E_JOB_THREW', message: 'map() threw', record },
-  });
-  const earlier = encodeMessage(message).replace('"kind":"record",', '');
-  expect(earlier).not.toContain('"kind":"record"');
-  expect(decodeMessage(earlier, 'replica-to-primary')).toEqual(message);
-});

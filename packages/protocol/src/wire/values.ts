@@ -2,7 +2,7 @@
 import { ERRORS, JOB_FUNCTIONS, type ErrorCode, MAX_PARTS } from '@lisping/core';
 import * as v from 'valibot';
 import * as ids from '../ids.ts';
-import type { JobSpec, PartIdentity, TaskCounters, TaskError, TaskSpec } from '../plan.ts';
+import type { JobPlan, JobSpec, PartIdentity, TaskCounters, TaskError, TaskSpec } from '../plan.ts';
 import { dictionary, exact, integer, prose, type Schema, text } from './schema.ts';
 
 /** A count, an index, a size, a duration or a 53-bit checksum. */
@@ -68,8 +68,7 @@ export const taskErrorSchema: Schema<TaskError> = exact(
     ),
     record: v.exactOptional(
       v.object({
-        // The journal of an earlier build may hold an error without a kind.
-        kind: v.optional(v.picklist(['record', 'key']), 'record'),
+        kind: v.picklist(['record', 'key']),
         input: prose(4096),
         offset: natural,
         text: prose(4096),
@@ -103,6 +102,7 @@ const specFields = {
 const split = v.object({ file: natural, start: natural, length: natural, identity: natural });
 
 export const jobSpec: Schema<JobSpec> = exact(v.object(specFields));
+export const jobPlan: Schema<JobPlan> = exact(v.object({ ...specFields, splits: v.array(split) }));
 export const taskSpec: Schema<TaskSpec> = exact(
   v.object({ ...specFields, maps: integer(0, MAX_MAPS), split: v.nullable(split) }),
 );

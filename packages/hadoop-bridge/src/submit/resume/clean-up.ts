@@ -62,6 +62,9 @@ export function startHeartbeat(log: RunLog): () => void {
 /**
  * Removes the user's abandoned runs, whatever their outputs. `own` is a log that this client has
  * just written. Its time stands for the present, so that only the NameNode's clock matters.
+ *
+ * A log that is corrupt, or has a later format, is skipped: its files and its application are
+ * unknown.
  */
 export async function removeAbandonedRuns(context: Context, own: RunLog): Promise<void> {
   const { fileSystems: files, logs } = context;

@@ -183,6 +183,16 @@ describe('the log of a run', () => {
       await files.create(path, contentOf(entry.subarray(0, length)));
       expect((await readLog()).finishedCount).toBe(0);
     }
+    await (await readLog()).takeOver();
+    expect((await readLog()).finishedCount).toBe(0);
+  });
+
+  test('is corrupt if a client has continued after an entry that is cut short', async () => {
+    const log = await createLog();
+    await log.recordFinished(planWith(), FINISHED);
+    await log.recordDiscarded();
+    await files.create(`/run/${log.client}-1`, contentOf('{'));
+    await expect(readLog()).rejects.toMatchObject({ code: 'LISPING_E_JOURNAL' });
   });
 
   test.each([

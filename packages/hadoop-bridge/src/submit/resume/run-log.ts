@@ -26,6 +26,7 @@ import {
 import type { PassOutcome } from '../pass-runner.ts';
 import type { SubmitSummary } from '../result.ts';
 import { digestOf, type InputIdentity } from './identity.ts';
+import { checkEntry, corruptLogError, LOG_FORMAT } from './log-format.ts';
 
 const CONCURRENCY = 8;
 const FIRST_ENTRY = 'first';
@@ -113,7 +114,9 @@ type Event =
   | ({ readonly kind: 'finished'; readonly plan: string } & FinishedStep)
   | ({ readonly kind: 'committing' } & PlannedCommit)
   | { readonly kind: 'committed'; readonly outcome: CommitOutcome }
-  | { readonly kind: 'discarded' };
+  | { readonly kind: 'discarded' }
+  /** Stands for an entry that is cut short. Its client has not acted on it. */
+  | { readonly kind: 'torn' };
 
 type Entry = Event & { readonly client: string };
 type EntryOf<Kind> = Extract<Entry, { readonly kind: Kind }>;
@@ -141,10 +144,13 @@ export class RunLog {
   /**
    * Reads the log of an earlier client, or returns null if `directory` has none. Call `takeOver`
    * before any change.
+   *
+   * @throws `LISPING_E_LATER_FORMAT`, or `LISPING_E_JOURNAL` if the log is corrupt.
    */
   static async read(files: FileSystem, directory: string): Promise<RunLog | null> {
     const first = await readEntry(files, childOf(directory, FIRST_ENTRY));
-    if (first?.kind !== 'started') return null;
+    if (first === null) return null;
+    if (first.kind !== 'started') throw corruptLogError(childOf(directory, FIRST_ENTRY));
     const log = new RunLog(files, directory, first, newClientId());
     await log.#readNewEntries();
     return log;
@@ -344,8 +350,8 @@ export class RunLog {
   /** Creates the entry `index`. Returns false if another client has created that entry first. */
   async #write(index: number, entry: Entry): Promise<boolean> {
     const location = childOf(this.directory, this.#nameOf(index));
-    if (await this.#files.createExclusive(location, Buffer.from(JSON.stringify(entry))))
-      return true;
+    const record = JSON.stringify({ format: LOG_FORMAT, ...entry });
+    if (await this.#files.createExclusive(location, Buffer.from(record))) return true;
     // After a lost response, `createExclusive` may wrongly return false, so check who wrote the
     // entry.
     return (await this.#read(index))?.client === this.client;
@@ -358,6 +364,10 @@ export class RunLog {
       indexes.push(index);
     for (const entry of await inParallel(CONCURRENCY, indexes, (index) => this.#read(index))) {
       if (entry === null) return; // the log has been deleted, which the next append reports
+      // A torn entry is its client's last. If that client has gone on, the entry was damaged later.
+      const last = this.#entries.length - 1;
+      if (this.#entries[last]?.kind === 'torn' && entry.kind !== 'taken over')
+        throw corruptLogError(childOf(this.directory, this.#nameOf(last)));
       this.#entries.push(entry);
     }
   }
@@ -397,7 +407,12 @@ function newClientId(): string {
 }
 
 async function readEntry(files: FileSystem, location: string): Promise<Entry | null> {
-  return (await readRecord(files, location)) as Entry | null; // written by RunLog
+  const record = await readRecord(files, location);
+  if (record === null) return null;
+  if (Object.keys(record).length === 0) return { kind: 'torn', client: 'unknown' };
+  checkEntry(location, record);
+  const { format: _, ...entry } = record;
+  return entry as Entry;
 }
 
 /**
