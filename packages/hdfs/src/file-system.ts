@@ -76,6 +76,7 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
       await hdfs.delete(aside);
     },
 
+    setMode: (location, mode) => hdfs.setPermission(pathOf(location), mode.toString(8)),
     stage: (location) => hdfsStaging(hdfs, files, location),
     findWorkspaces: (location) => findWorkspaceDirectories(files, location),
     close: () => hdfs.close(),
@@ -83,9 +84,11 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
   return files;
 }
 
-function toStatus({ kind, length, blockSize, fileId, modificationTimeMs }: HdfsStatus): FileStatus {
+function toStatus(found: HdfsStatus): FileStatus {
+  const { kind, length, blockSize, fileId, modificationTimeMs, permission, group } = found;
+  const permissions = { mode: Number.parseInt(permission, 8), group };
   const version = `${fileId} ${length} ${modificationTimeMs}`;
-  const status = { size: length, version, blockSize, modifiedMs: modificationTimeMs };
+  const status = { size: length, version, blockSize, modifiedMs: modificationTimeMs, permissions };
   return { kind: kind === 'symlink' ? 'other' : kind, ...status };
 }
 

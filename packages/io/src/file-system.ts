@@ -26,6 +26,15 @@ export interface FileStatus {
    * milliseconds since 1970.
    */
   readonly modifiedMs?: number;
+  /** Absent if the file system has no POSIX permissions. */
+  readonly permissions?: Permissions;
+}
+
+export interface Permissions {
+  /** As for `chmod`, such as `0o640`. */
+  readonly mode: number;
+  /** The group's name in HDFS, and its number on the local disk. */
+  readonly group: string;
 }
 
 export interface DirectoryEntry {
@@ -124,6 +133,10 @@ export interface FileSystem {
    * lost, which could delete a new file that another client has created meanwhile.
    */
   deleteAtMostOnce(location: string): Promise<void>;
+  /** Present if a status has `permissions`. */
+  setMode?(location: string, mode: number): Promise<void>;
+  /** Changes the group of a file. Returns false if this user cannot. */
+  trySetGroup?(location: string, group: string): Promise<boolean>;
   /** Creates a staging area for the output directory `location`, which need not exist. */
   stage(location: string): Promise<StagingArea>;
   /** Finds what the staging areas of any run hold for the output directory `location`. */

@@ -117,6 +117,14 @@ export class FileSystems implements Required<FileSystem> {
     await (await this.#of(location)).deleteAtMostOnce(location);
   }
 
+  async setMode(location: string, mode: number): Promise<void> {
+    await (await this.#of(location)).setMode?.(location, mode);
+  }
+
+  async trySetGroup(location: string, group: string): Promise<boolean> {
+    return (await (await this.#of(location)).trySetGroup?.(location, group)) ?? false;
+  }
+
   async stage(location: string): Promise<StagingArea> {
     return await (await this.#of(location)).stage(location);
   }

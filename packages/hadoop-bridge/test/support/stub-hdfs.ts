@@ -10,7 +10,7 @@ interface Inode {
   readonly fileId: number;
   /** Null for a directory. */
   readonly bytes: Buffer | null;
-  readonly permission: string;
+  permission: string;
   modificationTime: number;
 }
 
@@ -156,6 +156,9 @@ export class StubHdfs {
         this.move(path, target);
         return [200];
       }
+      case 'SETPERMISSION':
+        inode.permission = String(numberAt('permission'));
+        return [200];
       case 'SETTIMES':
         inode.modificationTime = numberAt('modificationtime');
         return [200];

@@ -110,6 +110,8 @@ export interface Hdfs {
   delete(path: string, options?: { readonly recursive?: boolean }): Promise<boolean>;
   blockLocations(path: string, range?: ByteRange): Promise<BlockLocation[]>;
   setTimes(path: string, times: { readonly modificationTimeMs: number }): Promise<void>;
+  /** `permission` has octal digits, such as `640`. */
+  setPermission(path: string, permission: string): Promise<void>;
   /** Closes the connections, and cancels the delegation token that HDFS issued for transfers. */
   close(): Promise<void>;
 }

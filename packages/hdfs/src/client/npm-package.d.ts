@@ -9,6 +9,7 @@ declare module 'webhdfs' {
     readdir(path: string, done: Done): unknown;
     _getOperationEndpoint(operation: string, path: string, parameters: object): string;
     _sendRequest(method: string, url: string, done: Done): unknown;
+    chmod(path: string, mode: string, done: Done): unknown;
     rename(path: string, destination: string, done: Done): unknown;
     unlink(path: string, recursive: boolean, done: Done): unknown;
     exists(path: string, done: (exists: boolean) => void): unknown;

@@ -64,6 +64,9 @@ function adapt(client: PackageClient, { umask, replication }: HdfsOptions): Hdfs
       await remove(client, toSafePath(path), recursive),
     blockLocations: () => Promise.reject(unsupported('block locations')),
     setTimes: () => Promise.reject(unsupported('setting file times')),
+    setPermission: async (path, permission) => {
+      await callPackage((done) => client.chmod(toSafePath(path), permission, done));
+    },
     close: () => Promise.resolve(),
   };
 }

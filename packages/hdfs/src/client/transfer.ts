@@ -104,7 +104,9 @@ async function putFile(
   // Read only up to the initial size, so that a growing log file is copied as it was.
   const source = (): AsyncIterable<Buffer, void, undefined> =>
     readLocalFile(local, before.size, stop);
-  const status = await hdfs.create(to, source, { overwrite });
+  const old = overwrite ? await statusOrNull(hdfs, to) : null;
+  const kept = old?.kind === 'file' && { permission: old.permission };
+  const status = await hdfs.create(to, source, { overwrite, ...kept });
   return { from: local, to: status.path, bytes: status.length };
 }
 
@@ -144,7 +146,7 @@ async function getFile(
   if (await isDevice(to)) throw specialFileError(to, status.path);
   const temporary = join(dirname(to), `.lisping-${randomBytes(8).toString('hex')}`);
   try {
-    await writeTemporary(hdfs, status, temporary, stop);
+    await writeTemporary(hdfs, status, temporary, to, stop);
     if (overwrite) await rename(temporary, to);
     else await publishExclusively(temporary, to);
   } catch (error) {
@@ -169,14 +171,20 @@ async function publishExclusively(temporary: string, to: string): Promise<void> 
   }
 }
 
+/** The file gets no wider permissions than `replaced` has, if that exists. */
 async function writeTemporary(
   hdfs: Hdfs,
   status: FileStatus,
   temporary: string,
+  replaced: string,
   stop: AbortSignal | undefined,
 ): Promise<void> {
-  const file = await open(temporary, 'wx');
+  const old = await stat(replaced).catch(() => null);
+  const file = await open(temporary, 'wx', (old?.mode ?? 0o666) & 0o666);
   try {
+    // If the file cannot get the old group, its own group gets no access.
+    if (old !== null && (await file.stat()).gid !== old.gid)
+      await file.chown(-1, old.gid).catch(() => file.chmod(old.mode & 0o606));
     for await (const chunk of hdfs.open(status.path, { status })) {
       stop?.throwIfAborted();
       await file.writeFile(chunk);

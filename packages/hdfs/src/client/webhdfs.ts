@@ -8,6 +8,7 @@ import {
   listOf,
   locationsOf,
   makeDirectories,
+  setPermission,
   setTimes,
   statusOf,
 } from './operations/metadata.ts';
@@ -47,6 +48,8 @@ export function webHdfs(options: HdfsOptions): Hdfs {
     blockLocations: async (path, range = {}) =>
       await locationsOf(client, normalizePath(path), range),
     setTimes: async (path, times) => await setTimes(client, normalizePath(path), times),
+    setPermission: async (path, permission) =>
+      await setPermission(client, normalizePath(path), permission),
     close: async () => {
       client.transport.close();
       await cancel();

@@ -3,6 +3,7 @@
 import { closeSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { errorCode } from '@lisping/core';
 import { withFileErrors } from '../errors.ts';
+import { openReplacement } from './permissions.ts';
 import { renameWithRetrySync } from './rename.ts';
 
 export interface AtomicFile {
@@ -36,7 +37,9 @@ export function discardTemporary(path: string): void {
 export function createAtomicFile(path: string, what: 'trace' | 'report'): AtomicFile {
   const naming = <T>(action: () => T): T => withFileErrors(`the ${what} ${path}`, action);
   const temporary = naming(() => temporaryPath(path));
-  const fd = naming(() => openSync(temporary, 'w'));
+  const fd = naming(() =>
+    temporary === path ? openSync(path, 'w') : openReplacement(temporary, path),
+  );
   let waiting = '';
   const flush = (): void => {
     const bytes = Buffer.from(waiting);

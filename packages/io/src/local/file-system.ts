@@ -1,5 +1,6 @@
 // The local disk as a `FileSystem`. Its calls block, which is faster than Node's thread pool.
 import {
+  chmodSync,
   closeSync,
   constants,
   copyFileSync,
@@ -26,6 +27,7 @@ import {
 import { findWorkspaceDirectories } from '../table/directory-staging.ts';
 import { syncDirectory, writeContent } from './file-writer.ts';
 import { temporaryName } from './owner.ts';
+import { permissionsOf, trySetGroup } from './permissions.ts';
 import { removeQuietly, removeTree } from './remove.ts';
 import { mayBeBlocked, renameWithRetry, renameWithRetrySync } from './rename.ts';
 import { localStaging } from './staging.ts';
@@ -82,6 +84,8 @@ export const localFileSystem: Required<Pick<FileSystem, 'open'>> & FileSystem = 
     }),
 
   deleteAtMostOnce: (path) => localFileSystem.delete(path),
+  setMode: async (path, mode) => withWriteErrors(path, () => chmodSync(path, mode)),
+  trySetGroup: async (path, group) => trySetGroup(path, Number(group)),
   stage: (path) => localStaging(localFileSystem, path),
   findWorkspaces: (path) => findWorkspaceDirectories(localFileSystem, path, ownerStateOf),
 };
@@ -152,6 +156,7 @@ function statusOf(path: string): FileStatus {
     size: Number(stats.size),
     modifiedMs: Number(stats.mtimeMs),
     version: `${stats.ino} ${stats.size} ${stats.mtimeNs}`,
+    permissions: permissionsOf(stats),
   };
   if (stats.isDirectory()) {
     const id = `${stats.dev}:${stats.ino}`;

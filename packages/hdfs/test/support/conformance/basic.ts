@@ -251,6 +251,15 @@ export const BASIC_CASES: readonly ConformanceCase[] = [
     },
   },
   {
+    name: 'sets the permission of a file',
+    run: async ({ open, dir }) => {
+      const hdfs = await open();
+      await hdfs.create(`${dir}/a`, Buffer.from('a'));
+      await hdfs.setPermission(`${dir}/a`, '640');
+      expect((await hdfs.status(`${dir}/a`)).permission).toBe('640');
+    },
+  },
+  {
     name: 'reports a permission error as LISPING_E_HDFS_DENIED',
     run: async ({ open, dir }) => {
       const hdfs = await open();
