@@ -10,6 +10,7 @@ import {
   selectClient,
   type Hdfs,
 } from '@lisping/hdfs';
+import { writeToStdout } from '@lisping/host/stdout';
 import type { CommandIO } from '../../lifecycle.ts';
 import { failure, interrupted, success, type Outcome } from '../../outcome.ts';
 import { formatListing, formatPaths, formatTransfers } from '../../render/hdfs.ts';
@@ -94,7 +95,7 @@ export function cat(paths: readonly string[], flags: HdfsFlags, io: CommandIO): 
       if (!isWritable) return;
       const { hdfs, path } = resolve(source);
       for await (const chunk of hdfs.open(path)) {
-        isWritable = await writeToStdout(chunk);
+        isWritable = (await writeToStdout(chunk)) === null; // signals.ts reports the error
         if (!isWritable || signal.aborted) return;
       }
     });
@@ -189,9 +190,4 @@ async function cleanupTimeout(): Promise<Outcome> {
     {},
     hint,
   );
-}
-
-/** Resolves once the chunk is flushed, to false if the write failed. signals.ts reports errors. */
-function writeToStdout(chunk: Uint8Array): Promise<boolean> {
-  return new Promise((resolve) => void process.stdout.write(chunk, (error) => resolve(!error)));
 }
