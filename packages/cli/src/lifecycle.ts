@@ -3,6 +3,7 @@
 import { isLispingError, toLispingError, type LispingError } from '@lisping/core';
 import { failure, interrupted, type Outcome } from './outcome.ts';
 import { formatError } from './render/diagnostics/error.ts';
+import { escapeJson } from './render/terminal/escape.ts';
 import { createOutput, type Output } from './render/terminal/output.ts';
 import { createProgress, NO_PROGRESS, type Progress } from './render/terminal/progress.ts';
 import { watchSignals, type StopReason } from './signals.ts';
@@ -89,7 +90,7 @@ async function print(
   if (json) {
     const defaults = outcome.exit === 0 ? {} : { warnings: [] };
     const object = { version: lispingVersion(), ...defaults, ...outcome.json };
-    return await write(process.stdout, `${JSON.stringify(object, null, indent)}\n`);
+    return await write(process.stdout, `${escapeJson(JSON.stringify(object, null, indent))}\n`);
   }
   await write(process.stdout, outcome.text);
   if (outcome.error !== undefined) await printError(outcome.error, stderr);

@@ -11,7 +11,7 @@ import type {
 import { successBadge, warningLines } from './diagnostics/warnings.ts';
 import { describeCommit } from './table-row.ts';
 import { escapeLine } from './terminal/escape.ts';
-import { row, table, unwrappedRow } from './terminal/layout.ts';
+import { commandRow, row, table, unwrappedRow } from './terminal/layout.ts';
 import { formatBytes } from './terminal/numbers.ts';
 import type { Output } from './terminal/output.ts';
 
@@ -65,14 +65,14 @@ export function formatRestore(
   const lines = [row('Commit', describeCommit(commit), output)];
   if (previousVersion !== null)
     lines.push(
-      unwrappedRow(
-        'To undo',
-        `lisping table restore ${shellQuote(name)} ${previousVersion}`,
-        output,
-      ),
+      commandRow('To undo', `lisping table restore ${shellQuote(name)} ${previousVersion}`, output),
     );
   if (warnings.length > 0) lines.push('', ...warningLines(warnings, output));
-  lines.push('', `${successBadge('DONE', warnings, output)} Restored ${name}@${version}`, '');
+  lines.push(
+    '',
+    `${successBadge('DONE', warnings, output)} Restored ${escapeLine(`${name}@${version}`)}`,
+    '',
+  );
   return lines.join('\n');
 }
 

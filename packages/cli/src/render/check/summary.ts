@@ -5,8 +5,16 @@ import { describePass, formatCount, plural } from '@lisping/core';
 import stringWidth from 'string-width';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
-import { escapeLine } from '../terminal/escape.ts';
-import { header, mark, row, statusCounts, unwrappedRow, wrap } from '../terminal/layout.ts';
+import { escapeCommand, escapeLine } from '../terminal/escape.ts';
+import {
+  commandRow,
+  header,
+  mark,
+  row,
+  statusCounts,
+  unwrappedRow,
+  wrap,
+} from '../terminal/layout.ts';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import { functionLines } from './functions.ts';
@@ -237,11 +245,11 @@ function untestedLines(result: CheckResult, output: Output): string[] {
 
 function verdictRows(result: CheckResult, rerunCommand: string, output: Output): string[] {
   const { verdict, warnings } = result;
-  const rerun = unwrappedRow('Rerun', rerunCommand, output);
+  const rerun = commandRow('Rerun', rerunCommand, output);
   if (verdict !== 'passed') return [rerun];
   const badge = successBadge('PASSED', warnings, output);
   const caveat = caveatOf(result);
-  if (caveat === null) return [`${badge} Rerun with: ${rerunCommand}`];
+  if (caveat === null) return [`${badge} Rerun with: ${escapeCommand(rerunCommand)}`];
   return [`${badge} ${wrap(caveat, stringWidth(badge) + 1, output.width)}`, rerun];
 }
 
@@ -275,10 +283,10 @@ function testRows(
   asTest: string | undefined,
   output: Output,
 ): string[] {
-  if (asTest !== undefined) return [unwrappedRow('Wrote', asTest, output)];
+  if (asTest !== undefined) return [unwrappedRow('Wrote', escapeLine(asTest), output)];
   const failed = properties.find(({ status }) => status === 'failed');
   if (failed === undefined || failed.name === 'types') return [];
-  return [unwrappedRow('Save test', `${rerunCommand} --as-test ${failed.name}.test.ts`, output)];
+  return [commandRow('Save test', `${rerunCommand} --as-test ${failed.name}.test.ts`, output)];
 }
 
 /** States each failure, without the rest of the summary. */

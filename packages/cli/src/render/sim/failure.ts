@@ -10,7 +10,7 @@ import { replayCommand, replayOf, type ShrunkReply, type SimReply } from '@lispi
 import type { FailingInput } from '../diagnostics/counterexample.ts';
 import { describeRecord } from '../diagnostics/error.ts';
 import { formatFailure, type Failure } from '../diagnostics/failure.ts';
-import { unwrappedRow, row, wrap } from '../terminal/layout.ts';
+import { commandRow, row, wrap } from '../terminal/layout.ts';
 import { formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import type { Invocation } from './invocation.ts';
@@ -82,7 +82,7 @@ export function failureLines(
     formatSimFailure(reply, error, output),
     '',
     ...reproduceCommands(reply, replay, invocation).map((command) =>
-      unwrappedRow(...command, output),
+      commandRow(...command, output),
     ),
   ];
 }

@@ -2,20 +2,37 @@
 import { plural } from '@lisping/core';
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';
-import { escapeControls } from './escape.ts';
+import { escapeCommand, escapeControls } from './escape.ts';
 import type { Output } from './output.ts';
 
 const LABEL_WIDTH = 11;
 /** The column at which the value of a row starts. */
 export const VALUE_COLUMN = LABEL_WIDTH + 2;
 
+/** The start of a command, such as `npm install`, or of a flag. JavaScript does not count. */
+const COMMAND_START = String.raw`--?\w|(?!(?:import|export|const|let|new|return|await|async) )[a-z][\w.-]* [\w'"./~$-]`;
+/** One word in the shell's single quotes. It may contain backticks, and `'\''` is an apostrophe. */
+const QUOTED = String.raw`'[^'\n]*'(?:\\''[^'\n]*')*`;
+const COMMAND = `(?<![^\\s(])\`(?=${COMMAND_START})(?:${QUOTED}|[^\`'\\n])*\``;
+/** The text that users paste into a shell. An apostrophe in a word does not start a quotation. */
+const UNBREAKABLE = new RegExp(String.raw`${COMMAND}|(?<!\w)${QUOTED}(?!\w)`, 'g');
+
 /**
  * Escapes plain text and wraps it between words. The caller has already printed `indent` columns;
- * continuation lines are indented to match. Long words, such as paths, are never split.
+ * continuation lines are indented to match. Long words, such as paths, are never split. Neither is
+ * a command or a flag in backticks, nor a text in single quotes.
  */
 export function wrap(text: string, indent: number, width: number): string {
-  const wrapped = wrapAnsi(escapeControls(text), Math.max(1, width - indent));
-  return wrapped.replaceAll('\n', `\n${' '.repeat(indent)}`);
+  // Each unbreakable span is wrapped as one word of the same width. NUL delimits that word, since
+  // it takes no room and cannot occur in escaped text.
+  const spans: string[] = [];
+  const masked = escapeControls(text).replaceAll(UNBREAKABLE, (span) => {
+    spans.push(span);
+    return `\0${'x'.repeat(stringWidth(span))}\0`;
+  });
+  return wrapAnsi(masked, Math.max(1, width - indent))
+    .replaceAll('\n', `\n${' '.repeat(indent)}`)
+    .replaceAll(/\0x*\0/g, () => spans.shift() ?? '');
 }
 
 /** Like `wrap`, but joins styled items and breaks lines only between them. */
@@ -54,6 +71,11 @@ export function row(label: string, value: string | readonly string[], output: Ou
 export function unwrappedRow(label: string, text: string, { style }: Output): string {
   const color = label === 'Warning' || label === 'Note' ? 'yellow' : 'dim';
   return `${style(color, label.padStart(LABEL_WIDTH))}  ${text}`;
+}
+
+/** Formats a row with a shell command. */
+export function commandRow(label: string, command: string, output: Output): string {
+  return unwrappedRow(label, escapeCommand(command), output);
 }
 
 /** Aligns styled cells in columns under their headings. */
