@@ -16,6 +16,7 @@ export { pathArgument, replayCommand } from './replay/command.ts';
 export { decodeReplayId, encodeReplayId, printableReplayId } from './replay/id.ts';
 export { type ReplayRecord } from './replay/record.ts';
 export { assertTestFileIsNew, writeTest, type JobTest } from './replay/test-file.ts';
+export { envArgument, replayVariables } from './replay/variables.ts';
 export { simulateInThread } from './simulate-in-thread.ts';
 export { simulateInWorker } from './simulate-in-worker.ts';
 export { programOf, replayOf, type SimProgram, type SimSubject } from './subject.ts';

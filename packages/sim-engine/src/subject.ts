@@ -16,8 +16,6 @@ export interface Replay {
   readonly record: ReplayRecord;
   /** Replays even if Lisping, the job or a file that the user named has changed. */
   readonly anyway: boolean;
-  /** The variables of `--env`. Those of the request also include the record's. */
-  readonly env: Readonly<Record<string, string>>;
   /** The side files of `--file`. Those of the request also include the record's. */
   readonly files: Readonly<Record<string, string>>;
   /** The file to write the schedule to, as a vitest test. */

@@ -1,7 +1,7 @@
 // Builds the HTML report of `lisping sim` and `lisping replay`.
 import { describePass, type PassRef } from '@lisping/core';
 import { DEFAULT_TIMING } from '@lisping/protocol';
-import { renderReport, type LabeledText, type ReportedProblem } from '@lisping/report';
+import { renderReport, type LabeledText, type Report, type ReportedProblem } from '@lisping/report';
 import { describeFault } from '@lisping/sim';
 import { programOf, type Recording, type SimReply } from '@lisping/sim-engine';
 import { simError } from '../api/simulate/result.ts';
@@ -11,6 +11,7 @@ import { failedProperty, reproduceCommands, simFailure } from '../render/sim/fai
 import type { Invocation } from '../render/sim/invocation.ts';
 import { lispingVersion } from '../version.ts';
 import { simHeadline } from './headline.ts';
+import { hideSecrets } from './hide-secrets.ts';
 import { passGraph } from './pass-graph.ts';
 import { reportedProblem, reportedWarning } from './problem.ts';
 
@@ -26,7 +27,7 @@ export function simulationReport(
   // was just one.
   const hasPassed = verdict === 'passed' || failedProperty(reply) !== undefined;
   const isOnlySchedule = hasPassed && invocation.schedules === 1;
-  return renderReport({
+  const report: Report = {
     version: lispingVersion(),
     job: title.job,
     verdict,
@@ -51,7 +52,8 @@ export function simulationReport(
     lease: DEFAULT_TIMING.leaseDuration,
     graph: passGraph(outlines, steps, failedPass(reply)?.index),
     runs,
-  });
+  };
+  return renderReport(hideSecrets(report, invocation.settings.env));
 }
 
 /**

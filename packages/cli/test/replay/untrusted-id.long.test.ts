@@ -13,11 +13,7 @@ const sandbox = useSandbox({
   'throws.ts': THROWS,
   [ODD_NAME]: THROWS,
   'script.mjs': "import fs from 'node:fs'; fs.writeFileSync('marker', '');",
-  'variables.ts': jobFile(
-    'map() { throw new Error(`job=${process.env.COLOR} child=${child}.`); },',
-    `import { execSync } from 'node:child_process';
-    const child = execSync('printf %s "$COLOR"') + execSync('printf %s "$COLOR"', { env: { ...process.env } });`,
-  ),
+  'variables.ts': jobFile('map() { throw new Error(`color ${process.env.COLOR}`); },'),
   'in.txt': 'a\n',
   secret: 'hunter2\n',
 });
@@ -49,7 +45,7 @@ function embedded(path: string, text: string): ReplayRecord['inputs'] {
 function runPrinted(text: string): unknown {
   const command = /lisping replay \S+ .*/.exec(text)?.[0];
   const script = `lisping() { "$NODE" "$BIN" "$@" --json; }; ${command}; true`;
-  const env = { ...process.env, NODE: process.execPath, BIN };
+  const env = { ...process.env, NODE: process.execPath, BIN, NODE_ENV: 'a b' };
   const json = execFileSync('sh', ['-c', script], { cwd: sandbox.path, env, encoding: 'utf8' });
   return (JSON.parse(json) as { error: unknown }).error;
 }
@@ -76,31 +72,26 @@ test("the command after a failure has the job and the user's variables", async (
   expect(runPrinted(stdout)).toMatchObject({ code: 'LISPING_E_JOB_THREW' });
 });
 
-test("the command after a replay does not pass the id's variables as the user's", async () => {
-  const id = edited({ env: { COLOR: 'red' } });
-  const { stdout } = await sandbox.lisping('replay', id, 'throws.ts', '--env=SIZE=1');
-  expect(stdout).toMatch(/Replay {2}lisping replay \S+ throws\.ts --env SIZE=1\n/);
-});
-
-test('variables that control programs are refused', async () => {
-  const names = `NODE_OPTIONS node_path LD_PRELOAD DYLD_INSERT_LIBRARIES PATH BASH_ENV OPENSSL_CONF
-    UV_THREADPOOL_SIZE ESBUILD_BINARY_PATH XDG_CACHE_HOME HOME TMPDIR GIT_SSH_COMMAND`.split(/\s+/);
-  const env = Object.fromEntries([...names, 'DATA_PATH'].map((name) => [name, 'x']));
-  expect(await errorOf({ env }, 'script.mjs', '--anyway')).toMatchObject({
-    message: expect.stringContaining(`may not set ${names.join(', ')}, which`),
-    hint: expect.stringContaining('--env NODE_OPTIONS=VALUE'),
+test('a variable comes from the user, and never from the id', async () => {
+  const changes = { env: { COLOR: 'red', TZ: 'Asia/Tokyo' } };
+  expect(await errorOf(changes, 'variables.ts', '--anyway')).toMatchObject({
+    code: 'LISPING_E_USAGE',
+    hint: 'Pass the same values again: `--env COLOR="${COLOR?}"`.',
   });
-  expect(existsSync(sandbox.file('marker'))).toBe(false);
+  expect(await errorOf(changes, 'variables.ts', '--anyway', '--env=COLOR=blue')).toMatchObject({
+    message: expect.stringContaining('color blue'),
+  });
 });
 
-test.each([
-  // Under Node 24, a child process may get this machine's own value, but never that of the id.
-  [[], /job=red child=(local)?\./],
-  [['--env=COLOR=blue'], 'job=blue child=blueblue.'],
-])('with %j, a variable is seen as %s', async (flags, seen) => {
-  const args = ['replay', edited({ env: { COLOR: 'red' } }), 'variables.ts', '--anyway', ...flags];
-  const { stdout } = await sandbox.lispingWithEnv({ COLOR: 'local' }, ...args);
-  expect(stdout).toMatch(seen);
+test('no id, report or test holds the value of a variable', async () => {
+  const flags = ['variables.ts', '--env=COLOR=hunter2', '--json'];
+  const { replay } = parseJson(await sandbox.lisping('sim', ...flags, ...SIM, '--report=s.html'));
+  const id = String(replay);
+  expect(decodeReplayId(id).env).toEqual({ COLOR: '' });
+  await sandbox.lisping('replay', id, ...flags, '--report=r.html', '--as-test=color.test.ts');
+  await sandbox.lisping('run', ...flags, '--input=in.txt', '--output=out', '--report=run.html');
+  for (const file of ['s.html', 'r.html', 'color.test.ts', 'run.html'])
+    expect(readFileSync(sandbox.file(file), 'utf8').includes('hunter2'), file).toBe(false);
 });
 
 const SECRET = { path: 'secret', hash: WRONG_HASH };

@@ -35,6 +35,7 @@ test.each(COMMANDS)('%s gives tasks the standard environment, and warns', async 
     'replay',
     String(json['replay']),
     'job.ts',
+    '--env=CITY=Tokyo',
     '--json',
   );
   expect(parseJson(replayed)).toMatchObject({ warnings, output: json['output'] });

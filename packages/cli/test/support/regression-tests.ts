@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { parseJson, createSandbox, type Sandbox } from './lisping.ts';
 
 export const MODULES = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
@@ -145,7 +145,9 @@ export async function expectFailureUntilFixed(names: readonly string[]): Promise
       const replay = async (): Promise<string[]> => {
         const found = parseJson(await sandbox.lisping('sim', ...common, '--replicas=3', '--json'));
         writeFileSync(sandbox.file(job), source(wrong));
-        return ['replay', replayOf(found['shrunk'] ?? found), job, ...(isSlow ? ['--anyway'] : [])];
+        const variables = flags.filter((flag) => flag.startsWith('--env=NAME'));
+        const id = replayOf(found['shrunk'] ?? found);
+        return ['replay', id, job, ...variables, ...(isSlow ? ['--anyway'] : [])];
       };
       const words = command === undefined ? await replay() : [command, ...common, '--no-types'];
       const written = await sandbox.lisping(...words, '--as-test', file);
@@ -157,6 +159,9 @@ export async function expectFailureUntilFixed(names: readonly string[]): Promise
   for (const [name, { fixed = SUM }] of bugs)
     writeFileSync(sandbox.file(`fixed/${name}.ts`), source(fixed));
 
+  // A test reads the variables of `--env` from its own environment.
+  vi.stubEnv('NAME', 'first');
+  onTestFinished(() => void vi.unstubAllEnvs());
   const { output } = vitest(sandbox, '--no-isolate', '--reporter=json', '--outputFile=report.json');
   const report = JSON.parse(readFileSync(sandbox.file('report.json'), 'utf8')) as VitestReport;
   const resultsOf = (file: string): unknown =>

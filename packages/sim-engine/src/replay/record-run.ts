@@ -1,6 +1,7 @@
 // Records a finished simulation for its replay id, and compares a replay with its record.
 import { LispingError } from '@lisping/core';
 import { identifyingChanges } from '@lisping/driver';
+import { mayBeSecret } from '@lisping/host';
 import { formatLatency, type SimulationResult } from '@lisping/sim';
 import type { SimFaults } from '../faults.ts';
 import { contentHash } from '../files/content-hash.ts';
@@ -11,6 +12,7 @@ import type { PassesResult } from '../engine.ts';
 import { programOf, replayOf } from '../subject.ts';
 import { combineHashes } from '../totals.ts';
 import type { FaultList, ReplayRecord } from './record.ts';
+import { withoutSecrets } from './variables.ts';
 
 /** Builds the replay record of the reported schedule. */
 export function recordOf(
@@ -20,6 +22,7 @@ export function recordOf(
   run: PassesResult,
 ): ReplayRecord {
   const program = programOf(request.subject);
+  const { env, ...settings } = identifyingChanges(request.settings);
   return {
     fingerprint: prepared.fingerprint,
     // A job object has no hash, but its id must still be valid.
@@ -34,7 +37,8 @@ export function recordOf(
     ...(request.pass === undefined ? {} : { pass: request.pass }),
     replicas: request.replicas,
     ...(request.latency !== null && { latency: formatLatency(request.latency) }),
-    ...identifyingChanges(request.settings),
+    ...settings,
+    ...(env !== undefined && { env: withoutSecrets(env) }),
     ...(Object.keys(prepared.sideFiles).length > 0 && {
       files: Object.fromEntries(
         Object.entries(prepared.sideFiles).map(([name, { path, hash }]) => [name, { path, hash }]),
@@ -95,8 +99,11 @@ export function assertSameTrace({ subject }: SimRequest, run: PassesResult): voi
   const before = subject.record.traceHash;
   const now = traceHashOf(run);
   if (now === before) return;
+  const variables = Object.keys(subject.record.env ?? {}).filter(mayBeSecret);
+  const hint = `Check that you have passed the same values as in the recorded run for ${variables.join(', ')}, and that the job does not depend on a clock, a file or global state.`;
   throw new LispingError(
     'LISPING_E_REPLAY_TRACE',
     `The replay diverged: expected trace hash ${before}, got ${now}`,
+    variables.length === 0 ? {} : { hint },
   );
 }

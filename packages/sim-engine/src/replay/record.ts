@@ -40,7 +40,7 @@ interface ReplayInput extends HashedFile {
 
 /**
  * Identifies one schedule of a program, with all its passes, on one input. An absent setting has
- * its default.
+ * its default. In `env`, only `TZ` has its value.
  */
 export interface ReplayRecord extends Partial<IdentifyingSettings> {
   /** A hash of the Lisping code that determines a simulated run. */

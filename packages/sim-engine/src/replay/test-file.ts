@@ -3,7 +3,7 @@ import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } fro
 import { dirname, relative, resolve } from 'node:path';
 import { isUrl, LispingError, type InputBytes } from '@lisping/core';
 import { changedSettings, type RunSettings } from '@lisping/driver';
-import { jobEnvironment } from '@lisping/host';
+import { jobEnvironment, mayBeSecret } from '@lisping/host';
 import { withFileErrors } from '@lisping/io';
 
 /** A test of a job. Paths are relative to the current directory. */
@@ -60,11 +60,13 @@ function sourceOf(file: string, test: JobTest): string {
     return hasOnlyPaths ? own : { files: own };
   };
   const hasNames = inputs.some(({ name }) => name !== '');
+  const changed = changedSettings(settings);
   const options = Object.entries({
     input: hasNames
       ? Object.fromEntries(inputs.map(({ name }) => [name, filesOf(name)]))
       : filesOf(''),
-    ...changedSettings(settings),
+    ...changed,
+    env: variablesInTest(changed.env ?? {}),
     files: Object.fromEntries(
       Object.entries(settings.files).map(([name, path]) => [name, at(path)]),
     ),
@@ -84,6 +86,17 @@ test(${quoted(title)}, { timeout: ${TEST_TIMEOUT_MS} }, async () => {
   ${call}
 });
 `;
+}
+
+/** A test gets committed, so it reads each possible secret from its own environment. */
+function variablesInTest(env: Readonly<Record<string, string>>): object {
+  const read = (name: string): Code => {
+    const message = quoted(`Set the environment variable ${name}`);
+    return new Code(`process.env[${quoted(name)}] ?? expect.unreachable(${message})`);
+  };
+  return Object.fromEntries(
+    Object.entries(env).map(([name, value]) => [name, mayBeSecret(name) ? read(name) : value]),
+  );
 }
 
 function relativeTo(file: string, target: string): string {

@@ -1,41 +1,44 @@
-// Selects the environment variables that a replay takes from its id, which is untrusted.
-import { LispingError, shellQuote } from '@lisping/core';
-import type { Replay } from '../subject.ts';
+// Keeps the values of `--env` out of replay ids and printed commands. A value may be a secret, and
+// users share both. Only the names are kept: even a hash would let a reader guess a short value.
+import { shellQuote, usageError } from '@lisping/core';
+import { mayBeSecret } from '@lisping/host';
 
-/** Variables that select code to run, or places to read and write. Windows ignores their case. */
-const REFUSED = new RegExp(
-  `^(${[
-    // Node and its libraries
-    '(NODE|NPM|UV|V8|OPENSSL|SSL|ICU)_.*|.*_PROXY',
-    // the dynamic loader and the C library
-    '(LD|DYLD|GLIBC|MALLOC)_.*|LOCALDOMAIN|HOSTALIASES',
-    // search paths, such as PATH and GCONV_PATH
-    '(GCONV_|LOC|NLS|LIB|CD|CLASS)?PATH|PATHEXT',
-    // Lisping, its compiler, and its directories for compiled code
-    '(LISPING|ESBUILD|XDG)_.*|HOME|USERPROFILE|TMPDIR|TMP|TEMP',
-    // shells and interpreters, for a job that passes its variables on
-    'BASH.*|ENV|IFS|PS4|SHELL|SHELLOPTS|ZDOTDIR|COMSPEC|(GIT_|PYTHON|PERL|RUBY|_?JAVA_|JDK_).*',
-  ].join('|')})$`,
-  'is',
-);
+type Variables = Readonly<Record<string, string>>;
+
+/** Returns the variables as a replay id stores them: each possible secret has an empty value. */
+export function withoutSecrets(env: Variables): Variables {
+  return Object.fromEntries(
+    Object.entries(env).map(([name, value]) => [name, mayBeSecret(name) ? '' : value]),
+  );
+}
 
 /**
- * Returns the variables of the id that the user has not passed. `TZ` is left out, since
- * `jobEnvironment` accepts only the name of a time zone for it.
+ * Formats the argument of `--env` for a shell, which takes a possible secret from its own variable.
+ * The `?` makes the shell refuse the command if that variable is not set.
  *
- * @throws LISPING_E_USAGE if one of them could control Node or another program.
+ * @example
+ * envArgument('TOKEN', 'hunter2'); // 'TOKEN="${TOKEN?}"'
  */
-export function recordedVariables(replay: Replay | undefined): Record<string, string> {
-  if (replay === undefined) return {};
-  const variables = Object.entries(replay.record.env ?? {}).filter(
-    ([name]) => name !== 'TZ' && !Object.hasOwn(replay.env, name),
+export function envArgument(name: string, value: string): string {
+  if (!mayBeSecret(name)) return shellQuote(`${name}=${value}`);
+  const shellName = name.replaceAll(/\W|^(?=\d)/g, '_');
+  return `${shellQuote(`${name}=`)}"\${${shellName}?}"`;
+}
+
+/**
+ * Returns the variables of a replay: those that the user has `passed`, and the recorded time zone.
+ * An id is untrusted, so any other value in it is ignored.
+ *
+ * @throws LISPING_E_USAGE if a variable of the recorded run was not passed again.
+ */
+export function replayVariables(recorded: Variables, passed: Variables): Variables {
+  const missing = Object.keys(recorded).filter(
+    (name) => mayBeSecret(name) && !Object.hasOwn(passed, name),
   );
-  const refused = variables.map(([name]) => name).filter((name) => REFUSED.test(name));
-  if (refused.length === 0) return Object.fromEntries(variables);
-  const flags = refused.map((name) => `--env ${shellQuote(`${name}=VALUE`)}`).join(' ');
-  throw new LispingError(
-    'LISPING_E_USAGE',
-    `A replay id may not set ${refused.join(', ')}, which can control Node or other programs`,
-    { hint: `If the id is from your own run, repeat the values that you passed: ${flags}` },
+  if (missing.length === 0) return { ...recorded, ...passed };
+  const flags = missing.map((name) => `--env ${envArgument(name, '')}`).join(' ');
+  throw usageError(
+    `The recorded run had --env ${missing.join(', ')}. A replay id does not store the values of variables`,
+    `Pass the same values again: \`${flags}\`.`,
   );
 }

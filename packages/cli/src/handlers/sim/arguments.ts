@@ -9,7 +9,9 @@ import {
 import {
   assertTestFileIsNew,
   decodeReplayId,
+  envArgument,
   pathArgument,
+  replayVariables,
   type SimProgram,
   type SimSubject,
 } from '@lisping/sim-engine';
@@ -99,7 +101,7 @@ export function replayCall(
   if (asTest !== undefined) assertTestFileIsNew(asTest);
   const { env = {}, files = {}, recursive } = toSettingOptions(flags);
   const program = programAt(file);
-  const subject: SimSubject = { kind: 'replay', program, record, anyway, env, files, asTest };
+  const subject: SimSubject = { kind: 'replay', program, record, anyway, files, asTest };
   const { trace, report } = validateTraceFiles(flags);
   const rerunCommand = replayCommandLine(id, file, flags);
   const { generator, replicas, latency, seed, memo, sample, pass } = record;
@@ -110,7 +112,7 @@ export function replayCall(
     ...record,
     recursive: recursive ?? false,
     files: { ...Object.fromEntries(recordedFiles), ...files },
-    env: { ...record.env, ...env },
+    env: replayVariables(record.env ?? {}, env),
   });
   return {
     invocation: { subject, settings, schedules: 1, allChecks: flags.checks, rerunCommand },
@@ -146,13 +148,13 @@ function replayCommandLine(
   file: string | undefined,
   flags: Omit<ReplayFlags, 'json'>,
 ): string {
-  const words = ['lisping', 'replay', id];
-  if (file !== undefined) words.push(pathArgument(file));
-  for (const input of flags.input ?? []) words.push('--input', input);
+  const words = ['lisping', 'replay', shellQuote(id)];
+  if (file !== undefined) words.push(shellQuote(pathArgument(file)));
+  for (const input of flags.input ?? []) words.push(...flagWords('input', input));
   words.push(...settingsAsFlags(resolveSettings(toSettingOptions(flags))).flatMap(settingWords));
-  if (flags.namenode !== undefined) words.push('--namenode', flags.namenode);
+  words.push(...flagWords('namenode', flags.namenode));
   if (flags.anyway) words.push('--anyway');
-  return words.map(shellQuote).join(' ');
+  return words.join(' ');
 }
 
 /** Returns the `lisping sim` command line with the flags that determine the verdict. */
@@ -185,7 +187,7 @@ function checkCommandLine(
 
 /**
  * Returns a command line with the flags that `sim` and `check` share, and the command's `own`
- * words.
+ * words, which are quoted already.
  */
 function commandLine(
   command: 'sim' | 'check',
@@ -194,18 +196,20 @@ function commandLine(
   own: readonly string[],
 ): string {
   const words = ['lisping', command];
-  if (job !== undefined) words.push(pathArgument(job));
-  for (const input of flags.input ?? []) words.push('--input', input);
+  if (job !== undefined) words.push(shellQuote(pathArgument(job)));
+  for (const input of flags.input ?? []) words.push(...flagWords('input', input));
   words.push(...flagWords('namenode', flags.namenode), ...own);
   for (const flag of ['sample', 'seed'] as const) words.push(...flagWords(flag, flags[flag]));
-  return words.map(shellQuote).join(' ');
+  return words.join(' ');
 }
 
 function settingWords({ flag, name, value }: SettingFlag): string[] {
+  if (flag === 'env' && name !== undefined) return ['--env', envArgument(name, value ?? '')];
   return flagWords(flag, name === undefined ? (value ?? true) : `${name}=${value}`);
 }
 
+/** Returns a flag and its value, quoted for a shell. */
 function flagWords(flag: string, value: string | number | boolean | undefined): string[] {
   if (value === undefined || value === false) return [];
-  return value === true ? [`--${flag}`] : [`--${flag}`, String(value)];
+  return value === true ? [`--${flag}`] : [`--${flag}`, shellQuote(String(value))];
 }

@@ -4,6 +4,7 @@ import { isSource } from '@lisping/driver';
 import { renderReport } from '@lisping/report';
 import type { RunObserver, RunResult } from '@lisping/runtime';
 import { createAtomicFile, discardTemporary } from '@lisping/io';
+import { hideSecrets } from '../hide-secrets.ts';
 import { validateTraceFiles } from '../trace-files.ts';
 import type { PassLog } from './pass.ts';
 import { validateReportTarget } from './target.ts';
@@ -76,7 +77,8 @@ export async function withReport<Result extends Finished>(
 
 function write(path: string, recording: Recording, outcome: Finished | LispingError): ReportStatus {
   try {
-    const page = renderReport(buildReport(recording, outcome));
+    const report = buildReport(recording, outcome);
+    const page = renderReport(hideSecrets(report, recording.options.settings.env));
     const file = createAtomicFile(path, 'report');
     file.write(page);
     file.finish();
