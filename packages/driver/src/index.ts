@@ -65,7 +65,7 @@ export { type PassSummary, type RunSummary, summarizeSkippedRun } from './summar
 export { asOutputFile, emptyFileOf, type EmptyFile } from './output/empty-file.ts';
 export { commitJob, type CommitResult, commitPart, type TemporaryParts } from './output/commit.ts';
 export { commitOutputs, PartStager } from './output/part-stager.ts';
-export { outputLayouts } from './output-layouts.ts';
+export { loadLayouts, outputLayouts } from './output-layouts.ts';
 export {
   inputsOf,
   isFileList,

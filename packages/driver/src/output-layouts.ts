@@ -1,5 +1,5 @@
 // Describes the outputs of a program to the committer.
-import type { PassOutline } from '@lisping/core';
+import type { PassOutline, ProgramOutline } from '@lisping/core';
 import type { OutputLayout } from '@lisping/io';
 
 /** Describes the directories that the passes of a program write. */
@@ -16,4 +16,14 @@ export function outputLayouts(passes: readonly PassOutline[]): OutputLayout[] {
           },
         ],
   );
+}
+
+/** Like `outputLayouts`, with the inputs of each output, by which a load finds its siblings. */
+export function loadLayouts({ passes, facts }: ProgramOutline): OutputLayout[] {
+  return outputLayouts(passes).map((layout) => ({
+    ...layout,
+    inputs: facts.carried
+      .filter(({ directory }) => directory === layout.directory)
+      .map(({ input }) => input),
+  }));
 }

@@ -1,5 +1,4 @@
 // Flags, arguments and help text that several commands share.
-import { usageError } from '@lisping/core';
 import type { OverwriteOptions } from '@lisping/io';
 import { Flags, type Interfaces } from '@oclif/core';
 import type { ClusterOptions } from '../api/submit/options.ts';
@@ -9,7 +8,6 @@ import {
   memoryFlag,
   nameValueFlag,
   nonEmptyFlag,
-  parser,
   REPEATABLE,
   serverUrlsFlag,
   stringArg,
@@ -32,16 +30,6 @@ export const compressFlag = Flags.option({
   summary: 'Compress the part files of text, as part-00000.gz and so on',
 });
 
-function isKeyword(value: string): value is 'written' | 'all' {
-  return value === 'written' || value === 'all';
-}
-
-const partitionsFlag = Flags.custom<string>({
-  parse: parser('a partition such as day=2026-03-01, written or all', (input) =>
-    isKeyword(input) || input.includes('=') ? input : undefined,
-  ),
-});
-
 /** The flags for an output that exists. */
 export const overwriteFlags = {
   overwrite: Flags.boolean({
@@ -49,12 +37,12 @@ export const overwriteFlags = {
     summary:
       'Replace an existing output directory without partitions, once the program has succeeded',
   }),
-  'overwrite-partitions': partitionsFlag({
+  'overwrite-partitions': nonEmptyFlag({
     ...TABLE,
     ...REPEATABLE,
-    helpValue: 'PARTITION|written|all',
+    helpValue: 'PARTITION|MEMBER|written|all',
     summary:
-      'Load into a table. A path such as day=2026-03-01, which can be repeated: replace exactly that partition, and fail at a row for any other; written: replace the partitions that get rows; all: replace the whole table',
+      'Load into a table. A path such as day=2026-03-01 or a range such as day=2026-03-01..2026-03-30, which can be repeated: replace exactly those partitions, and fail at a row for any other; a member of outputs() without partitions: replace it too; written: replace the partitions that get rows; all: replace the whole table',
   }),
   'overwrite-schema': Flags.boolean({
     ...TABLE,
@@ -74,7 +62,14 @@ export const overwriteFlags = {
   }),
   'allow-shrink': Flags.boolean({
     ...TABLE,
-    summary: 'Let an overwrite or an update leave less than a tenth of a partition or a table',
+    summary:
+      'Let an overwrite or an update leave less than a tenth of a partition or a table, and let empty input replace rows',
+  }),
+  'allow-shrink-of': nonEmptyFlag({
+    ...TABLE,
+    ...REPEATABLE,
+    helpValue: 'MEMBER',
+    summary: 'Like --allow-shrink, but only for this member of outputs(). Can be repeated',
   }),
   'add-columns': Flags.boolean({
     ...TABLE,
@@ -89,21 +84,14 @@ export const overwriteFlags = {
 export function toOverwriteOptions(
   flags: Partial<Interfaces.InferredFlags<typeof overwriteFlags>>,
 ): OverwriteOptions {
-  const given = flags['overwrite-partitions'];
-  const keyword = given?.find(isKeyword);
-  if (keyword !== undefined && given?.some((value) => value !== keyword)) {
-    throw usageError(
-      `Cannot combine --overwrite-partitions ${keyword} with another value`,
-      `Either name each partition, or pass only \`--overwrite-partitions ${keyword}\`.`,
-    );
-  }
   return {
     overwrite: flags.overwrite,
-    overwritePartitions: keyword ?? given,
+    overwritePartitions: flags['overwrite-partitions'],
     overwriteSchema: flags['overwrite-schema'],
     append: flags.append,
     update: flags.update,
     allowShrink: flags['allow-shrink'],
+    allowShrinkOf: flags['allow-shrink-of'],
     addColumns: flags['add-columns'],
     delta: flags.delta,
   };

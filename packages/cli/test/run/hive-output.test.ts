@@ -85,6 +85,14 @@ test('a named year keeps the spelling of its months, and drops those without row
   );
 });
 
+test('a range replaces and drops the partitions in it', async () => {
+  const { load, query, names } = createTable(DAILY);
+  await load(days({ 1: 1, 2: 2, 3: 3, 10: 10 }), WRITTEN);
+  await load(days({ 3: 4 }), { overwritePartitions: ['dt=2..9'], allowShrink: true });
+  expect(names().sort()).toEqual(['dt=1', 'dt=10', 'dt=3']);
+  expect(await query()).toEqual(expect.arrayContaining(days({ 1: 1, 3: 4, 10: 10 })));
+});
+
 test("the directories of Spark's own table keep their case", async () => {
   const properties = {
     'spark.sql.sources.provider': 'parquet',
@@ -120,7 +128,9 @@ test('--overwrite replaces the files of any writer, but no foreign directory', a
   await load([{ id: 2 }], { overwrite: true });
   expect(await query()).toEqual([{ id: 2 }]);
   expect(metastore.calls).toContain('clearStatistics');
-  await expect(load([], { overwrite: true })).rejects.toMatchObject(failure('SHRINK', /to 0/));
+  await expect(load([], { overwrite: true })).rejects.toMatchObject(
+    failure('STOPPED', /no records/),
+  );
   await load([], { overwrite: true, allowShrink: true });
   expect(await query()).toEqual([]);
 });

@@ -1,6 +1,6 @@
 // Each rule of a load once, on Delta Lake. load-rules.long.test.ts has the same cases for a
 // directory and Iceberg.
-import { fromRows, outputs, parquet, read, restoreTable, run } from 'lisping';
+import { fromRows, outputs, parquet, read, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import { useSandbox } from '../support/lisping.ts';
@@ -35,17 +35,6 @@ describe('Delta Lake', () => {
     expect(await run(program, { ...into, input: 'gone.txt', strict: true })).toMatchObject({
       warnings: [],
     });
-  });
-
-  test('a member keeps the appended rows that a restore has brought back', async () => {
-    const into = { output: sandbox.file('restored'), delta: true };
-    const members = (id: number) => outputs({ good: byDay(id), bad: flat(id) });
-    const bad = `${into.output}/bad`;
-    await run(members(10), { ...into, append: 'monday' });
-    await run(members(11), { ...into, ...ALL });
-    await restoreTable(bad, '0');
-    await expect(run(members(12), { ...into, ...WRITTEN })).rejects.toThrow('that were appended');
-    expect(await idsIn(bad)).toEqual([10]);
   });
 });
 

@@ -40,7 +40,7 @@ test('a merge keeps the names of a table that another program has written', asyn
 });
 
 test.each([
-  [['--overwrite-partitions=writen'], 'a partition such as day=2026-03-01, written or all'],
+  [['--overwrite-partitions=writen'], 'no such member of outputs()'],
   [['--overwrite-partitions=day=1', '--overwrite-partitions=all'], 'Cannot combine'],
   [['--overwrite-partitions=written', '--overwrite-schema'], 'requires --overwrite-partitions all'],
 ])('refuses %j', async (flags, message) => {

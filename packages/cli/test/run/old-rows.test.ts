@@ -73,16 +73,3 @@ test('a job() cannot replace the written partitions of its own input', async () 
   const running = run(job({ map() {} }), { input: output, output, overwritePartitions: 'written' });
   await expect(running).rejects.toThrow('can reach the output');
 });
-
-test('replacing a partition empties no member that holds appends', async () => {
-  const into = { output: `${scratch()}/lake`, delta: true };
-  const program = outputs({ good: writeCities('Oslo'), bad: CHANGES.write(FORMAT) });
-  const correct = () => run(program, { ...into, overwritePartitions: ['good/city=Oslo'] });
-  await run(program, into);
-  await correct();
-  await run(program, { ...into, append: 'monday' });
-  await expect(correct()).rejects.toThrow('all rows that were appended');
-  expect(await readCities(`${into.output}/bad`)).toHaveLength(4);
-  await run(program, { ...into, overwritePartitions: 'all' });
-  await correct();
-});

@@ -27,7 +27,7 @@ test("replacing one member's partition does not delete the rows appended to anot
   const output = 'table://members';
   await run(members, { output, append: 'new' });
   await expect(run(members, { output, overwritePartitions: ['days/day=a'] })).rejects.toThrow(
-    'would delete all rows that were appended',
+    'LISPING_W_MEMBER_REPLACED',
   );
 });
 

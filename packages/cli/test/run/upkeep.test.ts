@@ -86,7 +86,7 @@ test('no member commits if another has a row for a partition that is not named',
       all: rows.write(parquet({ schema })),
       days: rows.write(parquet({ schema }), { partitionBy: ['id'] }),
     });
-    return run(members, { output, delta: true, overwritePartitions: [`days/id=${named}`] });
+    return run(members, { output, delta: true, overwritePartitions: [`days/id=${named}`, 'all/'] });
   };
   await expect(loadDay(1, 2)).rejects.toThrow('belongs to the partition days/id=1');
   expect(existsSync(output)).toBe(false);

@@ -3,7 +3,16 @@
 import { cpSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import type { LispingError } from '@lisping/core';
-import { fromRows, lines, parquet, read, run, type Output, type RunOptions } from 'lisping';
+import {
+  fromRows,
+  lines,
+  outputs,
+  parquet,
+  read,
+  run,
+  type Output,
+  type RunOptions,
+} from 'lisping';
 import { expect, test } from 'vitest';
 
 const schema = { id: 'int', visits: [{ at: 'timestamp' }], note: 'string?', day: 'int?' } as const;
@@ -67,6 +76,9 @@ const CASES: Case[] = [
   ['a name without rows, with allowShrink', { ...named('day=1'), allowShrink: true }, 'by day', byDay(), { ids: [1, 20], partitions: { removed: 1, kept: 2 } }],
   ['the name of null', named('day=__HIVE_DEFAULT_PARTITION__'), 'by day', byDay(2), { ids: [2, 10, 20] }],
   ['a row of another partition', named('day=1'), 'by day', byDay(11, 21), { error: 'OTHER_PARTITION', says: 'The row {"id":' }],
+  ['a range', { ...named('day=2..3'), allowShrink: true }, 'by day', byDay(30), { ids: [1, 10, 30], partitions: { added: 1, removed: 1, kept: 2 } }],
+  ['a row outside a range', named('day=2..3'), 'by day', byDay(11, 21), { error: 'OTHER_PARTITION', says: 'day=1' }],
+  ['an unknown member', { ...WRITTEN, allowShrinkOf: ['bad'] }, 'by day', byDay(11), { error: 'USAGE', says: 'no such member' }],
   ['a name without a value', named('day='), 'by day', byDay(2), { error: 'USAGE', says: 'is empty' }],
   ['a name of another type', named('day=x'), 'by day', byDay(11), { error: 'USAGE', says: 'has the type' }],
   ['a name of another column', named('id=1'), 'by day', byDay(11), { error: 'USAGE', says: 'day=VALUE' }],
@@ -82,6 +94,10 @@ export async function idsIn(input: string): Promise<number[]> {
   const ids: number[] = [];
   for await (const { id } of await run(table, { input })) ids.push(id);
   return ids.sort((a, b) => a - b);
+}
+
+function memberOf(output: string, member: string): string {
+  return `${output}${output.startsWith('table://') ? '.' : '/'}${member}`;
 }
 
 /** Returns the options that name an unused output. */
@@ -114,6 +130,53 @@ export function testRules(newOutput: NewOutput): void {
       expect(text).toContain(result.says ?? '');
     } else expect((await running).partitions ?? {}).toMatchObject(result.partitions ?? {});
     expect(await idsIn(into.output)).toEqual('ids' in result ? result.ids : OLD);
+  });
+
+  test('empty input replaces rows only with allowShrink', async () => {
+    const into = { ...(await createTable('flat')), overwrite: true };
+    const input = { name: 'ids', content: '' };
+    const withConstant = lineRows.union(rows(5)).write(format);
+    await expect(run(withConstant, { ...into, input })).rejects.toThrow('LISPING_W_EMPTY_INPUT');
+    // Only the tasks find that a stream is empty.
+    await expect(run(withConstant, { ...into, input: Readable.from([]) })).rejects.toThrow(
+      'LISPING_W_EMPTY_INPUT',
+    );
+    expect(await idsIn(into.output)).toEqual(OLD);
+    await run(fromLines, { ...into, input, allowShrink: true, strict: true });
+    expect(await idsIn(into.output)).toEqual([]);
+    await run(fromLines, { ...into, input });
+  });
+
+  test('a load replaces the rows of a member without partitions only by name', async () => {
+    const into = newOutput();
+    const load = (bad: number[], options: Omit<RunOptions, 'output'>) =>
+      run(outputs({ bad: flat(...bad), good: byDay(10) }), { ...into, ...options });
+    for (const bad of [[], [1]]) await load(bad, named('good/day=1'));
+    await expect(load([2], WRITTEN)).rejects.toThrow('LISPING_W_MEMBER_REPLACED');
+    expect(await idsIn(memberOf(into.output, 'bad'))).toEqual([1]);
+    expect((await load([2], named('written', 'bad'))).warnings).toEqual([]);
+    const { warnings } = await load([3], { ...WRITTEN, allow: ['LISPING_W_MEMBER_REPLACED'] });
+    expect(warnings).toMatchObject([{ code: 'LISPING_W_MEMBER_REPLACED' }]);
+    expect(await idsIn(memberOf(into.output, 'bad'))).toEqual([3]);
+  });
+
+  test('a corrected day leaves no stale rows in its quarantine', async () => {
+    const into = newOutput();
+    const program = outputs({
+      bad: lineRows.filter(({ id }) => id % 2 === 1).write(format, BY_DAY),
+      good: lineRows.filter(({ id }) => id % 2 === 0).write(format, BY_DAY),
+    });
+    const load = (content: string, options: Omit<RunOptions, 'output'>) =>
+      run(program, { ...into, ...options, input: { name: 'ids', content } });
+    await load('10\n11\n20\n21\n', WRITTEN);
+    await expect(load('12\n20\n21\n', WRITTEN)).rejects.toMatchObject({
+      hint: expect.stringContaining('bad/day=1..2 --overwrite-partitions good/day=1..2') as unknown,
+    });
+    expect(await idsIn(memberOf(into.output, 'good'))).toEqual([10, 20]);
+    const backfill = { ...named('bad/day=1..2', 'good/day=1..2'), allowShrinkOf: ['bad'] };
+    await expect(load('12\n21\n', backfill)).rejects.toThrow('/day=2 from 1 row to 0');
+    await load('12\n20\n21\n', backfill);
+    expect(await idsIn(memberOf(into.output, 'bad'))).toEqual([21]);
   });
 
   test.each([

@@ -9,11 +9,13 @@ import {
   type Warning,
 } from '@lisping/core';
 import {
+  assertMembersExist,
   childOf,
   createReplacementTest,
   isLoad,
   isTableName,
   locateTable,
+  mayShrink,
   OutputCommitter,
   type Committer,
   type CommitterOptions,
@@ -36,7 +38,8 @@ import {
   findOwnPaths,
   listKeptInputs,
 } from './old-rows.ts';
-import { outputLayouts } from '../output-layouts.ts';
+import { InputState, type RecordCounts } from './input-state.ts';
+import { loadLayouts, outputLayouts } from '../output-layouts.ts';
 import { digestRun } from './run-digest.ts';
 import type { RunSettings } from '../settings.ts';
 import { isLakeScan } from '../inputs/table-inputs.ts';
@@ -78,6 +81,10 @@ export interface OutputPlan {
   /** The names of the inputs with a file that the commit may replace. */
   readonly rewrittenInputs: readonly string[];
   readonly update?: UpdateSummary;
+  /** True if the flags say that the run may leave no rows. */
+  readonly mayBeEmpty?: boolean;
+  /** Tells the commit whether the input had records. Call it after the last pass. */
+  readonly noteCounts?: (counts: RecordCounts) => void;
   /** Present if an update rewrites only these files, and keeps the table's others. */
   readonly changedFiles?: ChangedFiles;
   /** Present if the output decides the files of each map task, as a compaction does. */
@@ -136,7 +143,11 @@ export async function prepareRun(
   let finding: Promise<ResolvedInputs> | undefined;
   const findInputs = (): Promise<ResolvedInputs> => (finding ??= options.findInputs(target));
   const appendInput = createAppendInput(options.settings, { ...options, findInputs });
-  const target = await openOutput(files, output, program, { ...options, appendInput });
+  const members = outputLayouts(program.passes).map(({ directory }) => directory);
+  assertMembersExist(members, options);
+  const inputState = new InputState(program);
+  const rules = { appendInput, inputState, warningPolicy: options.settings };
+  const target = await openOutput(files, output, program, { ...options, ...rules });
   const { duplicate } = target;
   const mayAddRows =
     duplicate?.hasEmptyMember === true && (await unlessGone(findInputs())) !== null;
@@ -145,7 +156,12 @@ export async function prepareRun(
   const inputs = await findInputs();
   // An interrupted run must stop here, since planning creates a new Iceberg table in its catalog.
   options.signal?.throwIfAborted();
-  const plan = await target.plan(inputs);
+  inputState.noteFiles(inputs);
+  const plan: OutputPlan = {
+    ...(await target.plan(inputs)),
+    mayBeEmpty: members.every((member) => mayShrink({ member }, options)),
+    noteCounts: (counts) => inputState.noteCounts(counts),
+  };
   options.signal?.throwIfAborted();
   for (const root of plan.tableRoots ?? []) options.checkTableRoot?.(root);
   if (plan.completeEarlierRun)
@@ -224,7 +240,7 @@ async function openMemberTables(
   options: TableOutputOptions,
 ): Promise<OutputTarget> {
   const { MemberTables } = await import('@lisping/tables');
-  const members = await MemberTables.open(files, location, outputLayouts(program.passes), options);
+  const members = await MemberTables.open(files, location, loadLayouts(program), options);
   const { duplicates } = members;
   return {
     newLakeTables: members.newTables,
@@ -259,7 +275,7 @@ async function openHiveTable(
         readsTable: findOwnPaths(inputs, table.root).length > 0,
         digest: digestRun(run, table.root),
       });
-      const plan = planDirectory(committer, [layout], run);
+      const plan = await planDirectory(committer, [layout], run);
       return { ...plan, targets: { '': target }, tableRoots: [table.root], completeEarlierRun };
     },
   };
@@ -299,7 +315,7 @@ async function openDirectory(
   const committer = await OutputCommitter.open(files, location, { ...options, mode });
   return {
     loadsDirectory: isLoad(mode),
-    plan: async (inputs) =>
+    plan: (inputs) =>
       planDirectory(committer, outputLayouts(program.passes), { ...context, inputs }),
   };
 }
@@ -343,13 +359,16 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
   return { ...plan, update: { rewritesAll: false, reason: null }, changedFiles };
 }
 
-function planDirectory(
+async function planDirectory(
   committer: Committer,
   layouts: readonly OutputLayout[],
-  { location, mode, program, inputs }: PlanContext,
-): OutputPlan {
+  { files, location, mode, program, inputs }: PlanContext,
+): Promise<OutputPlan> {
   const root = committer.location;
-  const rewrittenInputs = inputsWith(inputs, createReplacementTest(root, mode, layouts));
+  const rewrittenInputs = inputsWith(
+    inputs,
+    await createReplacementTest(files, root, mode, layouts),
+  );
   const own = isLoad(mode) ? findOwnPaths(inputs, root) : [];
   assertDirectoryFitsMode(program, own, mode, location);
   const ownInputs = [...new Set(own.map(({ input }) => input))];

@@ -203,11 +203,12 @@ function collectWarnings(
   const isComplete = finished.every(({ result }) => result.parts !== null && !result.isPartial);
   if (!isComplete) return warnings;
   const keptFiles = request.output?.changedFiles?.kept ?? [];
+  const mayBeEmpty = keptFiles.length > 0 || request.output?.mayBeEmpty === true;
   return [
     ...warnings,
     ...unusedOptionWarnings(program, request, finished),
     ...allRejectedWarnings(program.facts.operators, finished),
-    ...(keptFiles.length > 0 ? [] : emptyOutputWarnings(program, finished)),
+    ...(mayBeEmpty ? [] : emptyOutputWarnings(program, finished)),
   ];
 }
 

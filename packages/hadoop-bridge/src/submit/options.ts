@@ -11,7 +11,7 @@ import type { PassPlace } from './pass-runner.ts';
 export interface SubmitOptions
   extends
     Omit<RouteOptions, 'environment'>,
-    Pick<OverwriteOptions, 'addColumns' | 'allowShrink' | 'delta'> {
+    Pick<OverwriteOptions, 'addColumns' | 'allowShrink' | 'allowShrinkOf' | 'delta'> {
   readonly outline: ProgramOutline;
   /** Returns the program of `outline`, which reads from `files`. */
   readonly connect: (files: FileSystems) => Program;

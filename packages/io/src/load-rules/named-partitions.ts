@@ -1,10 +1,16 @@
 // The partitions that `--overwrite-partitions day=2026-03-01` names. A name may also stand for all
-// the partitions below it, as `year=2026` does in a table by year and month.
+// the partitions below it, as `year=2026` does in a table by year and month. The value of any
+// level may be a range, as in `year=2026/month=1..6`.
 import { posix } from 'node:path';
 import { compareStrings, LispingError, plural, shellQuote } from '@lisping/core';
-import { parsePartitionName } from '@lisping/formats/partitions';
+import {
+  createPartitionNamer,
+  DEFAULT_PARTITION,
+  parsePartitionName,
+} from '@lisping/formats/partitions';
 import type { ListedFile } from '../file-system.ts';
 import { childOf, isWithin, prefixesOf } from '../location.ts';
+import { locateInRange, parseRange, type PartitionRange } from './partition-range.ts';
 
 /**
  * One text for each level of a table's partitions. Equal values have the same text, whichever tool
@@ -50,55 +56,78 @@ export function parsePartition(
   path: string,
   { directory, levels }: Partitioning,
 ): PartitionValues | { readonly problem: string } {
-  if (levels.length === 0) return { problem: 'the output has no partitions' };
   const values: (string | null)[] = [];
   for (const name of path.slice(directory === '' ? 0 : directory.length + 1).split('/')) {
     const level = levels[values.length];
     const parsed = parsePartitionName(name);
     if (level === undefined || parsed?.column !== level.name)
-      return {
-        problem: `the output is partitioned by ${levels.map((each) => each.name).join(', ')}`,
-      };
+      return { problem: describeLevels(levels) };
     const value = parsed.value === null ? null : level.normalize(parsed.value);
-    if (value === undefined)
-      return { problem: `the column "${level.name}" has the type ${level.type}` };
+    if (value === undefined) return { problem: describeType(level) };
     values.push(value);
   }
   return values;
 }
 
+/** Returns the path of a partition, which may leave out the inner levels. */
+export function formatPartition(
+  values: PartitionValues,
+  { directory, levels }: Partitioning,
+): string {
+  const names = levels.slice(0, values.length).map(({ name }, depth) => {
+    const value = values[depth] ?? null;
+    return value === null ? `${name}=${DEFAULT_PARTITION}` : createPartitionNamer({ name })(value);
+  });
+  return childOf(directory, names.join('/'));
+}
+
+/** Returns the values of the innermost partitions that an output has. */
+type ListExisting = (output: Partitioning) => readonly PartitionValues[];
+
+/** What a name selects in one level. */
+type Selector = PartitionValues[number] | PartitionRange;
+
+/** A name with a range in at least one level. */
+interface RangeName {
+  readonly output: Partitioning;
+  readonly selectors: readonly Selector[];
+}
+
 export class NamedPartitions {
-  /** The names as the user has spelled them. */
-  readonly paths: readonly string[];
+  /** The names without a range, as the user has spelled them. */
+  readonly paths: string[] = [];
   readonly #outputs: readonly Partitioning[];
   readonly #keys = new Set<string>();
+  readonly #ranges: RangeName[] = [];
 
-  /** @throws `LISPING_E_USAGE` if a name cannot be a partition of the outputs. */
-  constructor(names: readonly string[], outputs: readonly Partitioning[]) {
-    this.paths = names.map((name) => name.replace(/\/+$/, ''));
+  /**
+   * The existing partitions decide whether `p=10..19` is a range, or the name of one of them.
+   *
+   * @throws `LISPING_E_USAGE` if a name cannot be a partition of the outputs, or a range cannot be
+   * compared with an existing partition.
+   */
+  constructor(
+    names: readonly string[],
+    outputs: readonly Partitioning[],
+    listExisting: ListExisting = () => [],
+  ) {
     this.#outputs = outputs;
-    for (const path of this.paths) {
-      const key = this.#parseKey(path);
-      if (typeof key !== 'string') throw this.#usageError(path, key.problem);
-      // An unset shell variable must not name the partition of null.
-      const empty = path.split('/').find((name) => name.endsWith('='));
-      if (empty !== undefined)
-        throw this.#usageError(path, `the value of "${empty.slice(0, -1)}" is empty`);
-      this.#keys.add(key);
-    }
+    for (const name of names) this.#add(name.replace(/\/+$/, ''), listExisting);
   }
 
   /** Returns true if a partition of the only output is named, or lies below one that is. */
   includes(values: PartitionValues): boolean {
     const directory = this.#outputs[0]?.directory ?? '';
-    return values.some((_, depth) => this.#keys.has(keyOf(directory, values.slice(0, depth + 1))));
+    return values.some((_, depth) => this.#isNamed(directory, values.slice(0, depth + 1)));
   }
 
   /** Returns the prefix of a path that is a named partition, which may be the whole path. */
   find(path: string): string | undefined {
     return prefixesOf(path).find((prefix) => {
-      const key = this.#parseKey(prefix);
-      return typeof key === 'string' && this.#keys.has(key);
+      const output = this.#outputOf(prefix);
+      if (output === undefined) return false;
+      const values = parsePartition(prefix, output);
+      return !('problem' in values) && this.#isNamed(output.directory, values);
     });
   }
 
@@ -125,11 +154,60 @@ export class NamedPartitions {
     return this.#outputs.find(({ directory }) => isWithin(path, directory));
   }
 
-  #parseKey(path: string): string | { readonly problem: string } {
+  #isNamed(directory: string, values: PartitionValues): boolean {
+    if (this.#keys.has(keyOf(directory, values))) return true;
+    return this.#ranges.some(
+      ({ output, selectors }) =>
+        output.directory === directory &&
+        selectors.length === values.length &&
+        selectors.every((selector, depth) => selects(selector, values[depth] ?? null)),
+    );
+  }
+
+  #add(path: string, listExisting: ListExisting): void {
     const output = this.#outputOf(path);
-    if (output === undefined) return { problem: 'the program writes no such directory' };
-    const parsed = parsePartition(path, output);
-    return 'problem' in parsed ? parsed : keyOf(output.directory, parsed);
+    if (output === undefined) throw this.#usageError(path, 'the program writes no such directory');
+    const { directory, levels } = output;
+    const selectors: Selector[] = [];
+    // Most names have no range, and so need not look at the existing partitions.
+    let existing = path.includes('..') ? listExisting(output) : [];
+    for (const name of path.slice(directory === '' ? 0 : directory.length + 1).split('/')) {
+      const depth = selectors.length;
+      const level = levels[depth];
+      if (level === undefined || parsePartitionName(name)?.column !== level.name)
+        throw this.#usageError(path, describeLevels(levels));
+      const values = existing.map((each) => each[depth] ?? null);
+      const selector = this.#parseSelector(path, name, level, values);
+      selectors.push(selector);
+      existing = existing.filter((each) => selects(selector, each[depth] ?? null));
+    }
+    if (selectors.every(isValue)) {
+      this.paths.push(path);
+      this.#keys.add(keyOf(directory, selectors));
+    } else this.#ranges.push({ output, selectors });
+  }
+
+  /** Parses one level of the name `path`. `existing` are the values that the table has there. */
+  #parseSelector(
+    path: string,
+    name: string,
+    level: PartitionLevel,
+    existing: PartitionValues,
+  ): Selector {
+    // An unset shell variable must not name the partition of null.
+    if (name.endsWith('=')) throw this.#usageError(path, `the value of "${level.name}" is empty`);
+    const text = parsePartitionName(name)?.value ?? null;
+    const value = text === null ? null : level.normalize(text);
+    const range = parseRange(name.slice(name.indexOf('=') + 1), (end) => level.normalize(end));
+    if (value !== undefined && (range === null || existing.includes(value))) return value;
+    if (range === null) throw this.#usageError(path, describeType(level));
+    if ('problem' in range) throw rangeError(path, range.problem);
+    const other = existing.find((each) => locateInRange(each, range) === 'incomparable');
+    if (other === undefined) return range;
+    throw rangeError(
+      path,
+      `the range cannot be compared with the existing partition ${level.name}=${other}`,
+    );
   }
 
   #usageError(path: string, problem: string): LispingError {
@@ -141,6 +219,30 @@ export class NamedPartitions {
     const message = `Cannot use --overwrite-partitions ${shellQuote(path)}: ${problem}`;
     return new LispingError('LISPING_E_USAGE', message, { hint });
   }
+}
+
+function isValue(selector: Selector): selector is string | null {
+  return selector === null || typeof selector === 'string';
+}
+
+function selects(selector: Selector, value: string | null): boolean {
+  return isValue(selector) ? selector === value : locateInRange(value, selector) === 'inside';
+}
+
+function describeLevels(levels: readonly PartitionLevel[]): string {
+  if (levels.length === 0) return 'the output has no partitions';
+  return `the output is partitioned by ${levels.map(({ name }) => name).join(', ')}`;
+}
+
+function describeType({ name, type }: PartitionLevel): string {
+  return `the column "${name}" has the type ${type}`;
+}
+
+function rangeError(path: string, problem: string): LispingError {
+  const message = `Cannot use --overwrite-partitions ${shellQuote(path)}: ${problem}`;
+  return new LispingError('LISPING_E_USAGE', message, {
+    hint: 'Write a range as FIRST..LAST, for a column whose values are all days or all integers. Otherwise, name each partition with a flag of its own. For a new partition whose value has two dots, write them as %2E%2E.',
+  });
 }
 
 function keyOf(directory: string, values: PartitionValues): string {

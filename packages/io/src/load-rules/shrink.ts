@@ -2,7 +2,7 @@
 // (ADR 91). Such a result is rarely meant: for example, one late row would replace its whole day,
 // or a mistyped parameter would empty one. An update is measured on its whole table, so that
 // deleting one old day needs no flag.
-import { formatCount, LispingError, plural } from '@lisping/core';
+import { formatCount, LispingError, plural, shellCommand } from '@lisping/core';
 import { requestAll } from '../in-parallel.ts';
 import { childOf } from '../location.ts';
 import type { WriteMode } from './modes.ts';
@@ -26,12 +26,15 @@ export type MeasuredFile = PartitionFile & CountableFile;
 export interface ShrinkOptions {
   readonly mode: WriteMode;
   readonly allowShrink?: boolean | undefined;
+  readonly allowShrinkOf?: readonly string[] | undefined;
 }
 
 /** A table that a commit writes to. Each member of `outputs()` is one. */
 export interface ReplacedTable {
   /** The table as the user has named it. */
   readonly name: string;
+  /** The table's name in `outputs()`, if it is a member. */
+  readonly member?: string | undefined;
   /**
    * True for any member of `outputs()`, and for a plain directory that is not named like a
    * partition.
@@ -77,7 +80,21 @@ export async function assertNoShrink(table: ReplacedTable, options: ShrinkOption
   const more =
     others.length === 0 ? '' : `. The same goes for ${plural(others.length, 'other partition')}`;
   const message = `The run would shrink ${first}, which is less than a tenth${more}`;
-  throw new LispingError('LISPING_E_SHRINK', message, isUpdate ? { hint: UPDATE_HINT } : {});
+  const hint = isUpdate ? UPDATE_HINT : table.member && memberHint(table.member);
+  throw new LispingError('LISPING_E_SHRINK', message, { hint });
+}
+
+/** Returns true if the flags let a table lose any number of its rows. */
+export function mayShrink(
+  { member }: Pick<ReplacedTable, 'member'>,
+  { allowShrink, allowShrinkOf = [] }: ShrinkOptions,
+): boolean {
+  return allowShrink === true || (member !== undefined && allowShrinkOf.includes(member));
+}
+
+function memberHint(member: string): string {
+  const flag = shellCommand`--allow-shrink-of ${member}`;
+  return `Nothing was changed. Check that the input is complete, and that the parameters are right. To delete the old rows all the same, pass ${flag}, or \`--allow-shrink\` for all members.`;
 }
 
 function compareByPartition(
@@ -131,10 +148,12 @@ async function measure({ before, after }: Comparison, footersMax: number) {
 }
 
 function chooseScope(
-  { mayBeReport, hasPartitions }: ReplacedTable,
-  { mode, allowShrink }: ShrinkOptions,
+  table: ReplacedTable,
+  options: ShrinkOptions,
 ): 'exempt' | 'each partition' | 'whole table' {
-  if (allowShrink === true) return 'exempt';
+  const { mayBeReport, hasPartitions } = table;
+  const { mode } = options;
+  if (mayShrink(table, options)) return 'exempt';
   if (mode.kind === 'update') return 'whole table';
   // An output without partitions holds the result of one run, such as a report or the rejected
   // rows, of any size.

@@ -206,7 +206,7 @@ describe('the mode `written`', () => {
     expect(await findFiles(files, toLocation(OUT), { depth: 'all' })).toMatchObject([{ size: 3 }]);
   });
 
-  test('replaces a member without partitions whole, even by no rows', async () => {
+  test('replaces a named member without partitions whole, even by no rows', async () => {
     const kept = treeWith('good/day=1/part-00000', 'other/part-00000');
     await createTree(files, OUT, { ...kept, ...treeWith('bad/part-00000', 'n/sum/part-00001') });
     const layouts = [
@@ -215,7 +215,12 @@ describe('the mode `written`', () => {
       { directory: 'n/sum', partitionBy: [] },
     ];
     const staged = { 'good/day=2/part-00000': 'new', 'n/sum/part-00000': '12345' };
-    expect(await commit(files, OUT, staged, { mode: MODES.written, layouts })).toEqual({
+    await expect(stage(files, OUT, {}, { mode: MODES.written, layouts })).rejects.toThrow(
+      'LISPING_W_MEMBER_REPLACED',
+    );
+    const naming = (...members: string[]) => ({ mode: { ...MODES.written, members }, layouts });
+    await expect(stage(files, OUT, {}, naming('good'))).rejects.toThrow('has partitions');
+    expect(await commit(files, OUT, staged, naming('bad', 'n/sum'))).toEqual({
       added: 1,
       replaced: 0,
       removed: 0,
@@ -239,13 +244,18 @@ describe('the mode `named`', () => {
   const named = (...partitions: string[]) =>
     ({ mode: { kind: 'replace-named', partitions }, layouts }) as const;
 
-  test('replaces all partitions below a name, and each member without partitions', async () => {
+  test('replaces all partitions below a name, and a named member', async () => {
     const kept = treeWith('sales/year=1/month=1/a');
     const old = treeWith('sales/year=2/month=1/a', 'sales/year=2/month=2/a', 'total/part-00000');
     await createTree(files, OUT, { ...kept, ...old });
     const staged = { 'sales/year=2/month=2/part-00000': 'new' };
     const changes = await commit(files, OUT, staged, {
-      ...named('sales/year=02/', 'sales/year=2/month=1'),
+      ...named(),
+      mode: {
+        kind: 'replace-named',
+        partitions: ['sales/year=02/', 'sales/year=2/month=1'],
+        members: ['total'],
+      },
       allowShrink: true,
     });
     expect(changes).toMatchObject({ added: 0, replaced: 1, removed: 1, kept: 1 });

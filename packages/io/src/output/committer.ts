@@ -11,9 +11,9 @@ import {
 } from '../commit/recovery.ts';
 import { contentOf, type FileSystem, type OutputFile, type StagingArea } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
-import type { OverwriteOptions } from '../load-rules/flags.ts';
 import { isLoad } from '../load-rules/modes.ts';
 import type { PartitionChanges } from '../load-rules/partition-changes.ts';
+import type { LoadRuleOptions } from '../load-rules/stops.ts';
 import { childOf } from '../location.ts';
 import type { Location } from '../native-path.ts';
 import { storeOf } from '../stores.ts';
@@ -27,14 +27,21 @@ import {
   type TableOutput,
 } from '../table/names.ts';
 import { assertStoredSpelling, findPartitionSpelling } from '../table/partition-spelling.ts';
-import { findSummaryFiles, planChanges, summarizeCreation, type CommitRequest } from './changes.ts';
+import {
+  assertNoEarlyStop,
+  findSummaryFiles,
+  planChanges,
+  summarizeCreation,
+  type CommitRequest,
+} from './changes.ts';
 import { Load, type JobSetup, type LoadOptions } from './load.ts';
 import type { PartNaming } from './naming.ts';
 import { assertWritable } from './overwrite.ts';
 import { assertStagedInNamed } from './staged-rows.ts';
+import { unlessReplaced } from './table-fit.ts';
 import type { CommitRecord, CommitTracker } from './tracking.ts';
 
-export type CommitterOptions = LoadOptions & LockOptions & Pick<OverwriteOptions, 'allowShrink'>;
+export type CommitterOptions = LoadOptions & LockOptions & Omit<LoadRuleOptions, 'mode'>;
 
 /** What a run has committed to a Delta Lake or Iceberg table. */
 export interface TableCommit {
@@ -110,7 +117,7 @@ export interface Committer
       | 'abortJob'
     > {
   /**
-   * What has gone wrong after the commit. Like `commit` and `commits`, it is set by `commitJob`.
+   * The stops that the user has allowed, and what has gone wrong after the commit. Like `commit` and `commits`, it is set by `commitJob`.
    */
   readonly warnings?: readonly Warning[];
   /**
@@ -152,6 +159,8 @@ interface Job<Area> {
 export class OutputCommitter<Area extends StagingArea = StagingArea> {
   /** The directory that has the run's files after the commit. */
   readonly location: string;
+  /** The stops that the user has allowed. `commitJob` sets them. */
+  warnings: readonly Warning[] = [];
   readonly #files: Files<Area>;
   readonly #target: TableOutput;
   readonly #options: CommitterOptions;
@@ -186,7 +195,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
    * Checks that the run's output fits the table, and creates the staging area, which exists until
    * the job has ended. The caller may pass its own staging area as `area`.
    *
-   * @throws The errors of `Load.plan`.
+   * @throws The errors of `Load.plan`, or `LISPING_E_STOPPED`.
    */
   async setupJob(setup: JobSetup = {}, area?: Area): Promise<Area> {
     const load = await this.#betweenCommits(() => this.#planLoad(setup));
@@ -220,22 +229,14 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
   async commitJob(): Promise<PartitionChanges | null> {
     const job = this.#currentJob();
     const { staging, load } = job;
-    const { mode, allowShrink, tableName } = this.#options;
+    const options = this.#options;
     const summary = await this.#betweenCommits(async () => {
       const staged = await staging.list();
       await this.#assertStillStaged(job, staged);
       await assertStagedInNamed(this.#files, staging, load);
       await load.checkRewritten(staged);
       if (staging.isAtomic) await load.checkWritten(staged, staging.directory);
-      const request = {
-        location: this.location,
-        mode,
-        allowShrink,
-        tableName,
-        load,
-        staged,
-        staging,
-      };
+      const request = { location: this.location, options, load, staged, staging };
       // A new table needs no lock, because only one rename can create it. A new partition needs the
       // lock, because other runs may be changing its table.
       if (this.#target.output === '' && (await this.#tryCreate(job, request)))
@@ -245,7 +246,7 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     });
     await this.abortJob();
     const hasPartitions = load.layouts.some(({ partitionBy }) => partitionBy.length > 0);
-    return hasPartitions || isLoad(mode) ? summary : null;
+    return hasPartitions || isLoad(options.mode) ? summary : null;
   }
 
   /** Says where the commit goes. Call it from `CommitTracker.beforeCommit`. */
@@ -322,6 +323,10 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     // takes its naming. In that case, this check throws, and the caller plans again.
     if (isLoad(this.#options.mode))
       await assertNoCommit(this.#files, this.#target.table, [this.#target.output], INTENT);
+    const nothingStaged = { staged: [], staging: { directory: '', isAtomic: false } };
+    const request = { location: this.location, options: this.#options, load, ...nothingStaged };
+    // If another commit replaces a file meanwhile, the check before this run's commit decides.
+    await unlessReplaced(assertNoEarlyStop(this.#files, request));
     return load;
   }
 
@@ -340,7 +345,8 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     await this.#assertNoOuterCommit();
     assertStoredSpelling(this.location);
     if (output !== '' && (await this.#tryCreate(job, request))) return summarizeCreation(request);
-    const { changes, replaced, summary } = await planChanges(this.#files, request);
+    const { changes, replaced, summary, warnings } = await planChanges(this.#files, request);
+    this.warnings = warnings;
     await load.checkCommit(request.staged, replaced);
     // In S3, the new files cannot be read before they are published.
     const verify = staging.isAtomic

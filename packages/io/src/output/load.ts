@@ -28,6 +28,7 @@ import {
   assertKeepsPartitioning,
   assertNotInOwnPartition,
   layoutOf,
+  listForRanges,
   listPartitions,
   namedPartitionsOf,
   partitionKey,
@@ -61,7 +62,7 @@ interface CheckedOutput {
 export class Load {
   readonly layouts: readonly OutputLayout[];
   /** The partitions that the user has named, or null unless the mode is `replace-named`. */
-  readonly named: NamedPartitions | null;
+  named: NamedPartitions | null = null;
   /** Whether the options have a `tableName`. */
   readonly isInMetastore: boolean;
   readonly #files: FileSystem;
@@ -107,7 +108,6 @@ export class Load {
     this.#options = options;
     this.layouts = layouts;
     this.isInMetastore = options.tableName !== undefined;
-    this.named = namedPartitionsOf(options.mode, layouts);
   }
 
   /** Returns how to name the files of the output in `directory`. */
@@ -166,6 +166,7 @@ export class Load {
     const partitions = keepsPartitions(mode)
       ? await listPartitions(files, location, this.layouts)
       : [];
+    this.named = namedPartitionsOf(mode, this.layouts, partitions);
     const mayReplace = scopeOf(mode) !== 'nothing';
     const own = input && mayReplace ? await OwnInput.find(files, location, input) : null;
     if (isLoad(mode)) {
@@ -338,14 +339,19 @@ export class Load {
 }
 
 /** Returns a test for the input files that a load into the directory `location` may replace. */
-export function createReplacementTest(
+export async function createReplacementTest(
+  files: FileSystem,
   location: string,
   mode: WriteMode,
   layouts: readonly OutputLayout[],
-): (file: FileRef) => boolean {
+): Promise<(file: FileRef) => boolean> {
   if (!isLoad(mode)) return () => false;
   const relativize = createRelativizer(location);
-  const named = namedPartitionsOf(mode, layouts);
+  const named = namedPartitionsOf(
+    mode,
+    layouts,
+    await listForRanges(files, location, mode, layouts),
+  );
   return (file) => {
     const path = relativize(file.location);
     if (path === null) return false;

@@ -17,8 +17,10 @@ import {
 } from '@lisping/core';
 import {
   childOf,
+  enforceStops,
   isTableName,
   isWithin,
+  stalePartitionWarnings,
   type CommitRecord,
   type Committer,
   type FileSystem,
@@ -54,6 +56,7 @@ interface MembersPlan {
 export class MemberTables {
   readonly #location: string;
   readonly #members: readonly Member[];
+  readonly #options: TableOutputOptions;
 
   /** `location` is a directory or `table://NAMESPACE`. @throws The errors of `TableOutput.open`. */
   static async open(
@@ -84,11 +87,12 @@ export class MemberTables {
       });
       members.push({ name, location: own, output, layouts: [{ ...layout, directory: '' }] });
     }
-    return new MemberTables(location, members);
+    return new MemberTables(location, members, options);
   }
 
-  private constructor(location: string, members: readonly Member[]) {
+  private constructor(location: string, members: readonly Member[], options: TableOutputOptions) {
     this.#location = location;
+    this.#options = options;
     this.#members = members;
   }
 
@@ -155,6 +159,7 @@ export class MemberTables {
         new MembersCommitter(
           this.#location,
           new Map(plans.map((plan) => [plan.name, plan.createCommitter(runId)])),
+          this.#options,
         ),
     };
   }
@@ -177,10 +182,17 @@ function assertInMembers(partitions: readonly string[], members: readonly string
 class MembersCommitter implements Committer {
   readonly location: string;
   readonly members: ReadonlyMap<string, TableCommitter>;
+  readonly #options: TableOutputOptions;
+  #allowedStops: readonly Warning[] = [];
 
-  constructor(location: string, members: ReadonlyMap<string, TableCommitter>) {
+  constructor(
+    location: string,
+    members: ReadonlyMap<string, TableCommitter>,
+    options: TableOutputOptions,
+  ) {
     this.location = location;
     this.members = members;
+    this.#options = options;
   }
 
   get commits(): Record<string, TableCommit> {
@@ -190,7 +202,8 @@ class MembersCommitter implements Committer {
   }
 
   get warnings(): Warning[] {
-    return [...this.members.values()].flatMap(({ warnings }) => warnings);
+    const ofMembers = [...this.members.values()].flatMap(({ warnings }) => warnings);
+    return [...this.#allowedStops, ...ofMembers];
   }
 
   /**
@@ -225,6 +238,7 @@ class MembersCommitter implements Committer {
 
   async commitJob(): Promise<null> {
     for (const member of this.members.values()) await member.checkStaged();
+    if (this.#options.mode.kind === 'replace-written') await this.#checkStalePartitions();
     try {
       for (const member of this.members.values()) await member.prepareJob();
       for (const member of this.members.values()) await member.commitJob();
@@ -237,6 +251,13 @@ class MembersCommitter implements Committer {
       const hint = `Repeating the run completes the others. About the member that has failed: ${error.hint}`;
       throw new LispingError(error.code, message, { hint, cause: error });
     }
+  }
+
+  async #checkStalePartitions(): Promise<void> {
+    const members = await Promise.all(
+      [...this.members.values()].map((member) => member.describePartitions()),
+    );
+    this.#allowedStops = enforceStops(stalePartitionWarnings(members), this.#options);
   }
 
   describeCommit(): CommitRecord {

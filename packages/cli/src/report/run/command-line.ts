@@ -25,6 +25,7 @@ export function commandOf(jobFile: string, options: ResolvedRunOptions): string 
     ...flag('overwrite-schema', options.overwriteSchema),
     ...flag('append', options.append),
     ...flag('allow-shrink', options.allowShrink),
+    ...(options.allowShrinkOf ?? []).flatMap((member) => flag('allow-shrink-of', member)),
     ...flag('add-columns', options.addColumns),
     ...flag('delta', options.delta),
     ...flag('compress', options.compress),

@@ -2,7 +2,7 @@
 // client commits. For a lake table, they write a new directory as they would write any other, and
 // one commit then adds its files.
 import { assert } from '@lisping/core';
-import { asOutputFile, commitJob, outputLayouts, type CommitResult } from '@lisping/driver';
+import { asOutputFile, commitJob, loadLayouts, type CommitResult } from '@lisping/driver';
 import { childOf, isS3, isWithin, type CommitTracker, type StagingArea } from '@lisping/io';
 import type { Context } from '../context.ts';
 import type { PartPlacement } from '../pass-runner.ts';
@@ -41,7 +41,7 @@ export async function setUpOutput(
     },
   };
   const setup = {
-    layouts: outputLayouts(context.program.passes),
+    layouts: loadLayouts(context.program),
     input: inputs.asRunInput,
     tracker,
   };
@@ -79,6 +79,7 @@ export async function setUpOutput(
         ...empty.map(({ name }) => planPart(name)),
       ];
       report = { summary, parts };
+      plan.noteCounts?.(summary);
       return await commitJob(committer, parts);
     },
     async abort() {

@@ -1,6 +1,6 @@
 // Commits a load to a Hive table in two steps: the files as in any directory, and then the
 // partitions in the metastore.
-import { assert, compareStrings } from '@lisping/core';
+import { assert, compareStrings, type Warning } from '@lisping/core';
 import {
   partitionOfFile,
   type CommitRecord,
@@ -43,6 +43,10 @@ export class HiveCommitter implements Committer {
     this.location = directory.location;
     this.#directory = directory;
     this.#load = load;
+  }
+
+  get warnings(): readonly Warning[] {
+    return this.#directory.warnings ?? [];
   }
 
   async setupJob(setup?: JobSetup, area?: StagingArea): Promise<StagingArea> {

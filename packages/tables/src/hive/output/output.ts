@@ -8,6 +8,7 @@ import {
   holdsData,
   isLoad,
   listFiles,
+  listForRanges,
   OutputCommitter,
   type Committer,
   type CommitterOptions,
@@ -92,7 +93,8 @@ export class HiveOutput {
     const mode = this.#mode;
     const isRewrite = run.readsTable && isLoad(mode);
     const { layout, target } = fitOutput(open.table, this.#layout, isRewrite);
-    const partitions = new LoadedPartitions(open, layout, mode);
+    const existing = await listForRanges(open.files, this.root, mode, [layout]);
+    const partitions = new LoadedPartitions(open, layout, mode, existing);
     const load = { open, layout, partitions };
     const isIdempotent = mode.kind !== 'create' && !isRewrite;
     if (isIdempotent) {

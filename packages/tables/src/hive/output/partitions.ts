@@ -15,6 +15,7 @@ import {
   partitionKey,
   prefixesOf,
   requestAll,
+  type NamedPartitions,
   type OutputLayout,
   type WriteMode,
   type Registration,
@@ -47,14 +48,25 @@ export class LoadedPartitions {
   readonly #open: OpenTable;
   readonly #layout: OutputLayout;
   readonly #mode: WriteMode;
-  readonly #named: readonly string[];
+  readonly #named: NamedPartitions | null;
+  /** The directories that the flags name, or that exist within a range of theirs. */
+  readonly #namedDirectories: readonly string[];
 
-  /** @throws `LISPING_E_USAGE` if the mode names something that cannot be a partition. */
-  constructor(open: OpenTable, layout: OutputLayout, mode: WriteMode) {
+  /**
+   * `existing` are the partitions in the table's directory, from `listForRanges`.
+   *
+   * @throws `LISPING_E_USAGE` if the mode names something that cannot be a partition.
+   */
+  constructor(open: OpenTable, layout: OutputLayout, mode: WriteMode, existing: readonly string[]) {
     this.#open = open;
     this.#layout = layout;
     this.#mode = mode;
-    this.#named = namedPartitionsOf(mode, [layout])?.paths ?? [];
+    const named = namedPartitionsOf(mode, [layout], existing);
+    this.#named = named;
+    this.#namedDirectories = [
+      ...(named?.paths ?? []),
+      ...existing.flatMap((path) => named?.find(path) ?? []),
+    ];
   }
 
   /**
@@ -88,11 +100,13 @@ export class LoadedPartitions {
   async #findAndCheckReplaced(written: readonly string[]): Promise<Registration['emptied']> {
     const { metastore, table } = this.#open;
     const replacesAll = !keepsPartitions(this.#mode);
-    const directories = [...this.#named, ...written];
-    if (!replacesAll && directories.length === 0) return [];
+    const directories = [...this.#namedDirectories, ...written];
+    if (!replacesAll && this.#named === null && written.length === 0) return [];
     const keys = new Set(directories.map((path) => this.#keyOf(path)));
     const isReplaced = (key: string): boolean =>
-      replacesAll || prefixesOf(key).some((prefix) => keys.has(prefix));
+      replacesAll ||
+      this.#named?.find(key) !== undefined ||
+      prefixesOf(key).some((prefix) => keys.has(prefix));
 
     const names = await metastore.listPartitionNames(table.name);
     const replaced = new Set(names.filter((name) => isReplaced(this.#keyOfName(name))));

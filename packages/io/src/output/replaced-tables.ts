@@ -1,0 +1,119 @@
+// Describes a directory to the rules of a load, which are the same for every kind of table.
+import { posix } from 'node:path';
+import {
+  fileAt,
+  runRangeReader,
+  type FileRef,
+  type FileSystem,
+  type ListedFile,
+  type StagedFile,
+} from '../file-system.ts';
+import type { MeasuredFile, ReplacedTable } from '../load-rules/shrink.ts';
+import type { MemberPartitions } from '../load-rules/stale-partitions.ts';
+import { childOf, isWithin } from '../location.ts';
+import { isPartition, tableOf } from '../table/names.ts';
+import { holdsData, type StoredFile } from '../table/tree.ts';
+import type { CommitRequest } from './changes.ts';
+import {
+  layoutOf,
+  parsePartitions,
+  partitioningOf,
+  partitionKey,
+  partitionOfFile,
+} from './partitions.ts';
+
+/** The size of a gzip file without content, as a task without rows leaves under `--compress`. */
+const EMPTY_GZIP_BYTES = 20;
+
+/** Returns each member of `outputs()`, or else the whole output. The commit removes `oldFiles`. */
+export function describeTables(
+  files: FileSystem,
+  { location, options, load, staged, staging }: CommitRequest,
+  oldFiles: readonly StoredFile[],
+): ReplacedTable[] {
+  const { layouts } = load;
+  const { tableName } = options;
+  const findStaged = async (path: string): Promise<FileRef | null> => {
+    const file = childOf(staging.directory, path);
+    const status = staging.isAtomic ? await files.status(file) : null;
+    return status && fileAt(file, status);
+  };
+  // With `all`, the program may drop the partitions of a table, or one of its members.
+  const oldData = oldFiles.filter(holdsData);
+  const partitioned = new Set([
+    ...layouts.filter((each) => each.partitionBy.length > 0).map((each) => each.directory),
+    ...oldData.flatMap(({ path }) => findPartitionedTable(path) ?? []),
+  ]);
+  const dropped = oldData
+    .filter(({ path }) => !layoutOf(path, layouts) && findPartitionedTable(path) === null)
+    .map(({ path }) => path.split('/').slice(0, -1).join('/'));
+  const directories = [...partitioned, ...layouts.map((each) => each.directory), ...dropped];
+  return [...new Set(directories)].map((directory) => {
+    const layout = layouts.find((each) => each.directory === directory);
+    const isParquet = layout?.schema?.format === 'parquet';
+    const list = async (
+      all: readonly (StagedFile & Partial<StoredFile>)[],
+    ): Promise<MeasuredFile[]> =>
+      all
+        .filter((file) => holdsData(file) && isWithin(file.path, directory))
+        .map(({ path, size, records, ref }) => {
+          const partition = partitionOfFile(path) ?? directory;
+          return {
+            key: partitionKey(partition, layouts),
+            directory: posix.relative(directory, partition),
+            size,
+            rows: path.endsWith('.gz') && size <= EMPTY_GZIP_BYTES ? 0 : records,
+            readRows: async () =>
+              isParquet ? await readRows(files, ref ?? (await findStaged(path))) : null,
+          };
+        });
+    const isPartitionItself = directory === '' && tableOf(location).output !== '';
+    return {
+      name: tableName ?? childOf(location, directory),
+      member: directory === '' ? undefined : layout?.directory,
+      mayBeReport: tableName === undefined && !isPartitionItself,
+      hasPartitions: partitioned.has(directory),
+      listRemoved: () => list(oldFiles),
+      listAdded: () => list(staged),
+    };
+  });
+}
+
+async function readRows(files: FileSystem, file: FileRef | null): Promise<number | null> {
+  const { countParquetRows } = await import('@lisping/formats/fit');
+  return file && (await runRangeReader(files, file, countParquetRows(file)));
+}
+
+/**
+ * Returns the directory above the partitions of a file, such as `sales` for
+ * `sales/day=1/part-00000`, or null.
+ */
+function findPartitionedTable(path: string): string | null {
+  const directories = path.split('/').slice(0, -1);
+  const depth = directories.findIndex(isPartition);
+  return depth === -1 ? null : directories.slice(0, depth).join('/');
+}
+
+/** Describes the members that have partitions. `existing` are the paths of their old partitions. */
+export function describeMembers(
+  { load: { layouts }, staged }: CommitRequest,
+  existing: readonly string[],
+): MemberPartitions[] {
+  const written = listFilledPartitions(staged);
+  return layouts
+    .filter(({ partitionBy }) => partitionBy.length > 0)
+    .map((layout) => {
+      const partitioning = partitioningOf(layout);
+      return {
+        ...partitioning,
+        inputs: layout.inputs ?? [],
+        existing: parsePartitions(existing, partitioning),
+        written: parsePartitions(written, partitioning),
+      };
+    });
+}
+
+/** Returns the paths of the partitions in which one of these files has data. */
+export function listFilledPartitions(files: readonly ListedFile[]): string[] {
+  return [...new Set(files.filter(holdsData).flatMap(({ path }) => partitionOfFile(path) ?? []))];
+}
