@@ -242,6 +242,16 @@ describe('a job that succeeds', () => {
       parts: [{ records: 3 }],
     });
   });
+
+  test('replaces no rows if its input has only a header', async () => {
+    const cluster = await StubCluster.start({ '/in/header': 'id\n', '/out/part-00000': '1\n' });
+    const program = read('ids', csv({ header: true })).aggregate((a) => ({ total: a.count() }));
+    const mode = { kind: 'replace-unpartitioned' } as const;
+    await expect(cluster.submit(program, { inputs: ['/in/header'], mode }).result).rejects.toThrow(
+      'LISPING_W_EMPTY_INPUT',
+    );
+    expect(cluster.remains()).toEqual(['out']);
+  });
 });
 
 describe('the preflight', () => {

@@ -1,12 +1,11 @@
 // A run is refused if it would lose or repeat the old rows of its table. old-rows.long.test.ts also
 // has the programs that are accepted.
 import { scratch } from '@lisping/test-support/cli';
-import { fromRows, job, lines, outputs, read, run, type RunOptions } from 'lisping';
+import { fromRows, job, lines, read, run, type RunOptions } from 'lisping';
 import { expect, test } from 'vitest';
 import { BY_CITY, FORMAT, readCities, TABLE, writeCities } from '../support/city-table.ts';
 import {
   APPENDS,
-  CHANGES,
   createTable,
   MERGED,
   OLD,

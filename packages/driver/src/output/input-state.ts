@@ -1,15 +1,20 @@
 // Finds out whether a run's input has no records at all, as after an export that has failed. Such a
 // run may not replace rows (`io/src/load-rules/stops.ts`).
-import { statisticsOf, type ProgramOutline } from '@lisping/core';
+import {
+  statisticsOf,
+  type Counters,
+  type ProgramOperator,
+  type ProgramOutline,
+} from '@lisping/core';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import type { RunSummary } from '../summary/summary.ts';
 
-/** What a run has counted. `inputRecords` is null if Hadoop has returned no counters. */
-export interface RecordCounts extends Pick<
-  RunSummary,
-  'operators' | 'counters' | 'skippedRecords'
-> {
+/** What a run has counted, as in its `RunSummary`. */
+export interface RecordCounts {
+  /** Null if Hadoop has returned no counters. */
   readonly inputRecords: number | null;
+  readonly skippedRecords?: number;
+  readonly operators: readonly (Pick<ProgramOperator, 'kind' | 'name'> & { rowsIn: number })[];
+  readonly counters: Counters;
 }
 
 export class InputState {
@@ -50,7 +55,7 @@ export class InputState {
    * `inputRecords` includes the rows of `fromRows`, which the counts of the reads leave out. Of
    * several reads of one input, only one has a count.
    */
-  #areReadsEmpty(counted: RunSummary['operators']): boolean {
+  #areReadsEmpty(counted: RecordCounts['operators']): boolean {
     const reads = this.#program.facts.operators.filter(({ kind }) => kind === 'read');
     const counts = counted.filter(({ kind }) => kind === 'read');
     const areCounted = reads.every(({ name }) => counts.some((count) => count.name === name));

@@ -117,7 +117,8 @@ export interface Committer
       | 'abortJob'
     > {
   /**
-   * The stops that the user has allowed, and what has gone wrong after the commit. Like `commit` and `commits`, it is set by `commitJob`.
+   * The stops that the user has allowed, and what has gone wrong after the commit. Like `commit`
+   * and `commits`, it is set by `commitJob`.
    */
   readonly warnings?: readonly Warning[];
   /**
