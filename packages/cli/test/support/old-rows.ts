@@ -10,7 +10,7 @@ type Row = { id: number; city: string };
 export type Case = [title: string, program: Dataset<Row>, result: number[] | string];
 
 export const OLD = ['0 Oslo', '1 Lima', '2 Oslo'];
-export const CHANGES = fromRows([
+const CHANGES = fromRows([
   { id: 1, city: 'Oslo' },
   { id: 3, city: 'Rome' },
 ]);

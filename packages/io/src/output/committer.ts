@@ -27,13 +27,8 @@ import {
   type TableOutput,
 } from '../table/names.ts';
 import { assertStoredSpelling, findPartitionSpelling } from '../table/partition-spelling.ts';
-import {
-  assertNoEarlyStop,
-  findSummaryFiles,
-  planChanges,
-  summarizeCreation,
-  type CommitRequest,
-} from './changes.ts';
+import { assertNoEarlyStop, findSummaryFiles, planChanges, summarizeCreation } from './changes.ts';
+import type { CommitRequest } from './commit-request.ts';
 import { Load, type JobSetup, type LoadOptions } from './load.ts';
 import type { PartNaming } from './naming.ts';
 import { assertWritable } from './overwrite.ts';

@@ -13,7 +13,7 @@ import type { MemberPartitions } from '../load-rules/stale-partitions.ts';
 import { childOf, isWithin } from '../location.ts';
 import { isPartition, tableOf } from '../table/names.ts';
 import { holdsData, type StoredFile } from '../table/tree.ts';
-import type { CommitRequest } from './changes.ts';
+import type { CommitRequest } from './commit-request.ts';
 import {
   layoutOf,
   parsePartitions,
