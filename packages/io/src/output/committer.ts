@@ -27,6 +27,7 @@ import {
   type TableOutput,
 } from '../table/names.ts';
 import { assertStoredSpelling, findPartitionSpelling } from '../table/partition-spelling.ts';
+import { keepingPermissions } from '../table/replaced-permissions.ts';
 import { assertNoEarlyStop, findSummaryFiles, planChanges, summarizeCreation } from './changes.ts';
 import type { CommitRequest } from './commit-request.ts';
 import { Load, type JobSetup, type LoadOptions } from './load.ts';
@@ -350,7 +351,9 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
       : () => load.checkWritten(request.staged, this.location);
     await tracker?.beforeCommit();
     const journal = new Journal(this.#files, table, lock, this.#options);
-    await journal.commit({ ...changes, output, runId: tracker?.runId }, staging, verify);
+    await keepingPermissions(this.#files, { output: this.location, staging, changes }, () =>
+      journal.commit({ ...changes, output, runId: tracker?.runId }, staging, verify),
+    );
     return summary;
   }
 
