@@ -93,6 +93,16 @@ test('every source file starts with a comment, is not too long, and hides no sta
   expect(offenders(REFLECTED, (text) => text.match(/this\.#\w+/) ?? [])).toEqual([]);
 });
 
+test('a command in a message gets its values through shellCommand, which quotes them', () => {
+  const command =
+    /\\`(?:lisping|hdfs|hadoop|yarn|npm|mkdir|rm|chmod|chown|--[a-z-]+) [^`]*\$\{[^`]*`/g;
+  const namesOwnCommand = (text: string): boolean => /--(?:help|as-test)\\`$/.test(text);
+  const findUnquoted = (text: string): string[] =>
+    (text.match(command) ?? []).filter((match) => !namesOwnCommand(match));
+  expect(findUnquoted('`Run \\`lisping head ${path}\\`.`')).toHaveLength(1);
+  expect(offenders(packages, findUnquoted)).toEqual([]);
+});
+
 test('the pure packages are synchronous and exact', () => {
   expect(offenders(PURE, forbiddenSyntax)).toEqual([]);
 });

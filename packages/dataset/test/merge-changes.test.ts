@@ -78,7 +78,7 @@ describe('changes that tie, and differ only in the status', () => {
     ['reaches one of two tables', true, outputs({ a: merging(tied.drop('status')), b: merging(tied) })],
   ])('which %s, warn: %s', async (_, warns, program) => {
     const message = expect.stringContaining('which differ in "status"');
-    expect(await findWarnings(program, '5,a 5,b')).toMatchObject(warns ? [{ message }] : []);
+    expect(await findWarnings(program, '5,a 5,b', 6)).toMatchObject(warns ? [{ message }] : []);
   });
 });
 

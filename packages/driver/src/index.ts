@@ -39,6 +39,7 @@ export {
   resolveInputs,
   withFiltersOfTasks,
 } from './inputs/inputs.ts';
+export type { FileContent } from './output/append-digest.ts';
 export { skippedInputWarnings } from './inputs/missing-input.ts';
 export { countPartitions, type InputPartitions } from './inputs/skipped-partitions.ts';
 export { LocalCopies } from './inputs/local-copies.ts';

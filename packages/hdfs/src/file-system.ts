@@ -49,6 +49,8 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
       }
     },
 
+    checksum: ({ location }) => hdfs.checksum(pathOf(location)),
+
     create: async (location, content) => {
       await hdfs.create(pathOf(location), content, { overwrite: true });
     },

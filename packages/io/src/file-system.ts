@@ -49,6 +49,13 @@ export interface FileRef extends InputFile {
   readonly version: string;
 }
 
+/** Two checksums can be compared only if they have the same `kind`. */
+export interface Checksum {
+  /** The algorithm, with any settings on which the value depends. */
+  readonly kind: string;
+  readonly value: string;
+}
+
 /** The bytes to write. A retry calls the function again, so it must start from the beginning. */
 export type Content = () => AsyncIterable<Uint8Array, void, undefined>;
 
@@ -107,6 +114,8 @@ export interface FileSystem {
    * Present if the file system can be read without the event loop. It does not check the version.
    */
   readonly open?: OpenFile;
+  /** Present if the store computes checksums itself, so that the client need not read the file. */
+  checksum?(file: FileRef): Promise<Checksum>;
   /** Creates or replaces a file, and creates its parents. The file appears atomically. */
   create(location: string, content: Content): Promise<void>;
   /**

@@ -4,6 +4,7 @@
 // collects the credentials with which another machine can act as this user, as a JSON array of
 // `[origin, secret]` pairs.
 import { assert, parseJson, type ByteRange } from '@lisping/core';
+import { checksumOf } from './checksum.ts';
 import {
   type Content,
   type DirectoryEntry,
@@ -80,6 +81,10 @@ export class FileSystems implements Required<FileSystem> {
     speculation?: Speculation,
   ): AsyncGenerator<Uint8Array, void, undefined> {
     yield* (await this.#of(file.location)).read(file, range, speculation);
+  }
+
+  async checksum(file: FileRef): ReturnType<typeof checksumOf> {
+    return await checksumOf(await this.#of(file.location), file);
   }
 
   /** Whether `open` works for a file. Any other must be copied to the local disk first. */

@@ -89,6 +89,11 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
       await listSubdirectories(bucket, prefixOf(keyOf(location))),
     read: (file, range, speculation) =>
       bucket.read(keyOf(file.location), file.version, range, speculation),
+    // The ETag of a multipart upload ends with the number of its parts, and depends on their sizes.
+    checksum: async ({ version }) => ({
+      kind: `etag${/-\d+/.exec(version)?.[0] ?? ''}`,
+      value: version,
+    }),
     upload: (location, content) => bucket.upload(keyOf(location), content),
     create: async (location, content) => await bucket.create(keyOf(location), content),
     createExclusive: async (location, bytes) =>

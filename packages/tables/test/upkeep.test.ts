@@ -54,13 +54,14 @@ const step = fc.record({
 });
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
-const digestOf = ({ id }: Row): number => 2 ** 52 - id;
+/** A table stores a digest that is a number in another way than one that is text. */
+const digestOf = ({ id }: Row): string => (id % 2 === 0 ? String(2 ** 52 - id) : `text.${id}`);
 
 /** What a version holds. */
 interface Content {
   readonly rows: readonly Row[];
   /** The names of the appends, each with the digest of its input. */
-  readonly names: readonly (readonly [string, number])[];
+  readonly names: readonly (readonly [string, string])[];
 }
 
 /** The storage and the catalog of a table. Its files have times, and its client can die. */

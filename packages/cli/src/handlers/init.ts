@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, delimiter, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { LispingError, shellQuote, usageError } from '@lisping/core';
+import { LispingError, shellCommand, shellQuote, usageError } from '@lisping/core';
 import { isDesktopFile, withWriteErrors, writeError } from '@lisping/io';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -58,9 +58,9 @@ function requireEmpty(path: string): void {
   if (entries?.length === 0) return;
   const problem =
     entries === null ? 'is not a directory' : `is not empty: it contains ${entries[0]}`;
-  const example = entries === null ? 'my-job' : shellQuote(join(path, 'my-job'));
+  const example = entries === null ? 'my-job' : join(path, 'my-job');
   throw new LispingError('LISPING_E_FILE', `"${path}" ${problem}`, {
-    hint: `Pass a new or empty directory, as in \`lisping init ${example}\`.`,
+    hint: `Pass a new or empty directory, as in ${shellCommand`lisping init ${example}`}.`,
   });
 }
 

@@ -18,7 +18,7 @@ type Command = (
 ) => Promise<{ warnings: readonly object[]; error?: { hint: string } | undefined }>;
 
 describe.each<[string, Command]>([
-  ['run', (input) => run(orders, { input })],
+  ['run', (input) => run(orders, { input, allow: ['LISPING_W_MIXED_INPUT'] })],
   ['check', (input) => check(orders, { input, seed: 1 })],
   ['simulate', (input) => simulate(orders, { input, seed: 1, replicas: 2 })],
 ])('%s', (_, command) => {

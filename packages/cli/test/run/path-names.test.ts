@@ -94,26 +94,10 @@ describe('the files of a desktop', () => {
   test('are not taken for the data of a table', async () => {
     const output = `${scratch()}/t`;
     await run(writeCities('Lima', 'Oslo'), { output });
-    for (const city of ['Lima', 'Oslo']) addDesktopFiles(`${output}/city=${city}`);
-    const input = `${output}/*/*.parquet`;
-    await run(TABLE.write(FORMAT, BY_CITY), { input, output, update: true });
+    for (const input of [`${output}/*/*.parquet`, output]) {
+      for (const city of ['Lima', 'Oslo']) addDesktopFiles(`${output}/city=${city}`);
+      await run(TABLE.write(FORMAT, BY_CITY), { input, output, update: true });
+    }
     expect(await readCities(output)).toEqual(['0 Lima', '1 Oslo']);
-  });
-
-  test('are named in the hint of a run that cannot parse them', async () => {
-    const input = scratch();
-    addDesktopFiles(input);
-    await expect(readCities(input)).rejects.toMatchObject({
-      hint: expect.stringMatching(/^The input includes .*Thumbs.db/),
-    });
-  });
-
-  test('get a warning if they are read', async () => {
-    const input = scratch();
-    addDesktopFiles(input);
-    const { warnings } = await run(read('a', lines()), { input, output: `${scratch()}/out` });
-    expect(warnings).toMatchObject([
-      { code: 'LISPING_W_DESKTOP_FILE', message: expect.stringContaining('Thumbs.db'), count: 3 },
-    ]);
   });
 });

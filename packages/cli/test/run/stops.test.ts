@@ -145,7 +145,7 @@ describe('rejected rows', () => {
 
 describe('an update of a file whose directory overrides a column', () => {
   const typed = { id: 'int', month: 'int' } as const;
-  const update = (stored: ReturnType<typeof jsonLines<object>> | typeof format) =>
+  const update = (stored: typeof format) =>
     read('t', stored).write(stored, { partitionBy: ['month'] } as never);
   const options = { input: 'in', output: 'in', update: true };
   const asCsv = csv({ header: true, schema: typed });

@@ -216,19 +216,20 @@ export function testLakeRules(newOutput: NewOutput): void {
     expect(await idsIn(into.output)).toEqual([1, 2]);
   });
 
-  test('an append warns if its name was taken for other input', async () => {
-    const into = { ...newOutput(), append: 'daily', strict: true };
+  test('an append stops if its name was taken for other input', async () => {
+    const into = { ...newOutput(), append: 'daily' };
     const load = (input: RunOptions['input'], options: Omit<RunOptions, 'output'> = {}) =>
       run(fromLines, { ...into, input, ...options });
     const stream = (text: string) => Readable.from([Buffer.from(text)]);
     await load(stream('1\n'));
     for (const retry of [{ name: 'renamed', content: '1\n' }, stream('1\n'), 'gone.txt'])
       expect(await load(retry)).toMatchObject({ warnings: [], commit: { isDuplicate: true } });
-    await expect(load(stream('22\n'))).rejects.toThrow('which had other input files');
+    await expect(load(stream('2\n'))).rejects.toThrow('which had other input files');
     await expect(load('gone.txt', { parameters: { day: '2' } })).rejects.toThrow(
       'other parameters',
     );
-    const { warnings } = await load({ name: 'next', content: '22\n' }, { strict: false });
+    const allow = ['LISPING_W_APPEND_SKIPPED'] as const;
+    const { warnings } = await load({ name: 'next', content: '2\n' }, { allow });
     expect(warnings).toMatchObject([{ code: 'LISPING_W_APPEND_SKIPPED' }]);
     expect(await idsIn(into.output)).toEqual([1]);
   });

@@ -1,7 +1,7 @@
 // Follows a submitted job to its end. It reports progress, and turns a failure into the error that
 // a local run would throw.
 import { dirname, resolve } from 'node:path';
-import { isVerdict, LispingError, type Counters } from '@lisping/core';
+import { isVerdict, LispingError, shellCommand, type Counters } from '@lisping/core';
 import type { JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/protocol';
 import type { OnProgress, PassPlan } from '@lisping/driver';
 import { displayPath } from '@lisping/bundle/evaluate';
@@ -53,7 +53,7 @@ function createWaitReporter(
     }
     const { kind, message, error } = wait;
     const advice = {
-      'no-replicas': `. Start one with: lisping replica --join ${on} --secret-file ${secretFile} --data-dir DIR`,
+      'no-replicas': `. Start one with: ${shellCommand`lisping replica --join ${on} --secret-file ${secretFile} --data-dir DIR`}`,
       'output-store': ". Check the primary's log, and the free space of its --data-dir",
       retrying: `: ${error?.message}`,
       'newer-epoch': '',

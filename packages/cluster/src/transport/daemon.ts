@@ -1,4 +1,5 @@
 // What the primary and a replica have in common as long-running processes.
+import { shellCommand } from '@lisping/core';
 import type { Logger } from './log.ts';
 import type { Secret } from './secret.ts';
 
@@ -19,6 +20,6 @@ export function logListening(log: Logger, address: string, secret: Secret, field
   if (!secret.isWorldReadable) return;
   log.warn(
     { event: 'secret-exposed' },
-    `Every user of this machine can read the secret. Run: chmod 600 ${secret.path}`,
+    `Every user of this machine can read the secret. Run ${shellCommand`chmod 600 ${secret.path}`}.`,
   );
 }

@@ -16,7 +16,7 @@ export const WARNINGS = {
   },
   LISPING_W_APPEND_SKIPPED: {
     severity: 'stop',
-    summary: 'An append was skipped, since a run with other input has already used its name',
+    summary: 'An append would be skipped, since a run with other input has already used its name',
     hint: 'Pass only the files that the table lacks, with a new name for `--append`. A new name loads every file of the input again, so the rows of an old file would be there twice. If this run has added rows to another member of outputs(), restore that member first.',
   },
   LISPING_W_ARCHITECTURE: {

@@ -1,4 +1,5 @@
 // The rules that every host applies to the side files of `--file NAME=PATH`.
+import { shellCommand } from '../strings.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import type { AnyJob } from '../job/any-job.ts';
 
@@ -16,7 +17,7 @@ export function checkSideFileName(name: string): void {
 /** Returns the error for a side file that cannot be used. `problem` completes the sentence. */
 export function sideFileError(name: string, path: string, problem: string): LispingError {
   return new LispingError('LISPING_E_SIDE_FILE', `Side file "${name}": ${path} ${problem}`, {
-    hint: `Pass one readable file with \`--file ${name}=PATH\`. Write a path in HDFS as hdfs:///PATH.`,
+    hint: `Pass one readable file with ${shellCommand`--file ${name}=PATH`}. Write a path in HDFS as hdfs:///PATH.`,
   });
 }
 

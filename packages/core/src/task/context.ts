@@ -1,4 +1,5 @@
 // Implements the `context` argument of a job's functions.
+import { shellCommand } from '../strings.ts';
 import { describeValue } from '../errors/describe.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { surplusContextError } from '../errors/surplus-arguments.ts';
@@ -65,7 +66,7 @@ function commonContext(
       rejectSurplus('file(name)', surplus);
       markFileRead(name);
       if (Object.hasOwn(files, name)) return files[name]!;
-      const hint = `Pass it with \`--file ${name}=PATH\`.`;
+      const hint = `Pass it with ${shellCommand`--file ${name}=PATH`}.`;
       throw failures.record(
         new LispingError('LISPING_E_SIDE_FILE', `Missing side file "${name}"`, { hint }),
       );
@@ -90,7 +91,7 @@ export function readParameter(
 ): string {
   const value = Object.hasOwn(parameters, name) ? parameters[name] : fallback;
   if (value !== undefined) return value;
-  const hint = `Pass it with \`--param ${name}=VALUE\`.`;
+  const hint = `Pass it with ${shellCommand`--param ${name}=VALUE`}.`;
   throw new LispingError('LISPING_E_PARAMETER', `Missing job parameter "${name}"`, { hint });
 }
 

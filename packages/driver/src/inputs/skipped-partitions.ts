@@ -63,9 +63,9 @@ export class InputJudge {
     const { filterPartitions, input } = this.#filter;
     const { verdicts, parametersRead } = await filterPartitions({ input, directories });
     this.parametersRead = parametersRead;
-    for (const [at, verdict] of verdicts.entries()) {
-      if (verdict !== 'skip' && verdict.cause === 'accepts')
-        this.accepted.add(directories[at]!.path);
+    for (const [at, { path }] of directories.entries()) {
+      const verdict = verdicts[at];
+      if (verdict !== 'skip' && verdict?.cause === 'accepts') this.accepted.add(path);
     }
     // Directories are listed from the top down. A filter on `day` cannot decide at `year=2026`, but
     // can at the level below. So the reason from a later call replaces the earlier one.

@@ -1,20 +1,28 @@
 // Tells a retry of `--append NAME` from a run that uses the name again for other input. A table
-// skips both, but only the retry may be silent.
+// skips the retry. The other run stops, since its rows would be lost.
 //
-// With the name, the table records a digest of the parameters and of the input files' sizes. Paths,
-// modification times and input tables are left out, since they may differ in a true retry, as after
-// a second download.
-import { createHash } from 'node:crypto';
-import { createWarning, enforceWarnings, isLispingError, type ErrorCode } from '@lisping/core';
+// Files count by their content. Tables are harder, since a retry must stay harmless although they
+// have changed. A program may read the table that it appends to, or look values up in one that
+// grows. So a table counts only if it is where the new rows come from (`selectComparedTables`).
+import { posix } from 'node:path';
+import {
+  createWarning,
+  enforceWarnings,
+  isLispingError,
+  splitPathList,
+  type ErrorCode,
+} from '@lisping/core';
+import { checksumOf, contains, requestAll, type FileRef, type FileSystem } from '@lisping/io';
 import type { AppendInput } from '@lisping/tables';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
+import type { TableScan } from '../inputs/table-inputs.ts';
 import { listUserParameters, type RunSettings } from '../settings.ts';
-
-/**
- * A digest is a number with two digits in this base: a hash of the parameters, and one of the
- * sizes. So the parameters can be compared even if the files are gone.
- */
-const BASE = 2 ** 26;
+import {
+  computeDigest,
+  findDifference,
+  type AppendSources,
+  type FileContent,
+} from './append-digest.ts';
 
 /** The errors of a run whose input was deleted after an earlier run has read it. */
 const GONE: readonly ErrorCode[] = [
@@ -23,31 +31,58 @@ const GONE: readonly ErrorCode[] = [
   'LISPING_E_NOT_APPENDED',
 ];
 
-export interface InputSizes {
+export interface AppendOptions {
+  readonly files: FileSystem;
+  readonly settings: RunSettings;
   readonly findInputs: () => Promise<ResolvedInputs>;
-  /** Returns the size of stdin and of each other streamed input. */
-  readonly measureStreams?: (() => Promise<readonly number[]>) | undefined;
+  /** Returns the content of stdin and of each other stream, by the location of its placeholder. */
+  readonly describeStreams?: (() => Promise<ReadonlyMap<string, FileContent>>) | undefined;
 }
 
-export function createAppendInput(settings: RunSettings, input: InputSizes): AppendInput {
-  const ofParameters = (): number => hashToDigit(listUserParameters(settings));
-  const findDifference = async (recorded: number): Promise<string | null> => {
-    if (Math.floor(recorded / BASE) !== ofParameters()) return 'other parameters';
-    const sizes = await unlessGone(listSizes(input));
-    const isGone = sizes === null || sizes.length === 0;
-    return isGone || recorded % BASE === hashToDigit(sizes) ? null : 'other input files';
-  };
+export function createAppendInput(options: AppendOptions): AppendInput {
+  const { settings } = options;
+  const parameters = listUserParameters(settings);
+  // Each member of outputs(), and each attempt to commit, asks again.
+  let plain: Promise<FileContent[][]> | undefined;
+  const toSources = (root: string): AppendSources => ({
+    parameters,
+    async listContents() {
+      const inputs = await unlessGone(options.findInputs());
+      if (inputs === null) return [];
+      plain ??= describePlainFiles(inputs, options);
+      const tables = selectComparedTables(inputs, root).map(describeTableFiles);
+      return [...(await plain), ...tables].filter((files) => files.length > 0);
+    },
+    async listSizes() {
+      const inputs = await unlessGone(options.findInputs());
+      if (inputs === null) return [];
+      const streams = (await options.describeStreams?.())?.values() ?? [];
+      const sizes = [...listPlainFiles(inputs).flat(), ...streams].map(({ size }) => size);
+      return sizes.filter((size) => size > 0);
+    },
+  });
   return {
-    digest: async () => ofParameters() * BASE + hashToDigit(await listSizes(input)),
-    async checkSkipped(table, name, recorded) {
-      const difference = recorded === null ? null : await findDifference(recorded);
+    digest: (root) => computeDigest(toSources(root)),
+    async checkSkipped({ name: table, root }, name, recorded) {
+      const difference = recorded === null ? null : await findDifference(recorded, toSources(root));
       if (difference === null) return [];
-      const message = `Nothing was added to ${table}: it already has the append "${name}", which had ${difference}`;
+      const other = difference === 'files' ? 'other input files' : 'other parameters';
+      const message = `Nothing was added to ${table}: it already has the append "${name}", which had ${other}`;
       const warnings = [createWarning('LISPING_W_APPEND_SKIPPED', message)];
       enforceWarnings(warnings, settings);
       return warnings;
     },
   };
+}
+
+/** Returns false if an input has been archived or emptied, as it may be before a retry. */
+export async function hasAllInput(finding: Promise<ResolvedInputs>): Promise<boolean> {
+  const inputs = await unlessGone(finding);
+  // The placeholder of a stream has neither a size nor a version.
+  const mayHaveData = ({ size, version }: FileRef): boolean => size > 0 || version === '';
+  if (inputs === null || inputs.warnings?.some(({ code }) => code === 'LISPING_W_EMPTY_INPUT'))
+    return false;
+  return [...inputs.files.values()].every((files) => files.some(mayHaveData));
 }
 
 /** Returns null if `finding` fails because an input no longer exists. */
@@ -60,17 +95,58 @@ export async function unlessGone<T>(finding: Promise<T>): Promise<T | null> {
   }
 }
 
-/** Returns the sorted sizes of the input files that are not empty, and belong to no table. */
-async function listSizes({ findInputs, measureStreams }: InputSizes): Promise<number[]> {
-  const { files, sideFiles, tables = [] } = await findInputs();
-  const inTables = new Set(tables.flatMap((table) => table.files).map(({ location }) => location));
-  const plain = [...files.values(), Object.values(sideFiles)]
-    .flat()
-    .filter(({ location }) => !inTables.has(location));
-  const sizes = [...plain.map(({ size }) => size), ...((await measureStreams?.()) ?? [])];
-  return sizes.filter((size) => size > 0).sort((a, b) => a - b);
+/** Lists the files that belong to no table, for each input and each side file. */
+function listPlainFiles({ files, sideFiles }: ResolvedInputs): FileRef[][] {
+  const ofInputs = [...files.values()].map((all) => all.filter(({ base }) => !base?.table));
+  return [...ofInputs, ...Object.values(sideFiles).map((file) => [file])];
 }
 
-function hashToDigit(value: unknown): number {
-  return createHash('sha256').update(JSON.stringify(value)).digest().readUInt32BE() % BASE;
+/** Leaves out the empty files. */
+async function describePlainFiles(
+  inputs: ResolvedInputs,
+  { files, describeStreams }: AppendOptions,
+): Promise<FileContent[][]> {
+  const streams = await describeStreams?.();
+  const describe = async (file: FileRef): Promise<FileContent[]> => {
+    const stream = streams?.get(file.location);
+    if (stream !== undefined) return stream.size === 0 ? [] : [stream];
+    return file.size === 0 ? [] : [{ size: file.size, checksum: await checksumOf(files, file) }];
+  };
+  const contents: FileContent[][] = [];
+  for (const ofInput of listPlainFiles(inputs))
+    contents.push((await requestAll(ofInput, describe)).flat());
+  return contents;
+}
+
+/**
+ * Returns the tables of which the command spells a version. The others count only if nothing else
+ * can supply the new rows, that is, if there is neither a plain path nor a range of versions.
+ */
+function selectComparedTables(
+  { bound, tables = [] }: ResolvedInputs,
+  outputRoot: string,
+): TableScan[] {
+  const paths = [...bound.values()]
+    .flat()
+    .flatMap((source): unknown[] =>
+      typeof source === 'string' ? splitPathList(source) : [source],
+    );
+  const others = tables.filter(({ table }) => !contains(outputRoot, table.root));
+  const hasRange = others.some(({ table }) => table.since !== undefined);
+  const hasOtherSource = paths.length > tables.length || hasRange;
+  return hasOtherSource ? others.filter(({ isCurrent }) => !isCurrent) : others;
+}
+
+/**
+ * Identifies the rows that the run reads of a table by their files, and not by the table's version,
+ * which also changes with a commit to a partition that the filters skip. A lake table never changes
+ * a file, but Hive may write another under the same name.
+ */
+function describeTableFiles({ table, files }: TableScan): FileContent[] {
+  return files.map(({ path, size, version, base }) => {
+    const { constants, deletedRows } = base?.table ?? {};
+    const identity = [posix.basename(path), constants, deletedRows];
+    const value = JSON.stringify(table.kind === 'Hive' ? [...identity, version] : identity);
+    return { size, checksum: { kind: 'table', value } };
+  });
 }

@@ -12,7 +12,9 @@ function inputsOf(sizes: readonly number[], version = '1'): ResolvedInputs {
   return { bound: new Map(), files: new Map([['', files]]), sideFiles: {} };
 }
 
-const SKIPPED = [{ input: '', locations: ['in/day=1'], parametersRead: [] }];
+const SKIPPED = [
+  { input: '', locations: ['in/day=1'], parametersRead: [], acceptsEmptyPartition: false },
+];
 
 // prettier-ignore
 test.each([

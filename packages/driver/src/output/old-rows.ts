@@ -7,7 +7,7 @@
 //
 // A third rule depends on the rows, so the commit applies it (`io/src/load-rules/shrink.ts`).
 import {
-  shellQuote,
+  shellCommand,
   usageError,
   withSite,
   type CarriedInput,
@@ -158,6 +158,6 @@ function assertAllKept(own: readonly OwnPath[], keptInputs: readonly string[], r
   if (lost === undefined) return;
   throw usageError(
     `Cannot use --update: only the input "${lost.input}" has ${childOf(root, lost.path)}, and the program may drop its rows, which would be deleted`,
-    `Read the whole table, with \`--input ${shellQuote(`${keptInputs[0]}=${root}`)}\`.`,
+    `Read the whole table, with ${shellCommand`--input ${`${keptInputs[0]}=${root}`}`}.`,
   );
 }

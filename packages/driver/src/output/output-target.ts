@@ -3,7 +3,7 @@
 // They commit differently, and this is the only place that tells them apart.
 import {
   LispingError,
-  shellQuote,
+  shellCommand,
   type ProgramOutline,
   type TableTarget,
   type Warning,
@@ -31,7 +31,7 @@ import {
 import type { Compaction, TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from '../inputs/input-request.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import { createAppendInput, unlessGone, type InputSizes } from './append-input.ts';
+import { createAppendInput, hasAllInput, type AppendOptions } from './append-input.ts';
 import {
   assertDirectoryFitsMode,
   assertFitsMode,
@@ -105,7 +105,7 @@ interface PrepareOptions
   extends
     Pick<OverwriteOptions, 'delta'>,
     Omit<CommitterOptions, 'mode'>,
-    Pick<InputSizes, 'measureStreams'>,
+    Pick<AppendOptions, 'describeStreams'>,
     Pick<TableOutputOptions, 'mode' | 'addColumns' | 'committedMembers' | 'environment'> {
   readonly settings: RunSettings;
   /** Resolves the inputs, and runs the engine's preflight checks. */
@@ -142,15 +142,14 @@ export async function prepareRun(
 ): Promise<PreparedRun> {
   let finding: Promise<ResolvedInputs> | undefined;
   const findInputs = (): Promise<ResolvedInputs> => (finding ??= options.findInputs(target));
-  const appendInput = createAppendInput(options.settings, { ...options, findInputs });
+  const appendInput = createAppendInput({ ...options, files, findInputs });
   const members = outputLayouts(program.passes).map(({ directory }) => directory);
   assertMembersExist(members, options);
   const inputState = new InputState(program);
   const rules = { appendInput, inputState, warningPolicy: options.settings };
   const target = await openOutput(files, output, program, { ...options, ...rules });
   const { duplicate } = target;
-  const mayAddRows =
-    duplicate?.hasEmptyMember === true && (await unlessGone(findInputs())) !== null;
+  const mayAddRows = duplicate?.hasEmptyMember === true && (await hasAllInput(findInputs()));
   if (duplicate && !mayAddRows)
     return { kind: 'finished', commits: duplicate.commits, warnings: await duplicate.check() };
   const inputs = await findInputs();
@@ -394,7 +393,7 @@ async function assertNoVersion(files: FileSystem, location: string): Promise<voi
     if (isInAuthority || (await locateTable(files, table).catch(() => null)) === null) continue;
     const message = `Cannot write ${location}: after the name of a table, @ selects a version or a branch to read`;
     throw new LispingError('LISPING_E_USAGE', message, {
-      hint: `Lisping commits only to a table's main branch. To do that, pass \`--output ${shellQuote(table)}\`. To leave the table as it is, choose a name without @.`,
+      hint: `Lisping commits only to a table's main branch. To do that, pass ${shellCommand`--output ${table}`}. To leave the table as it is, choose a name without @.`,
     });
   }
 }

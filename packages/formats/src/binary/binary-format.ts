@@ -5,6 +5,7 @@ import {
   errorMessage,
   isLispingError,
   LispingError,
+  shellCommand,
   type ByteRange,
   type FormatContext,
   type InputFormat,
@@ -52,7 +53,7 @@ export function binaryFormat<R>({
         const isPlain = cause instanceof Error && cause.name === 'Error';
         const problem = isPlain ? cause.message : `it is corrupt (${errorMessage(cause)})`;
         const message = `${path} is not a valid ${kind}: ${problem}`;
-        const hint = `If it has another format, \`lisping head ${path}\` shows which. Otherwise, write it again with the default options of its writer.`;
+        const hint = `If it has another format, ${shellCommand`lisping head ${path}`} shows which. Otherwise, write it again with the default options of its writer.`;
         throw new LispingError('LISPING_E_INPUT_READ', message, { hint, cause });
       }
     };

@@ -33,7 +33,8 @@ interface HiveOptions<S extends Schema = Schema> extends SchemaOptions<S>, Malfo
  *
  * Columns match by name, ignoring case, and one that an old file lacks is null. Text and the ORC of
  * Hive 1 have no names. So for a table that is given by its path, the schema must list all columns
- * in their order. A field of text that Hive cannot parse is null, with `LISPING_W_INVALID_FIELD`.
+ * in their order. A field of text that Hive cannot parse gives `LISPING_W_INVALID_FIELD`, which
+ * stops the run unless the input is a `table://`. The field is then null, as in Hive.
  * Hive's `TIMESTAMP` is a `datetime`.
  *
  * As output, it writes Parquet that Hive 2.3 or later and Spark read alike. `LISPING_W_CALENDAR`

@@ -4,7 +4,7 @@
 // For example, a file has `struct<id:int,name:string>`, and the schema says
 // `{ id: 'int', age: 'int?' }`. The result is a struct whose `id` is read and whose `age` is
 // absent. The streams of `name` are never fetched.
-import { assert } from '@lisping/core';
+import { assert, shellCommand } from '@lisping/core';
 import type { DeclaredColumn } from '../schema/typed-values.ts';
 import type { Field } from '../types/column-type.ts';
 import type { OrcScalar, OrcStruct, OrcType } from './types.ts';
@@ -57,7 +57,7 @@ export function idsOf(part: Part | AbsentPart): number[] {
 function choosePart(type: OrcType, field: Field | undefined, path: string, column: Column): Part {
   const { id } = type;
   if (type.kind === 'unsupported') {
-    const hint = `Leave it out of the schema. \`lisping head ${column.file}\` prints a schema with all the other columns.`;
+    const hint = `Leave it out of the schema. ${shellCommand`lisping head ${column.file}`} prints a schema with all the other columns.`;
     throw unsupportedError(column.file, `its column "${path}" is ${type.name}`, hint);
   }
   if (type.kind === 'struct') return chooseFields(type, field, path, column);

@@ -1,6 +1,6 @@
 // The doctor's HDFS checks: NameNode reachability, write permission and a DataNode round trip.
 import { randomBytes } from 'node:crypto';
-import { isLispingError, LispingError, type InputFile } from '@lisping/core';
+import { isLispingError, LispingError, shellCommand, type InputFile } from '@lisping/core';
 import { childOf, exists, parentOf, webHdfs, type Hdfs, type HdfsOptions } from '@lisping/hdfs';
 import type { Finding } from './check.ts';
 import { withPeers, type Peer } from './peers.ts';
@@ -60,7 +60,7 @@ function denied(error: LispingError, directory: string, existing: string): Lispi
   const hint =
     existing === directory
       ? undefined
-      : `${directory} does not exist and you cannot create it. Ask an administrator to run \`hdfs dfs -mkdir -p ${directory}; hdfs dfs -chown USER ${directory}\`.`;
+      : `${directory} does not exist and you cannot create it. Ask an administrator to run ${shellCommand`hdfs dfs -mkdir -p ${directory}; hdfs dfs -chown USER ${directory}`}.`;
   return new LispingError(error.code, error.message, { hint: hint ?? error.hint, cause: error });
 }
 

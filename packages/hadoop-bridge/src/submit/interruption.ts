@@ -1,5 +1,5 @@
 // The errors that tell the user what has become of an interrupted submission.
-import { describePass, isUrl, LispingError, type PassRef } from '@lisping/core';
+import { describePass, isUrl, LispingError, shellCommand, type PassRef } from '@lisping/core';
 import { isHdfs } from '@lisping/io';
 
 const CLEANUP_FAILED = 'HDFS is not responding. Hidden files may remain next to the output.';
@@ -37,7 +37,10 @@ export function interruptionError(
   switch (interruption.kind) {
     case 'not killed': {
       const { reason, resumeHint } = interruption;
-      const hints = [`Kill it with \`yarn application -kill ${application}\`.`, resumeHint ?? []];
+      const hints = [
+        `Kill it with ${shellCommand`yarn application -kill ${application ?? 'ID'}`}.`,
+        resumeHint ?? [],
+      ];
       return interrupted(
         `but ${application} may still be running: ${reason}`,
         hints.flat().join('\n'),

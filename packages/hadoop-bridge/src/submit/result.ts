@@ -1,5 +1,5 @@
 // The result of a submission: the driver's summary, with the applications that ran its passes.
-import { assert, type Warning } from '@lisping/core';
+import { assert, shellCommand, type Warning } from '@lisping/core';
 import type { PassSummary, RunSummary } from '@lisping/driver';
 import type { PartitionChanges, TableCommits } from '@lisping/io';
 import { WARNING_PREFIX } from '../streaming/reporter.ts';
@@ -83,7 +83,8 @@ function withLogsHint(warning: Warning, passes: readonly SubmittedPass[]): Warni
       trial !== 'abandoned',
   );
   const commands = applicationsOf(ofPass).map(
-    (application) => `\`yarn logs -applicationId ${application} | grep ${WARNING_PREFIX}\``,
+    (application) =>
+      `${shellCommand`yarn logs -applicationId ${application} | grep ${WARNING_PREFIX}`}`,
   );
   if (!warning.isSummary || commands.length === 0) return warning;
   return { ...warning, hint: `${warning.hint} For the locations, run ${commands.join(' and ')}.` };

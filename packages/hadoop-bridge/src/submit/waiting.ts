@@ -9,7 +9,7 @@
 //
 // The time and the details change all the time on a busy cluster, so only a new reason is reported.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLispingError } from '@lisping/core';
+import { isLispingError, shellCommand } from '@lisping/core';
 import type { Application, ResourceManager } from '../yarn/resource-manager.ts';
 import type { Container } from './memory.ts';
 
@@ -56,7 +56,7 @@ export class QueueWait {
     this.#reported = reason;
     const explanation =
       text === ''
-        ? `Lisping got no reason from YARN, but \`yarn application -status ${this.#application}\` may show one.`
+        ? `Lisping got no reason from YARN, but ${shellCommand`yarn application -status ${this.#application}`} may show one.`
         : `YARN says: ${text}`;
     this.#onNote(`${this.#application} is still waiting to start. ${explanation}`);
     if (isFirst) this.#onNote(ADVICE);

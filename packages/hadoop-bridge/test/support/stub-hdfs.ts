@@ -1,5 +1,6 @@
 // A file system in memory that answers WebHDFS requests, as both the NameNode and a DataNode of
 // Hadoop 3.4 do.
+import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { compareStrings } from '@lisping/core';
 import type { StubReply, StubRequest } from './stub-server.ts';
@@ -100,7 +101,7 @@ export class StubHdfs {
     const { query, target, headers, body } = request;
     const path = request.path.slice(WEBHDFS.length) || '/';
     const op = query.get('op') ?? '';
-    if ((op === 'OPEN' || op === 'CREATE') && !query.has('datanode'))
+    if (['OPEN', 'CREATE', 'GETFILECHECKSUM'].includes(op) && !query.has('datanode'))
       return [307, '', `http://${headers.host}${target}&datanode=true`];
     const isNew = (op === 'MKDIRS' || op === 'CREATE') && !this.#inodes.has(path);
     if (isNew && this.readOnly.has(posix.dirname(path)))
@@ -148,6 +149,10 @@ export class StubHdfs {
       }
       case 'OPEN':
         return [200, this.read(path).subarray(numberAt('offset')).subarray(0, numberAt('length'))];
+      case 'GETFILECHECKSUM': {
+        const bytes = createHash('md5').update(this.read(path)).digest('hex');
+        return [200, { FileChecksum: { algorithm: 'MD5-of-0MD5-of-512CRC32C', bytes } }];
+      }
       case 'RENAME': {
         const target = query.get('destination') ?? '';
         if (!this.#inodes.has(posix.dirname(target))) return missing(posix.dirname(target));

@@ -1,7 +1,7 @@
 // The interface through which Lisping uses HDFS. It has two implementations: the built-in client
 // (webhdfs.ts) and an adapter for the npm package `webhdfs` (npm-webhdfs.ts). The conformance suite
 // in test/support/conformance tests both against the guarantees documented here.
-import type { Speculation } from '@lisping/io';
+import type { Checksum, Speculation } from '@lisping/io';
 
 /** Metadata of a file or directory. */
 export interface FileStatus {
@@ -108,6 +108,8 @@ export interface Hdfs {
   rename(source: string, target: string, options?: { readonly overwrite?: boolean }): Promise<void>;
   /** Returns false if the path did not exist. A non-empty directory requires `recursive`. */
   delete(path: string, options?: { readonly recursive?: boolean }): Promise<boolean>;
+  /** The DataNodes derive it from the checksums that they store, without reading the data. */
+  checksum(path: string): Promise<Checksum>;
   blockLocations(path: string, range?: ByteRange): Promise<BlockLocation[]>;
   setTimes(path: string, times: { readonly modificationTimeMs: number }): Promise<void>;
   /** `permission` has octal digits, such as `640`. */

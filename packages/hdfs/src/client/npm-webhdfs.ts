@@ -62,6 +62,11 @@ function adapt(client: PackageClient, { umask, replication }: HdfsOptions): Hdfs
     },
     delete: async (path, { recursive = false } = {}) =>
       await remove(client, toSafePath(path), recursive),
+    // The package has no call for checksums, so only the length tells two files apart.
+    checksum: async (path) => {
+      const { length } = await statusOf(client, toSafePath(path));
+      return { kind: 'length', value: String(length) };
+    },
     blockLocations: () => Promise.reject(unsupported('block locations')),
     setTimes: () => Promise.reject(unsupported('setting file times')),
     setPermission: async (path, permission) => {

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { lstat, link, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { compareStrings, errorCode, hasErrorCode, LispingError } from '@lisping/core';
+import { compareStrings, errorCode, hasErrorCode, LispingError, shellCommand } from '@lisping/core';
 import { writeError } from '@lisping/io';
 import { statusOrNull } from './exists.ts';
 import type { FileStatus, Hdfs } from './hdfs.ts';
@@ -235,7 +235,7 @@ function existsError(local: string): LispingError {
 
 function specialFileError(local: string, path: string): LispingError {
   return new LispingError('LISPING_E_FILE', `${local} is a pipe or a device, not a regular file`, {
-    hint: `Run \`lisping hdfs cat ${path} > ${local}\` instead.`,
+    hint: `Run ${shellCommand`lisping hdfs cat ${path} > ${local}`} instead.`,
   });
 }
 

@@ -13,7 +13,7 @@ import {
   statusOf,
 } from './operations/metadata.ts';
 import type { HdfsOptions } from './options.ts';
-import { readRange } from './operations/read.ts';
+import { readChecksum, readRange } from './operations/read.ts';
 import { renamePath } from './operations/rename.ts';
 import { createFile } from './operations/write.ts';
 
@@ -45,6 +45,7 @@ export function webHdfs(options: HdfsOptions): Hdfs {
       ),
     delete: async (path, { recursive = false } = {}) =>
       await deletePath(client, normalizePath(path), recursive),
+    checksum: async (path) => await readChecksum(client, normalizePath(path)),
     blockLocations: async (path, range = {}) =>
       await locationsOf(client, normalizePath(path), range),
     setTimes: async (path, times) => await setTimes(client, normalizePath(path), times),

@@ -1,5 +1,5 @@
 // Explains why Kerberos authentication failed, and names the command that fixes it.
-import { isLispingError, LispingError } from '@lisping/core';
+import { isLispingError, LispingError, shellCommand } from '@lisping/core';
 
 /** MIT Kerberos itself waits for half a minute or more for a KDC that does not answer. */
 export const KDC_TIMEOUT_MS = 15_000;
@@ -65,14 +65,14 @@ export function noTokenError(
     return kerberosError(
       url,
       `the KDC does not know the service principal ${principal}`,
-      `Use the server's full host name, not an IP address or alias. Check a name with \`kvno ${service}/HOST\`.`,
+      `Use the server's full host name, not an IP address or alias. Check a name with ${shellCommand`kvno ${service ?? 'HTTP'}/HOST`}.`,
     );
   }
   if (reason === KDC_TIMED_OUT || /Cannot (contact any|find) KDC|Cannot resolve/.test(reason)) {
     return kerberosError(
       url,
       `the KDC is unreachable (${reason})`,
-      `Check your network or VPN, and the realm's kdc in /etc/krb5.conf (or KRB5_CONFIG). \`KRB5_TRACE=/dev/stderr kvno ${principal}\` shows which addresses are tried.`,
+      `Check your network or VPN, and the realm's kdc in /etc/krb5.conf (or KRB5_CONFIG). ${shellCommand`KRB5_TRACE=/dev/stderr kvno ${principal}`} shows which addresses are tried.`,
     );
   }
   return kerberosError(url, `authentication failed (${reason})`);

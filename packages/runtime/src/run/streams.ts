@@ -6,13 +6,14 @@ import { addAbortSignal, Readable } from 'node:stream';
 import { describeValue, errorMessage, isLispingError, LispingError } from '@lisping/core';
 import {
   separateStreams,
+  type FileContent,
   type InputArgument,
   type InputStream,
   type ResolvedInputs,
   type RunInput,
 } from '@lisping/driver';
 import { createRowFileWriter } from '@lisping/formats';
-import { localFile, type Content, type FileRef } from '@lisping/io';
+import { hashContent, localFile, localFileSystem, type Content, type FileRef } from '@lisping/io';
 import type { EngineContext } from './context.ts';
 
 /** The path that stands for stdin as an input, and for stdout as the output. */
@@ -35,8 +36,9 @@ export class StreamedInputs {
   readonly arguments: readonly InputArgument[];
   /** The function that copies each stream, by the location of the stream's placeholder. */
   readonly #stores = new Map<string, Store>();
-  /** The sizes of the streams, once they have been read. */
-  #sizes: readonly number[] | undefined;
+  /** The copies that `store` has made, by the location of their placeholders. */
+  readonly #copies = new Map<string, FileRef>();
+  #contents: Promise<Map<string, FileContent>> | undefined;
 
   /** @throws `LISPING_E_USAGE` if stdin is named twice. The other inputs throw as in `inputsOf`. */
   constructor(input: RunInput | undefined) {
@@ -52,7 +54,7 @@ export class StreamedInputs {
 
   /** Copies each stream whose placeholder the inputs have, and puts the copy in its place. */
   async store(inputs: ResolvedInputs, context: EngineContext): Promise<ResolvedInputs> {
-    const copies = new Map<string, FileRef>();
+    const copies = this.#copies;
     for (const { location: placeholder } of [...inputs.files.values()].flat()) {
       const store = this.#stores.get(placeholder);
       if (store === undefined) continue;
@@ -63,7 +65,6 @@ export class StreamedInputs {
       );
       copies.set(placeholder, localFile(location, path));
     }
-    this.#sizes = Array.from(copies.values(), ({ size }) => size);
     const files = [...inputs.files].map(
       ([name, list]) => [name, list.map((file) => copies.get(file.location) ?? file)] as const,
     );
@@ -71,20 +72,25 @@ export class StreamedInputs {
   }
 
   /**
-   * Returns the size of each stream in bytes. Unless they have been stored, this consumes the
-   * streams.
+   * Returns the size and the checksum of each stream, by the location of its placeholder. Unless
+   * the streams have been stored, this consumes them.
    */
-  async measure(signal: AbortSignal): Promise<readonly number[]> {
-    if (this.#sizes !== undefined) return this.#sizes;
-    const sizes: number[] = [];
-    const count: Sink = async (content) => {
-      let size = 0;
-      for await (const chunk of content()) size += chunk.length;
-      sizes.push(size);
-    };
-    for (const store of this.#stores.values()) await store(count, signal);
-    this.#sizes = sizes;
-    return sizes;
+  describe(signal: AbortSignal): Promise<ReadonlyMap<string, FileContent>> {
+    this.#contents ??= this.#describeAll(signal);
+    return this.#contents;
+  }
+
+  async #describeAll(signal: AbortSignal): Promise<Map<string, FileContent>> {
+    const contents = new Map<string, FileContent>();
+    for (const [placeholder, store] of this.#stores) {
+      const describe: Sink = async (content) => {
+        contents.set(placeholder, await describeContent(content));
+      };
+      const copy = this.#copies.get(placeholder);
+      if (copy === undefined) await store(describe, signal);
+      else await describe(() => localFileSystem.read(copy, { start: 0, length: copy.size }));
+    }
+    return contents;
   }
 
   /** The location of a placeholder starts with `-`, which no absolute path does. */
@@ -112,6 +118,18 @@ export class StreamedInputs {
     this.#stores.set(location, store);
     return { path: STANDARD_STREAM, location, size: 0, version: '' };
   }
+}
+
+async function describeContent(content: Content): Promise<FileContent> {
+  let size = 0;
+  async function* counting(): AsyncGenerator<Uint8Array, void> {
+    for await (const chunk of content()) {
+      size += chunk.length;
+      yield chunk;
+    }
+  }
+  const checksum = await hashContent(counting());
+  return { size, checksum };
 }
 
 async function storeStdin(sink: Sink, signal: AbortSignal): Promise<string> {

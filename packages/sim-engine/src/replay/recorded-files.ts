@@ -1,6 +1,6 @@
 // Reads and verifies the files that a replay id names. An id is untrusted, so they must be local,
 // and must have the recorded content.
-import { type CompiledProgram, isUrl, LispingError } from '@lisping/core';
+import { isUrl, LispingError, shellCommand, type CompiledProgram } from '@lisping/core';
 import { localFile, type FileSystems } from '@lisping/io';
 import { contentHash } from '../files/content-hash.ts';
 import { isRegularFile } from '../files/regular-file.ts';
@@ -23,7 +23,7 @@ export function assertReplayable(
     if (!isUrl(path) || Object.hasOwn(replay.files, name)) continue;
     const message = `The replay id names the remote side file ${JSON.stringify(path)}`;
     throw new LispingError('LISPING_E_REPLAY_MISMATCH', message, {
-      hint: `If it is your file, pass it with \`--file ${name}=URL\`.`,
+      hint: `If it is your file, pass it with ${shellCommand`--file ${name}=URL`}.`,
     });
   }
 }

@@ -4,12 +4,11 @@
 import type { FileSystem } from '@lisping/io';
 import * as v from 'valibot';
 import { stringifyExactJson } from '../metadata/json.ts';
-import type { AppendNames, Change, CommitMode, PreparedCommit } from '../lake-table.ts';
+import type { Change, CommitMode, PreparedCommit } from '../lake-table.ts';
 import { readActions, type Action, type AddAction } from './actions.ts';
 import { writeCheckpointIfDue } from './checkpoint.ts';
 import { commitLocation, type Snapshot } from './log.ts';
 
-const APPEND_PREFIX = 'lisping:';
 /** The name that Spark's DESCRIBE HISTORY has for each mode. */
 const OPERATIONS = {
   append: 'WRITE',
@@ -80,38 +79,4 @@ export function removeAction(
       extendedFileMetadata: true,
     },
   };
-}
-
-/**
- * Returns the `txn` action that marks the NAME of an `--append NAME` as taken, so that a repeated
- * run is skipped. Its `version` holds the digest of the input, or 0, since a checkpoint keeps no
- * other field for the writer.
- */
-export function takeAppendName(name: string, inputDigest: number | null): Action {
-  return transactionAction(name, BigInt(inputDigest ?? 0));
-}
-
-/**
- * Returns the action with which a restore frees a name. The log cannot delete a `txn`, so version
- * -1 stands for "free".
- */
-export function freeAppendName(name: string): Action {
-  return transactionAction(name, -1n);
-}
-
-function transactionAction(name: string, version: bigint): Action {
-  return { txn: { appId: APPEND_PREFIX + name, version, lastUpdated: BigInt(Date.now()) } };
-}
-
-/** Returns the names of the appends that a version has. */
-export function appendNamesOf({ transactions }: Snapshot): AppendNames {
-  const taken = [...transactions.values()].filter(
-    ({ appId, version }) => appId.startsWith(APPEND_PREFIX) && version >= 0n,
-  );
-  return new Map(
-    taken.map(({ appId, version }) => [
-      appId.slice(APPEND_PREFIX.length),
-      version === 0n ? null : Number(version),
-    ]),
-  );
 }

@@ -8,13 +8,8 @@ import type { FileSystem } from '@lisping/io';
 import { restoreMismatchError } from '../errors.ts';
 import type { AppendNames, PreparedCommit } from '../lake-table.ts';
 import type { Action, AddAction } from './actions.ts';
-import {
-  appendNamesOf,
-  freeAppendName,
-  prepareCommit,
-  removeAction,
-  takeAppendName,
-} from './commit.ts';
+import { appendNamesOf, freeAppendName, takeAppendName } from './append-names.ts';
+import { prepareCommit, removeAction } from './commit.ts';
 import { assertWritable } from './features.ts';
 import { fileKeyOf, readVersion, type Snapshot } from './log.ts';
 import { parseSchema } from './schema.ts';
@@ -61,6 +56,6 @@ function restoreAppendNames(current: AppendNames, target: AppendNames): Action[]
   const taken = [...target].filter(([name, digest]) => current.get(name) !== digest);
   return [
     ...freed.map(freeAppendName),
-    ...taken.map(([name, digest]) => takeAppendName(name, digest)),
+    ...taken.flatMap(([name, digest]) => takeAppendName(name, digest)),
   ];
 }

@@ -2,6 +2,7 @@
 //
 // Spark usually also describes such a table for Hive. If it cannot, as for a type that Hive lacks,
 // it leaves placeholders for the columns and the location, and only the properties have the truth.
+import { shellCommand } from '@lisping/core';
 import type { MetastoreColumn, MetastoreTable, Properties } from '@lisping/io';
 import { parseSparkFields, type SparkType } from '../delta/schema.ts';
 import type { Refuse } from './storage.ts';
@@ -20,7 +21,7 @@ export function assertKnownProvider(table: MetastoreTable, refuse: Refuse): void
   const { storage, properties, partitionColumns } = table;
   const provider = properties['spark.sql.sources.provider']?.toLowerCase() ?? 'hive';
   if (provider === 'hive') return;
-  const byPath = `Use its directory in place of its name. \`lisping head ${findLocation(table)}\` shows how to read it.`;
+  const byPath = `Use its directory in place of its name. ${shellCommand`lisping head ${findLocation(table)}`} shows how to read it.`;
   if (!/^(parquet|orc|avro)$/.test(provider) || !storage.serde.toLowerCase().includes(provider))
     refuse(
       `Spark's provider ${provider}`,

@@ -31,7 +31,7 @@ export function appendNamesOf(metadata: Metadata): AppendNames {
   return new Map(
     propertiesWith(metadata, TAKEN).map(([name, origin]) => {
       const [, , digest] = origin.split(',');
-      return [name, digest === undefined ? null : Number(digest)];
+      return [name, digest ?? null];
     }),
   );
 }
@@ -40,11 +40,11 @@ export function appendNamesOf(metadata: Metadata): AppendNames {
 export function takeAppendName(
   name: string,
   snapshot: NewSnapshot,
-  inputDigest: number | undefined,
+  inputDigest: string | undefined,
 ): object {
   return {
     action: 'set-properties',
-    updates: { [TAKEN + name]: originOf(snapshot, inputDigest?.toString()) },
+    updates: { [TAKEN + name]: originOf(snapshot, inputDigest) },
   };
 }
 

@@ -213,7 +213,7 @@ export class IcebergWriter implements TableWriter {
         [SUMMARY.program]: program,
         [SUMMARY.mode]: mode,
         [SUMMARY.appendName]: appendName,
-        [SUMMARY.inputDigest]: inputDigest?.toString(),
+        [SUMMARY.inputDigest]: inputDigest,
         [SUMMARY.removedRows]: removedRows?.toString(),
       },
     };

@@ -2,7 +2,7 @@
 // columns that it has.
 import {
   LispingError,
-  shellQuote,
+  shellCommand,
   shorten,
   type InputOutline,
   type TableColumn,
@@ -20,7 +20,7 @@ export function assertReadsTable(
   { kind, columns }: Table,
   location: string,
 ): void {
-  const hint = `\`lisping head ${shellQuote(location)}\` prints the call that reads it.`;
+  const hint = `${shellCommand`lisping head ${location}`} prints the call that reads it.`;
   if ((kind === 'Hive') !== (hiveColumns !== undefined)) {
     const message = `The ${kind} table ${location} must be read with ${kind === 'Hive' ? 'hive' : 'parquet'}()`;
     throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint });

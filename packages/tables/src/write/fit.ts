@@ -1,6 +1,6 @@
 // Checks that the output of a program fits a table. A run adds columns only with `--add-columns`,
 // since a typo would otherwise become a column.
-import { LispingError, shellQuote, type TableColumn } from '@lisping/core';
+import { LispingError, shellCommand, type TableColumn } from '@lisping/core';
 import { parseScalar, toTableColumn } from '@lisping/formats/tables';
 import { existsError, type OutputLayout } from '@lisping/io';
 import type {
@@ -162,7 +162,7 @@ export function assertFits(
   throw new LispingError('LISPING_E_TABLE_MISMATCH', `${subject} ${misfit.problem}`, {
     hint:
       misfit.hint ??
-      `Write the schema that \`lisping head ${shellQuote(name)}\` prints. Lisping does not drop or retype the columns of a table.`,
+      `Write the schema that ${shellCommand`lisping head ${name}`} prints. Lisping does not drop or retype the columns of a table.`,
   });
 }
 

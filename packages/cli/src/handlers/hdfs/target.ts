@@ -1,7 +1,7 @@
 // Validates the target of `lisping hdfs put` and `get`, so that no copy overwrites another.
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { LispingError, usageError } from '@lisping/core';
+import { LispingError, shellCommand, usageError } from '@lisping/core';
 import { statusOrNull, type Hdfs } from '@lisping/hdfs';
 import { toLocation } from '@lisping/io';
 
@@ -32,7 +32,7 @@ export function needsDirectory(sources: readonly string[], target: string): bool
 export async function requireHdfsDirectory(hdfs: Hdfs, path: string): Promise<void> {
   const status = await statusOrNull(hdfs, path);
   if (status === null) {
-    const hint = `Create it with \`lisping hdfs mkdir ${path}\`.`;
+    const hint = `Create it with ${shellCommand`lisping hdfs mkdir ${path}`}.`;
     throw new LispingError('LISPING_E_HDFS_MISSING', `No such HDFS directory: ${path}`, { hint });
   }
   if (status.kind === 'directory') return;
@@ -45,7 +45,7 @@ export async function requireHdfsDirectory(hdfs: Hdfs, path: string): Promise<vo
 export async function requireLocalDirectory(path: string): Promise<void> {
   const stats = await stat(path).catch(() => null);
   if (stats === null) {
-    const hint = `Create it with \`mkdir -p ${path}\`.`;
+    const hint = `Create it with ${shellCommand`mkdir -p ${path}`}.`;
     throw new LispingError('LISPING_E_FILE', `No such directory: ${path}`, { hint });
   }
   if (stats.isDirectory()) return;

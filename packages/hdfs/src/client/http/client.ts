@@ -154,7 +154,7 @@ function requestTarget(
 }
 
 /** Reads the body of a 2xx response. Throws an HdfsFailure for any other status. */
-async function readSuccess(
+export async function readSuccess(
   response: HttpResponse,
   operation: Operation,
   { idleTimeoutMs }: RetryConfig,

@@ -1,15 +1,16 @@
 // Reads a byte range. An HTTP body can end early without an error, so the file length from the
 // NameNode decides whether a read is complete. An interrupted read resumes at the same offset,
 // provided that the file has not changed.
-import type { Speculation } from '@lisping/io';
+import { shellCommand } from '@lisping/core';
+import type { Checksum, Speculation } from '@lisping/io';
 import { readChunks } from '../http/body.ts';
-import { readFailure, type Client, type Operation } from '../http/client.ts';
+import { readFailure, readSuccess, type Client, type Operation } from '../http/client.ts';
 import { fetchFrom, withDataNode } from '../http/data-node.ts';
 import type { HttpResponse } from '../http/exchange.ts';
 import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
 import type { FileVersion, OpenOptions } from '../hdfs.ts';
 import { statusOf } from './metadata.ts';
-import { isSameFile } from '../http/schemas.ts';
+import { isSameFile, parseChecksum } from '../http/schemas.ts';
 import { createRetryPolicy, backOff } from '../http/retry.ts';
 
 export async function* readRange(
@@ -20,7 +21,7 @@ export async function* readRange(
   const client = speculation === undefined ? shared : forSpeculation(shared, speculation);
   const file = status ?? (await statusOf(client, path));
   if (file.kind === 'directory') {
-    const hint = `Name a file instead. To list the directory, run \`lisping hdfs ls ${path}\`.`;
+    const hint = `Name a file instead. To list the directory, run ${shellCommand`lisping hdfs ls ${path}`}.`;
     throw permanentFailure('LISPING_E_HDFS', `${path} is a directory`, hint);
   }
   const end = Math.min(file.length, offset + (length ?? file.length));
@@ -47,6 +48,20 @@ export async function* readRange(
   }
   // If the file was replaced by a longer one, the bytes above are only a prefix of the new file.
   await assertUnchanged(client, file);
+}
+
+/** Like a read, this request is redirected to a DataNode. */
+export async function readChecksum(client: Client, path: string): Promise<Checksum> {
+  const asking = (): Operation => ({
+    method: 'GET',
+    op: 'GETFILECHECKSUM',
+    path,
+    idempotent: true,
+  });
+  return await withDataNode(client, asking, async (location, operation) => {
+    const response = await fetchFrom(client, location);
+    return parseChecksum(await readSuccess(response, operation, client.retry));
+  });
 }
 
 /** Returns a client whose requests to DataNodes can be cancelled, and are not retried. */

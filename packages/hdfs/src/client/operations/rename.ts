@@ -1,5 +1,6 @@
 // Renames a path in HDFS. RENAME is not idempotent: after a lost response, a retry would fail
 // although the first attempt succeeded. So the client checks both paths before it retries.
+import { shellCommand } from '@lisping/core';
 import type { Client, Operation } from '../http/client.ts';
 import { HdfsFailure, permanentFailure } from '../failure.ts';
 import type { FileStatus } from '../hdfs.ts';
@@ -78,7 +79,7 @@ async function restore(client: Client, aside: FileStatus, target: string): Promi
     const message = `Could not replace ${target}. The original file is now at ${aside.path}`;
     throw new HdfsFailure('LISPING_E_HDFS', message, {
       retryAction: 'fail',
-      hint: `When HDFS is available again, run \`hdfs dfs -mv ${aside.path} ${target}\` and retry.`,
+      hint: `When HDFS is available again, run ${shellCommand`hdfs dfs -mv ${aside.path} ${target}`} and retry.`,
       cause,
     });
   }

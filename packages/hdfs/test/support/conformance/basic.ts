@@ -260,6 +260,21 @@ export const BASIC_CASES: readonly ConformanceCase[] = [
     },
   },
   {
+    name: 'gives equal checksums only to equal files',
+    run: async ({ open, dir }) => {
+      const hdfs = await open();
+      const checksumOf = async (name: string, text: string) => {
+        await hdfs.create(`${dir}/${name}`, Buffer.from(text));
+        return await hdfs.checksum(`${dir}/${name}`);
+      };
+      const first = await checksumOf('a', 'one');
+      expect(await checksumOf('b', 'one')).toEqual(first);
+      const other = await checksumOf('c', 'two');
+      expect(other.kind).toBe(first.kind);
+      expect(other.value).not.toBe(first.value);
+    },
+  },
+  {
     name: 'reports a permission error as LISPING_E_HDFS_DENIED',
     run: async ({ open, dir }) => {
       const hdfs = await open();

@@ -6,10 +6,11 @@ const startingWith = (prefix: string): string[] =>
   CONFORMANCE_CASES.map(({ name }) => name).filter((name) => name.startsWith(prefix));
 
 export const NPM_WEBHDFS_FAILURES: readonly string[] = [
-  // It lacks the operation: atomic overwrite, block locations, times, proxy users.
+  // It lacks the operation: atomic overwrite, block locations, checksums, times, proxy users.
   'overwrites a file on request and leaves no temporary files',
   'a rename overwrites on request',
   'reports block locations',
+  'gives equal checksums only to equal files',
   'sets times with millisecond precision',
   'impersonates a user with doAs',
   // Its errors have only a message, so they cannot be mapped to error codes.

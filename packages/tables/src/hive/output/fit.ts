@@ -3,7 +3,7 @@
 // Hive.
 import {
   LispingError,
-  shellQuote,
+  shellCommand,
   type PartitionColumn,
   type TableColumn,
   type TableTarget,
@@ -35,7 +35,7 @@ export function fitOutput(
   if (schema?.format !== 'parquet' || schema.dialect !== 'hive' || layout.isOfJob === true) {
     const message = `The Hive table ${table.location} can only hold a dataset that is written with hive()`;
     throw new LispingError('LISPING_E_TABLE_FORMAT', message, {
-      hint: `Export \`rows.write(hive({ schema }))\`, which stores decimals, days and times as Hive does. \`${headCommand(table)}\` prints the schema.`,
+      hint: `Export \`rows.write(hive({ schema }))\`, which stores decimals, days and times as Hive does. ${headCommand(table)} prints the schema.`,
     });
   }
   const levels = matchPartitionColumns(table, layout.partitionBy);
@@ -142,11 +142,11 @@ export function mismatchError(table: HiveTable, problem: string, hint?: string):
     {
       hint:
         hint ??
-        `Write the schema that \`${headCommand(table)}\` prints. No flag changes the columns of a Hive table: use \`ALTER TABLE\` for that.`,
+        `Write the schema that ${headCommand(table)} prints. No flag changes the columns of a Hive table: use \`ALTER TABLE\` for that.`,
     },
   );
 }
 
 function headCommand({ location }: HiveTable): string {
-  return `lisping head ${shellQuote(location)}`;
+  return shellCommand`lisping head ${location}`;
 }
