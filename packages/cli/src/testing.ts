@@ -39,6 +39,7 @@ export type {
   SourceRef,
   Warning,
   WarningCode,
+  WarningSeverity,
 } from '@lisping/core';
 export type { OperatorSummary, PassSummary } from '@lisping/driver';
 export type { Check, Latency, TaskTotals, TimelineLine } from '@lisping/sim';

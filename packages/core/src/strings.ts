@@ -30,16 +30,16 @@ export function shellQuote(text: string): string {
 
 /**
  * Formats a command, or some of its flags, for a message or a hint. Every value is quoted as one
- * word for the shell. Users paste such commands, and whoever delivers a file chooses its name.
+ * word for the shell, and an array as several. Users paste such commands, and whoever delivers a file chooses its name.
  *
  * @example
  * shellCommand`lisping head ${'my file.csv'}`; // "`lisping head 'my file.csv'`"
  */
 export function shellCommand(
   literals: TemplateStringsArray,
-  ...values: readonly (string | number)[]
+  ...values: readonly (string | number | readonly string[])[]
 ): string {
-  const words = values.map((value) => shellQuote(String(value)));
+  const words = values.map((value) => [value].flat().map(String).map(shellQuote).join(' '));
   return `\`${String.raw({ raw: literals }, ...words)}\``;
 }
 

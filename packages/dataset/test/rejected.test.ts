@@ -185,8 +185,8 @@ describe('tryMap', () => {
 });
 
 test.each([
-  [tryRead('t', jsonLines()), 'tryRead() dropped the record in file-0 at byte 2: Invalid JSON'],
-  [read('t', lines()).tryMap((line) => BigInt(line)), 'tryMap() dropped a row: Cannot convert x'],
+  [tryRead('t', jsonLines()), 'in file-0 at byte 2, and no output has it: Invalid JSON'],
+  [read('t', lines()).tryMap((line) => BigInt(line)), 'no output has it: Cannot convert x'],
 ])('rejected rows that nothing uses are a warning: %#', async ({ rows }, message) => {
   const { summary } = await runInMemory(rows, { t: ['1\nx\ny\n'] });
   expect(summary.warnings).toMatchObject([{ count: 2, message: expect.stringContaining(message) }]);

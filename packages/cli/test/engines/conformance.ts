@@ -71,6 +71,7 @@ export function argumentsOf(plan: Plan, flags: readonly string[], inputs: string
     '--param=unused=1',
     '--env=ROUNDS=2',
     ...(plan === 'dataset.mjs' ? ['--file=bonus=in/refunds.txt'] : []),
+    ...(plan === 'partitions.mjs' ? ['--allow=LISPING_W_INPUT_SKIPPED'] : []),
     ...flags.slice(1),
   ];
 }

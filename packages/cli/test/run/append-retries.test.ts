@@ -6,7 +6,10 @@ import { createInput } from '../support/input-files.ts';
 
 const schema = { id: 'int', day: 'int' } as const;
 const stored = parquet({ schema });
-const [a, b] = [read('a', csv({ schema })), read('b', csv({ schema }))];
+const [a, b] = [
+  read('a', csv({ header: false, schema })),
+  read('b', csv({ header: false, schema })),
+];
 const [source, own] = [read('source', stored), read('own', stored)];
 
 /** Returns what has become of an append with the name `daily`. */
@@ -52,6 +55,17 @@ test.each([
     change();
     expect(await append(program, 'in')).toBe(outcome);
   }
+});
+
+test.each([
+  ['in/day=1/f', 'skipped'],
+  ['in/day=2/f', 'stopped'],
+  ['in/other', 'stopped'],
+])('if one path is missing, and the other is %s, the run is %s', async (path, outcome) => {
+  createInput({ a: '1,1\n', 'day=1/f': '2\n', 'day=2/f': '2\n', other: '3,1\n' });
+  const program = a.union(b).write(stored);
+  expect(await append(program, { a: 'in/a', b: 'in/day=1/f' })).toBe('added');
+  expect(await append(program, { a: 'in/gone', b: path })).toBe(outcome);
 });
 
 const dayOne = source.filter(({ day }) => day === 1);

@@ -130,6 +130,7 @@ test.each([
   ['sales=mixed', []],
 ])('--input %s warns of %j', async (input, warnings) => {
   const flags = ['--input', input, '--output', 'warned', '--overwrite', '--json'];
+  flags.push('--allow', 'LISPING_W_MIXED_INPUT');
   expect(parseJson(await sandbox.lisping('run', program('sales'), ...flags))).toMatchObject({
     warnings,
   });

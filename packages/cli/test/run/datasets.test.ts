@@ -87,7 +87,8 @@ test("a read() in one program does not change another's input", async () => {
   read('returns', table);
   const total = read('sales', table).aggregate((a) => ({ n: a.sum('n') }));
   const rows: unknown[] = [];
-  for await (const row of await run(total, { input: sandbox.file('mixed') })) rows.push(row);
+  const options = { input: sandbox.file('mixed'), allow: ['LISPING_W_MIXED_INPUT'] } as const;
+  for await (const row of await run(total, options)) rows.push(row);
   expect(rows).toEqual([{ n: 3 }]);
 });
 

@@ -281,7 +281,9 @@ test('a relocated partition is not replaced', async () => {
   await expect(load(days({ a: 2 }), WRITTEN)).rejects.toMatchObject(refusal);
   expect(readdirSync(root)).toEqual(['_SUCCESS']);
   await load(days({ b: 2 }), WRITTEN);
-  expect(new Set(await query())).toEqual(new Set(days({ a: 1, b: 2 })));
+  await expect(query()).rejects.toThrow('LISPING_W_OUTSIDE_TABLE');
+  expect(readdirSync(`${root}-moved`)).toHaveLength(1);
+  expect(readdirSync(root)).toContain('dt=b');
 });
 
 test('a load fetches few partitions, but finds a renamed one in its directory', async () => {

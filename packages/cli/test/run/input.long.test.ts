@@ -17,7 +17,7 @@ const sandbox = useSandbox({
   ),
 });
 
-test('an empty input directory succeeds with a warning', async () => {
+test('an empty input directory that is allowed succeeds with a warning', async () => {
   mkdirSync(sandbox.file('empty'));
   const result = await sandbox.lisping(
     'run',
@@ -26,6 +26,7 @@ test('an empty input directory succeeds with a warning', async () => {
     'empty',
     '--output',
     'one',
+    '--allow=LISPING_W_EMPTY_INPUT',
   );
   expect(result.code).toBe(0);
   expect(result.stdout).toContain('Warning  The input has no records.');

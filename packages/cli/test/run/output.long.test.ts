@@ -19,8 +19,8 @@ async function run(...args: readonly string[]): Promise<Record<string, unknown>>
 }
 
 test('--json reports the job, its counters and its parts', async () => {
-  sandbox = createSandbox({ 'wc.ts': WORD_COUNT, a: 'a the\n', b: 'the\n' });
-  const json = await run('wc.ts', '--input', 'a,b', '--input', 'b', '--reduces', '2');
+  sandbox = createSandbox({ 'wc.ts': WORD_COUNT, a: 'a the\n', b: 'the\n', c: 'the\n' });
+  const json = await run('wc.ts', '--input', 'a,b', '--input', 'c', '--reduces', '2');
   expect([part(0), part(1)]).toEqual(['a\t1\nthe\t3\n', '']);
   expect(json).toMatchObject({
     job: 'word-count',

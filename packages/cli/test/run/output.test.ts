@@ -43,11 +43,11 @@ test("sorts by bytes, partitions by Hadoop's hash, writes empty parts, and repor
   expect(sandbox.readDirectory('out')['_SUCCESS']).toBe('');
 });
 
-test('reads inputs in argument order, skips hidden files, and keeps duplicates', async () => {
+test('reads inputs in argument order, skips hidden files, and drops duplicates', async () => {
   sandbox = createSandbox({ 'd/b': 'b\n', 'd/a': 'a\n', 'd/_x': 'x\n', 'd/.y': 'y\n', c: 'c\n' });
   const input = ['c', 'd', 'c'].map((name) => sandbox.file(name));
   await run(job({ map: (line, emit) => emit(line) }), { input, output: sandbox.file('out') });
-  expect(Object.values(sandbox.readDirectory('out')).join('')).toBe('c\na\nb\nc\n');
+  expect(Object.values(sandbox.readDirectory('out')).join('')).toBe('c\na\nb\n');
 });
 
 test('separates key and value by a tab, and omits the tab if there is no value', async () => {

@@ -19,6 +19,7 @@ beforeAll(() => {
 });
 
 const run = (...flags: string[]) => sandbox.lisping('run', 'job.mjs', ...flags);
+const ALLOW = '--allow=LISPING_W_INPUT_SKIPPED';
 
 test('explain names the skipped partitions', async () => {
   const { stdout } = await sandbox.lisping('explain', 'job.mjs', '--input=t', '--param=day=1');
@@ -26,7 +27,7 @@ test('explain names the skipped partitions', async () => {
 });
 
 test('the summary counts them, and a parameter that only the planner has read is used', async () => {
-  const { stdout, stderr } = await run('--input=t', '--param=day=9', '--output=none');
+  const { stdout, stderr } = await run('--input=t', '--param=day=9', '--output=none', ALLOW);
   expect(stdout).toContain('0 records | 2 partitions skipped');
   expect(stdout + stderr).not.toContain('--param');
 });
@@ -40,6 +41,12 @@ test.each(['t/day=2', 'old'])(
 );
 
 test('a link to a skipped partition does not take its place', async () => {
-  const result = await run('--input=linked', '--param=day=latest', '--output=latest', '--json');
+  const result = await run(
+    '--input=linked',
+    '--param=day=latest',
+    '--output=latest',
+    '--json',
+    ALLOW,
+  );
   expect(parseJson(result)).toMatchObject({ inputFiles: 0, skippedPartitions: 1 });
 });

@@ -1,5 +1,5 @@
 // The stops that guard a run's input and its rejected rows, and the right programs beside each.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, utimesSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import {
   check,
@@ -60,7 +60,7 @@ test.each<[string, string | null, Files, string, Program?]>([
   ['an empty partition of a complete table', 'EMPTY_INPUT', { _SUCCESS: '', 'day=1/': '' }, 'in/day=1'],
   ['a complete directory without files', null, { _SUCCESS: '' }, 'in'],
   ['complete partitions without files', null, { 'day=1/_SUCCESS': '' }, 'in'],
-  ['an empty member of a complete output', null, { _SUCCESS: '', 'bad/': '' }, 'in/bad'],
+  ['an empty member of a complete output', null, { 'bad/': '', _SUCCESS: '' }, 'in/bad'],
   ['a pattern with one empty directory', null, { 'a/f': GOOD, 'b/': '' }, 'in/*'],
   ['a late partition', 'INPUT_SKIPPED', { 'day=1/f': GOOD }, 'in', dayTwo],
   ['an unfinished partition', 'INPUT_SKIPPED', { 'day=1/f': GOOD, 'day=2/_temporary/f': GOOD }, 'in', dayTwo],
@@ -79,6 +79,12 @@ test.each<[string, string | null, Files, string, Program?]>([
 ])('%s stops with %s', async (_, stop, files, input, program = ids) => {
   createInput(files);
   await expectStop(stop, program, { input });
+});
+
+test('the marker beside a directory counts only if it is not the older of the two', async () => {
+  createInput({ _SUCCESS: '', 'today/': '' });
+  utimesSync('in/_SUCCESS', 0, 0);
+  expect(await findStop(ids, { input: 'in/today' })).toBe('EMPTY_INPUT');
 });
 
 describe('rejected rows', () => {

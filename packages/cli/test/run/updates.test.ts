@@ -110,7 +110,7 @@ test.each<[string, Rows]>([
 test('an input with more than the table loses no row', async () => {
   const path = await append(newPath(), OLD);
   await update(path, table, { input: [path, await append(newPath(), OLD), path] });
-  expect(await rowsOf(path)).toHaveLength(9);
+  expect(await rowsOf(path)).toHaveLength(6);
 });
 
 test.each([true, false])(

@@ -17,7 +17,7 @@ export const WARNINGS = {
   LISPING_W_APPEND_SKIPPED: {
     severity: 'stop',
     summary: 'An append would be skipped, since a run with other input has already used its name',
-    hint: 'Pass only the files that the table lacks, with a new name for `--append`. A new name loads every file of the input again, so the rows of an old file would be there twice. If this run has added rows to another member of outputs(), restore that member first.',
+    hint: 'Pass only the files that the table lacks, with a new name for `--append`. A new name loads every file of the input again, so the rows of an old file would be there twice. If this is a retry, and only some of its files have been archived, the table lacks nothing.',
   },
   LISPING_W_ARCHITECTURE: {
     severity: 'note',
@@ -275,7 +275,7 @@ export const WARNINGS = {
     severity: 'stop',
     summary:
       'Changes of a merge have equal sort keys but differ, so the one that is kept may not be the newest',
-    hint: "Add a column that breaks the tie to sortBy(). If the later record of the feed wins, write `map((row, { input }) => ({ ...row, file: input.file, offset: input.offset }))` after read(), and end the sortBy() with `desc('file'), desc('offset')`. If the column that differs is not for the table, drop() it before merge().",
+    hint: "Add a column that breaks the tie to sortBy(). If the later record of the feed wins, write `map((row, { input }) => ({ ...row, file: input.file, offset: input.offset }))` after read(), and end the sortBy() with `desc('file'), desc('offset')`. If the column that differs is not for the table, drop() it before merge(). To ignore some changes, filter them before groupBy().",
   },
   LISPING_W_TIME_SPELLING: {
     severity: 'doubt',

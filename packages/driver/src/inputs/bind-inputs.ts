@@ -65,8 +65,14 @@ export async function bindInputs(
   validateInputs(program, request);
   const { bound, directories } = await bindArguments(program, request, lookup);
   for (const [name, sources] of bound) {
-    if (sources.length === 0)
-      sources.push(...(await findInDirectories(program.passes, name, directories, lookup)));
+    if (sources.length > 0) continue;
+    const found = await findInDirectories(program.passes, name, directories, lookup);
+    // If the output already has the run's append, the entry may have been archived.
+    const mayBeArchived = directories.length > 0 && Boolean(request.outputTarget?.duplicate);
+    if (found.length === 0 && !mayBeArchived) throw unboundError(program.passes, name, directories);
+    sources.push(
+      ...(found.length > 0 ? found : [asLocation(`${directories[0]}/${escapeName(name)}`)]),
+    );
   }
   return bound;
 }
@@ -102,10 +108,7 @@ async function bindArguments(
   return { bound, directories };
 }
 
-/**
- * Returns the path of the input `name` in each directory that contains it. Throws if no directory
- * does.
- */
+/** Returns the path of the input `name` in each directory that contains it. */
 async function findInDirectories(
   passes: readonly PassOutline[],
   name: string,
@@ -121,11 +124,18 @@ async function findInDirectories(
     if (match !== undefined) paths.push(escapeName(match));
     else if (await isNewTable(entry)) paths.push(entry);
   }
-  if (paths.length > 0) return paths.map(asLocation);
+  return paths.map(asLocation);
+}
+
+function unboundError(
+  passes: readonly PassOutline[],
+  name: string,
+  directories: readonly string[],
+): LispingError {
   const searched = directories.map(
     (each) => `, and ${unescapeName(each)} has no ${name} or ${name}.*`,
   );
-  throw bindingError(passes, `The input "${name}" is not bound${searched.join('')}`, name);
+  return bindingError(passes, `The input "${name}" is not bound${searched.join('')}`, name);
 }
 
 /**

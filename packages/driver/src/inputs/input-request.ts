@@ -59,6 +59,11 @@ export interface OutputKind {
   readonly loadsDirectory?: boolean;
   /** The locations of the lake tables that the run will create. */
   readonly newLakeTables?: readonly string[];
+  /**
+   * Present if the output already has the run's append. An input may then have been archived, so
+   * one with a missing path gets no files, and the others can still be compared.
+   */
+  readonly duplicate?: object | null;
 }
 
 export interface InputRequest extends LockOptions {

@@ -65,6 +65,8 @@ export interface ResolvedInputs {
    * The input paths that are read as empty, because they name an output that this run will create.
    */
   readonly newTables?: readonly NewTable[];
+  /** The inputs with a missing path. See `OutputKind.duplicate`. */
+  readonly archived?: readonly string[];
   /** Present if the only input is a directory that seems to hold other tables too. */
   readonly mixed?: MixedInput | undefined;
   readonly warnings?: readonly Warning[];
@@ -121,7 +123,7 @@ export async function resolveInputs(
 ): Promise<ResolvedInputs> {
   const { locate = (path) => path } = request;
   const search = new InputSearch(request, fileSystems);
-  const { bound, files, skipped, obstacles, tables, newTables, paths, warnings } =
+  const { bound, files, skipped, obstacles, tables, newTables, archived, paths, warnings } =
     await search.run(program);
   const sideFiles: Record<string, FileRef> = {};
   const named = Object.entries(request.settings.files).sort(([a], [b]) => compareStrings(a, b));
@@ -141,6 +143,7 @@ export async function resolveInputs(
     obstacles,
     tables,
     newTables,
+    archived,
     warnings: [
       ...warnings,
       ...listTableWarnings(tables),
@@ -218,10 +221,18 @@ class InputSearch {
     const obstacles = new Map<string, SkipObstacle>();
     const tables: TableScan[] = [];
     const warnings: Warning[] = [];
+    const archived: string[] = [];
     for (const [name, all] of given) {
       const sources = await withoutNewTables(name, all, newTables);
       bound.set(name, sources);
-      const found = await this.#findInput(name, sources, program, finder);
+      const found = await this.#findInput(name, sources, program, finder).catch(
+        (error: unknown): FoundInput => {
+          const isMissing = errorCode(error) === 'LISPING_E_INPUT_MISSING';
+          if (!isMissing || !this.#request.outputTarget?.duplicate) throw error;
+          archived.push(name);
+          return { files: [], tables: [], warnings: [] };
+        },
+      );
       files.set(name, found.files);
       tables.push(...found.tables);
       warnings.push(...found.warnings);
@@ -236,6 +247,7 @@ class InputSearch {
       obstacles,
       tables,
       newTables: newTables.removed,
+      archived,
       warnings,
       paths,
     };

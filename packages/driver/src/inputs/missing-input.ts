@@ -37,11 +37,13 @@ export async function emptyPathWarnings(
 
 async function isMarkedComplete(glob: string, finder: InputFinder): Promise<boolean> {
   if ((await finder.expand(`${glob}/**/${SUCCESS}`)).length > 0) return true;
-  // A member of outputs() has the marker of the whole output beside it. The marker beside a
-  // partition says nothing, since it may be from the load of another partition.
+  // A member of outputs() has the marker of the whole output beside it. That says nothing about a
+  // partition, which another load may write, or about a directory that is newer than the marker.
   const [origin, path] = splitOrigin(glob);
   if (posix.basename(path).includes('=') || isPattern(path)) return false;
-  return await finder.exists(origin + posix.join(path, '..', SUCCESS));
+  const marker = await finder.status(origin + posix.join(path, '..', SUCCESS));
+  const directory = await finder.status(glob);
+  return marker !== null && (marker.modifiedMs ?? Infinity) >= (directory?.modifiedMs ?? 0);
 }
 
 /**

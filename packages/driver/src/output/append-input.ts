@@ -55,7 +55,8 @@ export function createAppendInput(options: AppendOptions): AppendInput {
     },
     async listSizes() {
       const inputs = await unlessGone(options.findInputs());
-      if (inputs === null) return [];
+      // An older digest covers all inputs together, so it needs them all.
+      if (inputs === null || inputs.archived?.length) return [];
       const streams = (await options.describeStreams?.())?.values() ?? [];
       const sizes = [...listPlainFiles(inputs).flat(), ...streams].map(({ size }) => size);
       return sizes.filter((size) => size > 0);
@@ -110,7 +111,14 @@ async function describePlainFiles(
   const describe = async (file: FileRef): Promise<FileContent[]> => {
     const stream = streams?.get(file.location);
     if (stream !== undefined) return stream.size === 0 ? [] : [stream];
-    return file.size === 0 ? [] : [{ size: file.size, checksum: await checksumOf(files, file) }];
+    if (file.size === 0) return [];
+    // The same bytes give other rows in another partition.
+    const partitions = posix
+      .dirname(file.path)
+      .split('/')
+      .filter((name) => name.includes('='));
+    const { kind, value } = await checksumOf(files, file);
+    return [{ size: file.size, checksum: { kind, value: [...partitions, value].join('/') } }];
   };
   const contents: FileContent[][] = [];
   for (const ofInput of listPlainFiles(inputs))

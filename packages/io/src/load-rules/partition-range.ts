@@ -33,7 +33,9 @@ export function parseRange(
 ): PartitionRange | { readonly problem: string } | null {
   const ends = text.split('..');
   const [first = null, last = null] = ends.map(rankValue);
-  if (ends.length !== 2 || (first === null && last === null)) return null;
+  // Months or times, such as `2026-01..2026-03`, are meant as a range too.
+  const startWithDigits = ends.every((end) => /^\d/.test(end));
+  if (ends.length !== 2 || (first === null && last === null && !startWithDigits)) return null;
   if (first === null || last === null || first.kind !== last.kind)
     return { problem: 'the ends of a range must be two days, such as 2026-03-01, or two integers' };
   if (first.rank > last.rank) return { problem: 'the range ends before it starts' };

@@ -37,13 +37,8 @@ export function stalePartitionWarnings(members: readonly MemberPartitions[]): Wa
     ...found.flatMap(nameReplaced).map((name) => ['--overwrite-partitions', name]),
     ...withStale.map(({ member }) => ['--allow-shrink-of', member.directory]),
   ];
-  const hint = `Nothing was changed. To delete those old rows too, name the partitions in place of \`--overwrite-partitions written\`: ${formatWords(flags.flat())}.`;
+  const hint = `If the input has all rows of the loaded partitions, the old rows are stale. To delete them, replace \`--overwrite-partitions written\` by ${shellCommand`${flags.flat()}`}. If the input has only some rows of a partition, as with late ones, that would delete valid rows.`;
   return [createWarning('LISPING_W_STALE_PARTITION', message, hint)];
-}
-
-function formatWords(words: readonly string[]): string {
-  const spaces = ['', ...words.slice(1).map(() => ' '), ''];
-  return shellCommand(Object.assign(spaces, { raw: spaces }), ...words);
 }
 
 /**

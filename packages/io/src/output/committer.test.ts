@@ -589,9 +589,11 @@ describe('table formats', () => {
     );
     expect(await findFiles(files, toLocation(OUT))).toHaveLength(1);
     const denied = new LispingError('LISPING_E_HDFS_DENIED', 'Permission denied');
+    // The run has created its own staging directory.
+    const isOwn = (at: string): boolean => at.startsWith(OUT) || at.includes('/.workspace-');
     const restricted = replacing(files, {
-      status: (at) => (at.startsWith(OUT) ? files.status(at) : Promise.reject(denied)),
-      list: (at) => (at.startsWith(OUT) ? files.list(at) : Promise.reject(denied)),
+      status: (at) => (isOwn(at) ? files.status(at) : Promise.reject(denied)),
+      list: (at) => (isOwn(at) ? files.list(at) : Promise.reject(denied)),
     });
     await commit(restricted, OUT, { 'part-00001': 'new' }, { mode: MODES.overwrite });
     expect(await findFiles(restricted, toLocation(OUT))).toMatchObject([
