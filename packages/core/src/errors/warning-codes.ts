@@ -357,7 +357,8 @@ export const VARIANTS = {
   },
   'LISPING_W_MISSING_COLUMN.row': {
     code: 'LISPING_W_MISSING_COLUMN',
-    severity: 'doubt',
+    severity: 'stop',
+    isCertain: true,
     summary: 'A function reads a column that its rows lack',
     hint: 'The value is always undefined. Correct the name, add the column to the schema, or keep it in the select(), drop() or aggregate() that removes it. If the column is optional, first test `"name" in row`.',
   },

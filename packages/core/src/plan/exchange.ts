@@ -326,15 +326,21 @@ export function warningsIn(counters: Counters): Warning[] {
   return Object.entries(counters).flatMap(([name, total]): Warning[] => {
     const kind = warningKindOf(name);
     if (kind === null) return [];
-    const { code, severity, summary, hint: usualHint } = warningEntry(kind);
+    const { code, severity, summary, hint: usualHint, isCertain } = warningEntry(kind);
     const sample = name.slice(WARNING_PREFIX.length + kind.length + 1);
     const [message, hint = usualHint] = parseSample(sample);
     // Each task repeats a warning about the whole run, and the number of tasks means nothing to the
     // user.
     const count = isAboutWholeRun(code) ? 1 : total;
-    if (message === undefined)
-      return [{ code, severity, message: summary, hint, count, isSummary: true }];
-    return [{ code, severity, message, hint, count }];
+    const warning = {
+      code,
+      severity,
+      message: message ?? summary,
+      hint,
+      count,
+      ...(isCertain && { isCertain }),
+    };
+    return [message === undefined ? { ...warning, isSummary: true } : warning];
   });
 }
 
