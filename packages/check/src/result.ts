@@ -13,6 +13,7 @@ import type {
 export type PropertyName =
   | 'types'
   | 'columns'
+  | 'program'
   | 'runs'
   | 'purity'
   | 'value-order'

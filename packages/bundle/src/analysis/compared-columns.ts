@@ -8,7 +8,7 @@
 import { hashWords, toConstant, type ComparedColumn, type Constant } from '@lisping/core';
 import type { BinaryExpression, MemberExpression, Node } from 'estree';
 import { isOpaque } from './bindings.ts';
-import { nameOf } from './comparisons.ts';
+import { nameOf } from './row-parts.ts';
 import { findConstant, isCapturedConstant } from './constants.ts';
 import type { Locator } from './locator.ts';
 import { childrenOf, parseFunction, type Script, type SourceFunction } from './script.ts';

@@ -7,11 +7,11 @@
 import type { RowReads } from '@lisping/core';
 import type { Node } from 'estree';
 import { isOpaque } from './bindings.ts';
-import { RowParts } from './comparisons.ts';
+import { RowParts } from './row-parts.ts';
 import { childrenOf, parseFunction, type Script, type SourceFunction } from './script.ts';
 
 /** The answer for a function that may do anything with its row. */
-export const UNKNOWN_READS: RowReads = { paths: [], uncertain: [[]] };
+export const UNKNOWN_READS: RowReads = { paths: [], uncertain: [[]], withFallback: [] };
 
 /**
  * The answers for each function, by the index of the row. A property test compiles a program
@@ -33,6 +33,7 @@ function findReads({ node: { params, body }, script }: SourceFunction, at: numbe
   const parts = new RowParts(script);
   const paths: (readonly string[])[] = [];
   const uncertain: (readonly string[])[] = [];
+  const withFallback: (readonly string[])[] = [];
   const visit = (node: Node, isHandedOn: boolean): void => {
     if (node.type === 'VariableDeclarator' && node.init) {
       const initial = parts.pathOf(node.init);
@@ -47,13 +48,17 @@ function findReads({ node: { params, body }, script }: SourceFunction, at: numbe
       const owner = parts.pathOf(target)?.slice(0, -1);
       if (owner !== undefined) uncertain.push(owner);
     }
+    for (const operand of listOperandsWithFallback(node)) {
+      const optional = parts.pathOf(operand);
+      if (optional !== undefined) withFallback.push(optional);
+    }
     if (branchesOnSetting(node, script)) uncertain.push([]);
     for (const child of childrenOf(node)) visit(child, handsOn(node, child) ?? isHandedOn);
   };
   const row = params[at];
   if (row !== undefined) parts.bind(row, []);
   visit(body, false);
-  return { paths, uncertain: [...uncertain, ...parts.untracked] };
+  return { paths, uncertain: [...uncertain, ...parts.untracked], withFallback };
 }
 
 /**
@@ -83,6 +88,21 @@ function changedOrProbedBy(node: Node): Node[] {
   if (node.type === 'ArrayPattern') return childrenOf(node);
   if (node.type === 'ObjectPattern') return node.properties.flatMap(childrenOf);
   return 'left' in node && node.type !== 'LogicalExpression' ? [node.left] : [];
+}
+
+/** Returns the operands for which a node has a fallback: the `a` of `a ?? b` or `a?.b`, for example. */
+function listOperandsWithFallback(node: Node): Node[] {
+  if (node.type === 'MemberExpression') return node.optional ? [node.object] : [];
+  if (node.type === 'LogicalExpression') {
+    // `a || b` may also be a test, as in `row.isNew || row.isOpen`, unless `b` is a plain value.
+    const isValue = ['Literal', 'ArrayExpression', 'ObjectExpression'].includes(node.right.type);
+    const hasFallback = node.operator === '??' || (node.operator === '||' && isValue);
+    if (!hasFallback) return [];
+    return node.left.type === 'LogicalExpression' ? [node.left.right] : [node.left];
+  }
+  if (node.type !== 'BinaryExpression' || !['==', '!='].includes(node.operator)) return [];
+  const sides = childrenOf(node);
+  return sides.some((side) => side.type === 'Literal' && side.raw === 'null') ? sides : [];
 }
 
 /** Returns true for `undefined`, and for `void 0`, which a bundler writes in its place. */

@@ -35,6 +35,21 @@ export function suggestName(name: string, known: readonly string[]): string {
     : `Did you mean "${nearest}"?`;
 }
 
+/** A shorter name is too often one edit away from an unrelated one, as `min` is from `mix`. */
+const MISSPELLED_LENGTH_MIN = 4;
+
+/**
+ * Returns true if `typed` is at most one edit away from `name`, apart from case. An edit adds,
+ * removes or replaces a letter, or swaps two neighbors.
+ */
+export function isMisspelling(typed: string, name: string): boolean {
+  if (name.length < MISSPELLED_LENGTH_MIN) return false;
+  const [a, b] = [typed.toLowerCase(), name.toLowerCase()];
+  const at = a.split('').findIndex((letter, index) => letter !== b[index]);
+  const swapped = a.slice(0, at) + a.charAt(at + 1) + a.charAt(at) + a.slice(at + 2);
+  return editDistance(a, b) <= 1 || swapped === b;
+}
+
 function uniqueCompletion(name: string, known: readonly string[]): string | undefined {
   if (!/[^-]{2}$/.test(name)) return undefined;
   const longer = known.filter((each) => each.toLowerCase().startsWith(name.toLowerCase()));

@@ -46,7 +46,8 @@ export const WARNINGS = {
     hint: "To keep both values, rename the column in the file. If the file's value is the right one, move its row to the directory of that value.",
   },
   LISPING_W_DECIMAL_EQUALITY: {
-    severity: 'doubt',
+    severity: 'stop',
+    isCertain: true,
     summary: 'A Decimal, a Date or a sum is tested with === or !==, which do not compare its value',
     hint: 'Use compare(), as in `row.vat.compare(0) === 0`. For Dates, compare the results of getTime(). To test a sum for zero, write `decimal(total).compare(0) === 0`.',
   },
@@ -138,8 +139,9 @@ export const WARNINGS = {
     hint: 'Give the schema the columns and types of the table, or read it as table://DATABASE.NAME, which checks them. If the schema is right, the file has invalid values, which Hive reads as null or rounds.',
   },
   LISPING_W_JOIN_KEY_TYPES: {
-    severity: 'doubt',
-    summary: 'Some keys of a join have different types, so rows may not match',
+    severity: 'stop',
+    summary:
+      'One side of a join has keys of a type that the other side never has, so they match nothing',
     hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
   },
   LISPING_W_LOCALE: {
@@ -278,9 +280,10 @@ export const WARNINGS = {
     hint: "Add a column that breaks the tie to sortBy(). If the later record of the feed wins, write `map((row, { input }) => ({ ...row, file: input.file, offset: input.offset }))` after read(), and end the sortBy() with `desc('file'), desc('offset')`. If the column that differs is not for the table, drop() it before merge(). To ignore some changes, filter them before groupBy().",
   },
   LISPING_W_TIME_SPELLING: {
-    severity: 'doubt',
+    severity: 'stop',
+    isCertain: true,
     summary:
-      'A day, timestamp or datetime is compared with a string or a column of another spelling',
+      'A day, timestamp or datetime is compared with a time of another spelling, and the order of the texts can differ from that of the times',
     hint: "Such a column is text, so its spelling decides the comparison. Convert the string, as in `row.at >= timestamp('2026-03-01T00:00:00Z')`.",
   },
   LISPING_W_UNBUNDLED: {
@@ -336,6 +339,19 @@ export const VARIANTS = {
     summary: 'The output has an old day or time that Apache Hive 3.1 shows as another',
     hint: 'Hive 2 and Spark show the right value. For Hive 3.1, replace it in map() with null or a value after 1900, or load it as a string into another table, and copy that with `INSERT` in Hive.',
   },
+  'LISPING_W_DECIMAL_EQUALITY.possible': {
+    code: 'LISPING_W_DECIMAL_EQUALITY',
+    severity: 'doubt',
+    summary: 'The same test is in a branch that a setting may turn off',
+    hint: 'Use compare(), as in `row.vat.compare(0) === 0`. For Dates, compare the results of getTime(). To test a sum for zero, write `decimal(total).compare(0) === 0`.',
+  },
+  'LISPING_W_EXPECTATION_UNUSED.dropped': {
+    code: 'LISPING_W_EXPECTATION_UNUSED',
+    severity: 'stop',
+    isCertain: true,
+    summary: 'The result of an expectation is dropped, so it is not tested',
+    hint: 'Continue with the result, as in `const checked = sales.expect(…)`, and write `checked` in place of `sales`.',
+  },
   'LISPING_W_INPUT_SKIPPED.empty': {
     code: 'LISPING_W_INPUT_SKIPPED',
     severity: 'doubt',
@@ -348,6 +364,33 @@ export const VARIANTS = {
     summary:
       "A field of a Hive table's text does not fit its type, and was read as null or rounded, as in Hive",
     hint: 'Correct the file, or the type of the column in Hive.',
+  },
+  'LISPING_W_JOIN_KEY_TYPES.mixed': {
+    code: 'LISPING_W_JOIN_KEY_TYPES',
+    severity: 'doubt',
+    summary:
+      'The keys of a join vary in their types, lengths or fields, so some rows may not match',
+    hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
+  },
+  'LISPING_W_JOIN_KEY_TYPES.schema': {
+    code: 'LISPING_W_JOIN_KEY_TYPES',
+    severity: 'stop',
+    isCertain: true,
+    summary: 'The keys of a join have different types by their schemas, so no row can match',
+    hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
+  },
+  'LISPING_W_MISSING_COLUMN.fallback': {
+    code: 'LISPING_W_MISSING_COLUMN',
+    severity: 'doubt',
+    isCertain: true,
+    summary: 'A function reads a column that its rows lack, and has a fallback for it',
+    hint: 'The fallback always applies. Correct the name, or add the column to the schema. If the column is optional, first test `"name" in row`.',
+  },
+  'LISPING_W_MISSING_COLUMN.nowhere': {
+    code: 'LISPING_W_MISSING_COLUMN',
+    severity: 'stop',
+    summary: 'The job read a column that no CSV file of its input has',
+    hint: "Check the column's name. If files may lack it, list it in `optional` of csv().",
   },
   'LISPING_W_MISSING_COLUMN.read': {
     code: 'LISPING_W_MISSING_COLUMN',
@@ -381,6 +424,21 @@ export const VARIANTS = {
     summary: 'A pattern or a list selects a file with the name of the input, and other files too',
     hint: 'Bind the input by name, with `--input NAME=PATH`.',
   },
+  'LISPING_W_SORT_IGNORED.lost': {
+    code: 'LISPING_W_SORT_IGNORED',
+    severity: 'stop',
+    isCertain: true,
+    summary:
+      'The order of a sortBy() does not reach the next step, which depends on the order of its rows',
+    hint: 'To order the rows of a group, write `groupBy(...).sortBy(...).flatMapGroups(...)`, or pass the order to `a.first(n, ...)`. If the order does not matter, remove the sortBy().',
+  },
+  'LISPING_W_TIME_SPELLING.possible': {
+    code: 'LISPING_W_TIME_SPELLING',
+    severity: 'doubt',
+    summary:
+      'A day, timestamp or datetime is compared with a text that may be a time of another spelling, or in a branch that may not run',
+    hint: "Such a column is text, so its spelling decides the comparison. Convert the string, as in `row.at >= timestamp('2026-03-01T00:00:00Z')`.",
+  },
   'LISPING_W_UNBUNDLED.file': {
     code: 'LISPING_W_UNBUNDLED',
     severity: 'doubt',
@@ -392,5 +450,12 @@ export const VARIANTS = {
     severity: 'doubt',
     summary: 'The job required a module that is not in its bundle',
     hint: 'The bundler follows only an import or a plain require() of a fixed name. Import the module in the job file. If a package needs it and offers no such import, use another package.',
+  },
+  'LISPING_W_UNUSED_OPTION.misspelled': {
+    code: 'LISPING_W_UNUSED_OPTION',
+    severity: 'stop',
+    summary:
+      'The job never read a parameter, and a parameter of almost the same name has taken its default',
+    hint: 'Correct the name in --param.',
   },
 } as const;

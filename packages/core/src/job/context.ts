@@ -1,5 +1,5 @@
 // The `context` argument of a job's functions.
-import type { WarningCode } from '../errors/warnings.ts';
+import type { WarningKind } from '../errors/warnings.ts';
 import type { FileBase } from '../input/table-file.ts';
 
 /** The location of the record being mapped. */
@@ -57,7 +57,7 @@ export interface Context {
   /** @internal The task's budget for data that it holds, if the host has one. */
   readonly memoryBytes?: number | undefined;
   /** @internal Counts a warning, if the host reports them. */
-  readonly warn?: ((code: WarningCode, message: string) => void) | undefined;
+  readonly warn?: ((code: WarningKind, message: string) => void) | undefined;
   /** @internal Adds to a built-in counter, if the host reports them. */
   readonly count?: ((name: string, n: number) => void) | undefined;
   /** @internal Whether there is a side file with this name. */

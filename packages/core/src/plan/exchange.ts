@@ -2,6 +2,7 @@
 // instructions as parameters of a pass. A task replies with counters, because on Hadoop only
 // counters are committed exactly once. The names of these parameters and counters start with
 // `lisping.`, a prefix that the user's must not have.
+import { isMisspelling } from '../errors/nearest.ts';
 import {
   isAboutWholeRun,
   isWarningKind,
@@ -65,6 +66,8 @@ export interface TaskInstructions {
    * this list has its code.
    */
   readonly allowedStops?: readonly string[] | undefined;
+  /** See `FormatContext.headersDiffer`. */
+  readonly headersDiffer?: boolean | undefined;
   /** See `ProgramFacts.changeColumns`. */
   readonly changeColumns?: readonly ColumnSet[] | undefined;
 }
@@ -92,6 +95,7 @@ const REWRITTEN = 'lisping.rewritten';
 const UPDATE = 'lisping.update';
 const LACKS_ROWS = 'lisping.lacks_rows';
 const ALLOWED_STOPS = 'lisping.allowed_stops';
+const HEADERS_DIFFER = 'lisping.headers_differ';
 const CHANGE_COLUMNS = 'lisping.change_columns';
 
 /** Adds instructions to the parameters of a pass. */
@@ -107,6 +111,7 @@ export function withInstructions(
     isUpdate,
     lacksRows,
     allowedStops,
+    headersDiffer,
     changeColumns = [],
   }: TaskInstructions,
 ): Parameters {
@@ -121,6 +126,7 @@ export function withInstructions(
     ...(isUpdate === true && { [UPDATE]: 'true' }),
     ...(lacksRows === true && { [LACKS_ROWS]: 'true' }),
     ...(allowedStops !== undefined && { [ALLOWED_STOPS]: JSON.stringify(allowedStops) }),
+    ...(headersDiffer === true && { [HEADERS_DIFFER]: 'true' }),
     ...(changeColumns.length > 0 && { [CHANGE_COLUMNS]: JSON.stringify(changeColumns) }),
   };
 }
@@ -149,6 +155,7 @@ export function instructionsOf(context: {
     isUpdate: decode(UPDATE, Boolean),
     lacksRows: decode(LACKS_ROWS, Boolean),
     allowedStops: decode(ALLOWED_STOPS, (text) => JSON.parse(text) as string[]),
+    headersDiffer: decode(HEADERS_DIFFER, Boolean),
     changeColumns: decode(CHANGE_COLUMNS, (text) => JSON.parse(text) as ColumnSet[]),
   };
 }
@@ -239,7 +246,54 @@ export function failedRowsCounterOf(position: number): string {
   return `${FAILED_ROWS_PREFIX}${position}`;
 }
 
+// From a task to the driver: the types of join keys
+
+/**
+ * A broadcast join's task sees only its share of the streamed side. If the broadcast side has keys
+ * of several types, it reports for each type whether that share has it too.
+ */
+const KEY_TYPE_PREFIXES = { found: 'lisping.key_found.', lacking: 'lisping.key_lacking.' } as const;
+
+/** Returns the name of the counter for one type of one join, which `id` identifies. */
+export function keyTypeCounterOf(id: number, isFound: boolean): string {
+  return `${KEY_TYPE_PREFIXES[isFound ? 'found' : 'lacking']}${id}`;
+}
+
+/** Returns true if a join's broadcast side has a type of key that no task of the pass has found. */
+export function lacksKeyType(counters: Counters): boolean {
+  const found = suffixesOf(KEY_TYPE_PREFIXES.found, counters);
+  return suffixesOf(KEY_TYPE_PREFIXES.lacking, counters).some((id) => !found.includes(id));
+}
+
+function suffixesOf(prefix: string, counters: Counters): string[] {
+  const names = Object.keys(counters).filter((name) => name.startsWith(prefix));
+  return names.map((name) => name.slice(prefix.length));
+}
+
 // From a task to the driver: the parameters and side files that the task has read
+
+const DEFAULT_PREFIX = 'lisping.default.';
+
+/**
+ * Returns a function that takes the name of each parameter that a task reads. It reports one that
+ * takes its default although a `given` name may be a misspelling of it.
+ */
+export function trackDefaults(
+  given: readonly string[],
+  counters: { add(name: string, n: number): void },
+): (name: string) => void {
+  const seen = new Set(given);
+  return (name) => {
+    if (seen.has(name)) return;
+    seen.add(name);
+    if (given.some((each) => isMisspelling(each, name))) counters.add(DEFAULT_PREFIX + name, 1);
+  };
+}
+
+/** Returns the names that `trackDefaults` has reported. */
+export function defaultsIn(counters: Counters): string[] {
+  return suffixesOf(DEFAULT_PREFIX, counters);
+}
 
 /**
  * The prefixes of the counters that report which names a task has read. The rest of the counter's
@@ -361,12 +415,18 @@ export function publicCounters(counters: Counters): Counters {
   return Object.fromEntries(Object.entries(counters).filter(([name]) => !isPrivate(name)));
 }
 
+const PRIVATE_PREFIXES = [
+  FAILED_ROWS_PREFIX,
+  DEFAULT_PREFIX,
+  ...Object.values(KEY_TYPE_PREFIXES),
+  ...Object.values(MASK_PREFIXES),
+];
+
 function isPrivate(name: string): boolean {
   return (
     Object.values(PRIVATE_COUNTERS).some((own) => name === own) ||
     isRowCounter(name) ||
-    name.startsWith(FAILED_ROWS_PREFIX) ||
-    Object.values(MASK_PREFIXES).some((prefix) => name.startsWith(prefix)) ||
+    PRIVATE_PREFIXES.some((prefix) => name.startsWith(prefix)) ||
     warningKindOf(name) !== null
   );
 }

@@ -5,7 +5,7 @@ import { LispingError } from '../errors/lisping-error.ts';
 import { surplusContextError } from '../errors/surplus-arguments.ts';
 import { isSideFileOfPass } from '../input/side-files.ts';
 import type { Context, InputPosition, MapContext } from '../job/context.ts';
-import { isReservedName, RESERVED_PREFIX, trackReads } from '../plan/exchange.ts';
+import { isReservedName, RESERVED_PREFIX, trackDefaults, trackReads } from '../plan/exchange.ts';
 import type { FailureTracker } from './failure-tracker.ts';
 import type { CounterSet } from './counters.ts';
 import { createRandom } from './random.ts';
@@ -34,6 +34,7 @@ function commonContext(
 ): Omit<Context, 'attempt'> {
   const { job, task, parameters, files = {}, onStatus } = config;
   const markParameterRead = trackReads('parameters', Object.keys(parameters), counters);
+  const markDefault = trackDefaults(Object.keys(parameters), counters);
   const markFileRead = trackReads('files', givenFiles(config), counters);
   const rejectSurplus = (signature: string, surplus: unknown): void => {
     if (surplus !== undefined) throw failures.record(surplusContextError(signature, surplus));
@@ -43,7 +44,7 @@ function commonContext(
     task,
     memoryBytes: config.memoryBytes,
     scratchDirectory: config.scratchDirectory,
-    warn: (code, message) => counters.warn(code, () => ({ message })),
+    warn: (warning, message) => counters.warn(warning, () => ({ message })),
     count: (name, n) => counters.add(name, n),
     hasFile: (name) => Object.hasOwn(files, name),
     counter(name, n = 1, surplus?: unknown) {
@@ -74,6 +75,7 @@ function commonContext(
     parameter(name, fallback, surplus?: unknown) {
       rejectSurplus('parameter(name, fallback)', surplus);
       markParameterRead(name);
+      if (typeof name === 'string') markDefault(name);
       try {
         return readParameter(parameters, name, fallback);
       } catch (error) {

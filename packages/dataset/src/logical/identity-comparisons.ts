@@ -4,8 +4,15 @@
 //
 // It also finds `row.balance !== 0` for a sum of Decimals or bigints. The sum of no values is the
 // number 0, so the compiler accepts that too, but the test is true for a balance of 0.00 or 0n.
-import { createWarning, type Comparison, type SourceAnalyzer, type Warning } from '@lisping/core';
+import {
+  createWarning,
+  type Comparison,
+  type ProgramHost,
+  type SourceAnalyzer,
+  type Warning,
+} from '@lisping/core';
 import { findType, type ComparedType } from './column-types.ts';
+import { gravestOf } from './gravest-warning.ts';
 import type { Node, Plan } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
 import { nodesOf } from './traverse.ts';
@@ -29,15 +36,17 @@ const TYPE_NAMES: Partial<Record<ComparedType, string>> = {
   date: 'Date',
 };
 
-/** Returns at most one warning, for a plan as the API has built it. */
-export function identityWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined): Warning[] {
+/** Returns the warnings for a plan as the API has built it, at most one for each node. */
+export function identityWarningsOf(plan: Plan, { analyzer, parameter }: ProgramHost): Warning[] {
   if (analyzer === undefined) return [];
-  const onePerNode = nodesOf(plan).flatMap((node) => checkNode(node, analyzer).slice(0, 1));
-  const [first] = onePerNode;
-  return first === undefined ? [] : [{ ...first, count: onePerNode.length }];
+  return nodesOf(plan).flatMap((node) => gravestOf(checkNode(node, analyzer, parameter)) ?? []);
 }
 
-function checkNode(node: Node, analyzer: SourceAnalyzer): Warning[] {
+function checkNode(
+  node: Node,
+  analyzer: SourceAnalyzer,
+  parameter: ProgramHost['parameter'],
+): Warning[] {
   const { method } = node.call;
   return usesOf(node).flatMap(({ parent, functions }) =>
     functions.flatMap(({ f, rowAt }) => {
@@ -50,7 +59,7 @@ function checkNode(node: Node, analyzer: SourceAnalyzer): Warning[] {
       const typeOf = (path: Path) => findType(parent, path, analyzer);
       const isWanted = (path: Path): boolean => typeOf(path) in TYPE_NAMES;
       return analyzer
-        .comparisonsIn(f, rowAt, isWanted)
+        .comparisonsIn(f, rowAt, isWanted, parameter)
         .flatMap((comparison) => checkComparison(method, typeOf(comparison.path), comparison));
     }),
   );
@@ -59,14 +68,15 @@ function checkNode(node: Node, analyzer: SourceAnalyzer): Warning[] {
 function checkComparison(
   method: string,
   type: ComparedType,
-  { path, operator, other }: Comparison,
+  { path, operator, other, mayNotRun }: Comparison,
 ): Warning[] {
   // The analyzer reports `!==` as `===` too.
   if (operator !== '===' || other.kind === 'text') return [];
   const name = TYPE_NAMES[type];
   const warn = (problem: string, hint: string): Warning[] => {
     const message = `${method}() compares the ${name} "${path.at(-1)}" with ${problem}`;
-    return [createWarning('LISPING_W_DECIMAL_EQUALITY', message, hint)];
+    const kind = mayNotRun ? 'LISPING_W_DECIMAL_EQUALITY.possible' : 'LISPING_W_DECIMAL_EQUALITY';
+    return [createWarning(kind, message, hint)];
   };
   if (other.kind === 'zero') {
     if (type === 'date') return [];

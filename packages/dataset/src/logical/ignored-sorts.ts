@@ -3,6 +3,7 @@
 //
 // For example, in `sales.sortBy('day').groupBy('shop').flatMapGroups(f)`, the shuffle loses the
 // order before `f` runs.
+import { createWarning, type Warning } from '@lisping/core';
 import { describeNode, describeOrder } from './describe.ts';
 import type { Aggregation, Order } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
@@ -17,19 +18,24 @@ interface LostOrder {
 
 const REPLACED = 'has no effect, since a later sortBy() replaces its order';
 
-/** Returns one warning message for each `sortBy` that has no effect, in program order. */
-export function findIgnoredSorts(plan: Plan): string[] {
+/**
+ * Returns one warning for each `sortBy` that has no effect, in program order. It is a stop if the
+ * `sortBy` can have been written only for a step that depends on order.
+ */
+export function sortWarningsOf(plan: Plan): Warning[] {
   const nodes = nodesOf(plan);
   const used = new Set(nodes.flatMap(ordersUsedBy));
-  const messages = new Map<Order, string>();
+  const warnings = new Map<Order, Warning>();
   for (const node of nodes) {
     for (const { order, problem } of ordersLostAt(node)) {
-      const isMistake = mayDependOnOrder(node) || !used.has(order);
-      if (isMistake && !messages.has(order))
-        messages.set(order, `sortBy(${describeOrder(order)}) ${problem}`);
+      const message = `sortBy(${describeOrder(order)}) ${problem}`;
+      if (mayDependOnOrder(node) && !used.has(order))
+        warnings.set(order, createWarning('LISPING_W_SORT_IGNORED.lost', message));
+      else if ((mayDependOnOrder(node) || !used.has(order)) && !warnings.has(order))
+        warnings.set(order, createWarning('LISPING_W_SORT_IGNORED', message));
     }
   }
-  return [...messages.values()];
+  return [...warnings.values()];
 }
 
 /** Returns the `sortBy` orders in which a node receives the rows of its parents. */

@@ -7,7 +7,10 @@
 import {
   adaptParsers,
   counterOf,
+  encodeUtf8,
   failedRowsCounterOf,
+  hashKey,
+  keyTypeCounterOf,
   rowCountersOf,
   RowCounts,
   type Context,
@@ -57,6 +60,12 @@ export class RowCounter {
   /** Implements `Task.reportFailed`. */
   reportFailed(context: Context, rule: MethodCall, rows: number): void {
     if (rows > 0) context.count?.(failedRowsCounterOf(this.calls.indexOf(rule)), rows);
+  }
+
+  /** Implements `Task.reportKeyType`. */
+  reportKeyType(context: Context, join: MethodCall, type: string, isFound: boolean): void {
+    const id = encodeUtf8(`${this.calls.indexOf(join)} ${type}`);
+    context.count?.(keyTypeCounterOf(hashKey(id, 0, id.length), isFound), 1);
   }
 
   /**

@@ -74,6 +74,7 @@ export class TaskFactory {
       offerTests,
       rows,
       reportFailed: (rule, n) => this.#rows.reportFailed(context, rule, n),
+      reportKeyType: (type, isFound) => this.#rows.reportKeyType(context, call, type, isFound),
       totalsSink: () => (this.#options.registry ? undefined : context.totalsSink?.()),
       createSpillFile: () => this.#options.host.createSpillFile(context),
       warmUpSpread: this.#options.host.warmUpSpread,

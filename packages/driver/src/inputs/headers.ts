@@ -30,6 +30,16 @@ export async function sampleHeaders(program: Program, plan: PassPlan): Promise<r
   return files.length === 0 ? [] : await program.readHeaders({ pass: plan.index, files });
 }
 
+/** Returns true if two files of one input have different columns. */
+export function doHeadersDiffer(headers: readonly Header[]): boolean {
+  return headers.some((header) => {
+    const first = headers.find(({ file }) => file.input === header.file.input) ?? header;
+    return (
+      (describeMissingColumns(header, first) ?? describeMissingColumns(first, header)) !== null
+    );
+  });
+}
+
 /**
  * Returns the warnings of a pass's tasks, and one more if the headers of its files differ.
  *

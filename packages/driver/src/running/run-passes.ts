@@ -27,7 +27,7 @@ import type {
   PassResult,
   RunProgress,
 } from '../engine.ts';
-import { sampleHeaders } from '../inputs/headers.ts';
+import { doHeadersDiffer, sampleHeaders } from '../inputs/headers.ts';
 import { invalidInputWarnings } from '../inputs/invalid-files.ts';
 import { skippedInputWarnings } from '../inputs/missing-input.ts';
 import { withMixedInputHint } from '../inputs/mixed-input.ts';
@@ -293,11 +293,17 @@ class Run {
         this.#engine,
       );
       const limited = quota === undefined ? planned : withQuota(planned, quota);
-      const plan = { ...limited, tableBytes: this.#chooser.tableBytesOf(outline) };
       // Only a preview without a reduce stops before the end of its input.
-      const readsAll = plan.limit === undefined || plan.hasReduce;
-      if (readsAll) this.#warnOfPlan(plan);
-      const headers = readsAll ? await sampleHeaders(program, plan) : [];
+      const readsAll = limited.limit === undefined || limited.hasReduce;
+      if (readsAll) this.#warnOfPlan(limited);
+      const headers = readsAll ? await sampleHeaders(program, limited) : [];
+      const plan = {
+        ...limited,
+        parameters: withInstructions(limited.parameters, {
+          headersDiffer: doHeadersDiffer(headers),
+        }),
+        tableBytes: this.#chooser.tableBytesOf(outline),
+      };
       const span = {
         start: Math.max(this.#fraction, cursor.fractionOfRun(0)),
         end: cursor.fractionOfRun(fractionAfter(plan)),

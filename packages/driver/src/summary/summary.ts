@@ -3,6 +3,7 @@ import {
   createWarning,
   emptyOutputWarning,
   isAboutWholeRun,
+  lacksKeyType,
   publicCounters,
   recordsWritten,
   statisticsOf,
@@ -207,6 +208,7 @@ function collectWarnings(
   return [
     ...warnings,
     ...unusedOptionWarnings(program, request, finished),
+    ...keyTypeWarnings(finished.filter(producesRows)),
     ...allRejectedWarnings(program.facts.operators, finished),
     ...(mayBeEmpty ? [] : emptyOutputWarnings(program, finished)),
   ];
@@ -253,6 +255,20 @@ function ignoredReducesWarnings(
   if (passes.some((pass) => pass.reduces === null || pass.independentOfSplits)) return [];
   const message = `--reduces ${wanted} was ignored: job "${name}" sets \`reduces: ${reduces}\``;
   return [createWarning('LISPING_W_REDUCES_IGNORED', message)];
+}
+
+/** Returns a stop if a join's broadcast side has a type of key that its other side never has. */
+function keyTypeWarnings(finished: readonly FinishedPass[]): Warning[] {
+  const code = 'LISPING_W_JOIN_KEY_TYPES';
+  return finished
+    .filter(({ result }) => lacksKeyType(result.counters))
+    .flatMap((pass) =>
+      taskWarnings(pass)
+        .filter((doubt) => doubt.code === code)
+        .map(({ message }) =>
+          inPass(createWarning(code, `${message}, and one side has only one of them`), pass.plan),
+        ),
+    );
 }
 
 function unusedOptionWarnings(

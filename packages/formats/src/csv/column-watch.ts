@@ -26,11 +26,20 @@ export function watchColumns(
   context: FormatContext,
 ): Emit {
   const known = new Set([...names, ...optional]);
+  // If another file has the column, the job may be a join of several tables. The driver decides that.
+  const kind = context.headersDiffer
+    ? 'LISPING_W_MISSING_COLUMN.read'
+    : 'LISPING_W_MISSING_COLUMN.nowhere';
   const watcher = new Proxy(Object.prototype, {
+    has(target, name): boolean {
+      // A job that tests for a column with `in` knows that it may be missing.
+      if (typeof name === 'string') known.add(name);
+      return name in target;
+    },
     get(target, name, row): unknown {
       if (typeof name === 'string' && !(name in target || known.has(name) || PROBED.test(name))) {
         known.add(name);
-        context.warn('LISPING_W_MISSING_COLUMN.read', () => {
+        context.warn(kind, () => {
           const remedy = `If these are not its columns, set \`delimiter\` or \`skipLines\`. If files may lack it, add \`optional: ['${name}']\` to csv().`;
           const { message, hint } = missingColumnError(name, input, names, remedy);
           return { message: `${message}, which the job reads`, hint };

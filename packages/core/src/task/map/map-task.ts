@@ -129,7 +129,7 @@ export function beginMapTask(
     emitPart(bytes, start, end, value);
   };
   attachRangeEmitter(emit, emitRange);
-  const { rewrittenInputs = [] } = instructionsIn(config.parameters);
+  const { rewrittenInputs = [], headersDiffer } = instructionsIn(config.parameters);
   const suspects = validRecordsOf(job.input) && new SuspectSlices(counters);
 
   return {
@@ -137,6 +137,7 @@ export function beginMapTask(
     formatContext: {
       decode,
       isRewrite: rewrittenInputs.includes(job.selectedInput ?? 0),
+      headersDiffer,
       count(counter, n) {
         suspects?.noteCount(counter, n);
         counters.add(counter, n);

@@ -1,10 +1,10 @@
 // Detects join keys whose types differ between the two sides. If one side has the id 7 and the
-// other '7', no row matches, so the join should warn. TypeScript cannot see this for a file without
+// other '7', no row matches, so the run should stop. TypeScript cannot see this for a file without
 // a schema.
 //
 // Each side records the types that occur at each position in its keys, with one key as an example
 // of each. Only those few examples need to be compared with the other side.
-import { fieldNamesOf, isDecimal, isStruct, type JoinSide } from '@lisping/core';
+import { fieldNamesOf, isDecimal, isStruct, oppositeOf, type JoinSide } from '@lisping/core';
 
 /**
  * The most sets of field names that a position records. Only structs with computed names have more.
@@ -71,6 +71,16 @@ function addOnce<K>(examples: Map<K, unknown>, found: K, key: unknown): boolean 
   return true;
 }
 
+/** A type that one side has had at one position in its keys. */
+export interface SeenType {
+  /** Identifies the position and the type's family. */
+  readonly id: string;
+  /** True if the opposite side has had a type of that family there. */
+  readonly isFound: boolean;
+  /** Describes the problem if it has not. */
+  readonly mismatch: string;
+}
+
 interface Mismatch {
   readonly keys: readonly [left: unknown, other: unknown];
   readonly consequence: string;
@@ -135,6 +145,22 @@ export class JoinKeyTypes {
     };
   }
 
+  /** Tells for each type that a side has had whether the opposite side has had it in the same place. */
+  listTypes(side: JoinSide): SeenType[] {
+    return listSharedPositions(this.#sides.left, this.#sides.other).flatMap((position) => {
+      const opposite = position[oppositeOf(side)].types;
+      return [...position[side].types].map(([type, key]) => {
+        const [otherKey] = opposite.values();
+        const [left, other] = (side === 'left' ? [key, otherKey] : [otherKey, key]).map(typeOf);
+        return {
+          id: JSON.stringify([...position.path, familyOf(type)]),
+          isFound: [...opposite.keys()].some((each) => familyOf(each) === familyOf(type)),
+          mismatch: `a key of type ${left} with one of type ${other}, ${NEVER_MATCH}`,
+        };
+      });
+    });
+  }
+
   /** Describes two keys whose types differ, if there are any. */
   describeMismatch(): string | undefined {
     const found = findMismatch(this.#sides.left, this.#sides.other, this.#hasFixedLength);
@@ -142,6 +168,32 @@ export class JoinKeyTypes {
     const [left, other] = found.keys.map(typeOf);
     return `a key of type ${left} with one of type ${other}, ${found.consequence}`;
   }
+}
+
+/** One position in the keys of both sides. */
+interface SharedPosition extends Readonly<Record<JoinSide, Position>> {
+  readonly path: readonly (string | number)[];
+}
+
+/** Returns the positions at which both sides have had a value. */
+function listSharedPositions(
+  left: Position | undefined,
+  other: Position | undefined,
+  path: SharedPosition['path'] = [],
+): SharedPosition[] {
+  if (!left?.types.size || !other?.types.size) return [];
+  return [
+    { left, other, path },
+    ...left.items.flatMap((item, at) => listSharedPositions(item, other.items[at], [...path, at])),
+    ...[...left.fields].flatMap(([name, field]) =>
+      listSharedPositions(field, other.fields.get(name), [...path, name]),
+    ),
+  ];
+}
+
+/** Keys of two types can be equal only if the types are of one family. */
+function familyOf(type: ValueType): string {
+  return NUMERIC.has(type) ? 'number' : type;
 }
 
 /**
@@ -194,7 +246,7 @@ function findConflict<K>(
  */
 function conflictOfTypes(a: ValueType, b: ValueType): string | null {
   if (a === b) return null;
-  if (!NUMERIC.has(a) || !NUMERIC.has(b)) return NEVER_MATCH;
+  if (familyOf(a) !== familyOf(b)) return NEVER_MATCH;
   return a === 'integer' || b === 'integer' ? null : "but 0.1 does not equal decimal('0.1')";
 }
 

@@ -1,0 +1,74 @@
+// Decides whether comparing a column of times with a text gives the result of comparing the times.
+//
+// Either comparison divides the column's values in two, at some value. So the two agree on all
+// values if they agree on the value at the text's time, and on its two neighbors. For example,
+// `at >= '2026-03-01T00:00:00Z'` is false for the value '2026-03-01T00:00:00.000000Z', whereas
+// `day <= '2026-03-31T23:59:59Z'` is right for March 30, March 31 and April 1.
+import type { Comparison } from '@lisping/core';
+import { parseTime, printTime } from '@lisping/formats';
+import { SPELLINGS, type TimeType } from './column-types.ts';
+
+type Operator = Comparison['operator'];
+
+/** `unknown` is for a text that may or may not be meant as a time. */
+export type TimeOrder = 'agrees' | 'differs' | 'unknown';
+
+/** A year, and then as much as is given of a month, a day, a time and a zone. */
+const TIME =
+  /^(\d{4})(?:[-/.]?(\d\d?)(?:[-/.]?(\d\d?)(?:[T ](\d\d?)(?::?(\d\d))?(?::?(\d\d))?(\.\d+)? ?(Z|UTC|[+-][\d:]+)?)?)?)?$/;
+/** A day such as 03/01/2026, whose text has no order. */
+const YEAR_LAST = /^\d\d?[-/.]\d\d?[-/.]\d{4}/;
+/** A bound in one of these years stands for no bound. */
+const OPEN_BOUND = /^(?:000[01]|9999)/;
+/** A bound outside this period may stand for no bound, or for a placeholder in the data. */
+const LIKELY_PERIOD = { from: '1970-01-02', until: '2099' } as const;
+
+const MICROSECONDS_PER_DAY = 86_400_000_000n;
+
+export function judgeOrder(text: string, operator: Operator, type: TimeType): TimeOrder {
+  const isBound = operator !== '===' && operator !== 'startsWith';
+  if (!/\d/.test(text) || (isBound && OPEN_BOUND.test(text))) return 'agrees';
+  if (YEAR_LAST.test(text)) return 'differs';
+  const time = parseMicroseconds(text, type);
+  if (time === undefined) return 'unknown';
+  // A text of another spelling is neither one of the column's values nor the start of one.
+  if (!isBound) return 'differs';
+  const step = type === 'day' ? MICROSECONDS_PER_DAY : 1n;
+  const nearest = roundDown(time, step);
+  const agrees = [nearest - step, nearest, nearest + step].every(
+    (value) => compare(spell(value, type), operator, text) === compare(value, operator, time),
+  );
+  if (agrees) return 'agrees';
+  return text >= LIKELY_PERIOD.from && text < LIKELY_PERIOD.until ? 'differs' : 'unknown';
+}
+
+/** Returns the start of the period that a text names. Only a timestamp has a zone to compare. */
+function parseMicroseconds(text: string, type: TimeType): bigint | undefined {
+  const [, year, month = '1', day = '1', hour = '0', minute = '00', second = '00', ...rest] =
+    TIME.exec(text) ?? [];
+  if (year === undefined) return undefined;
+  const [fraction = '', zone = ''] = rest;
+  const date = `${year}-${month.padStart(2, '0')}-${day.padStart(2, '0')}`;
+  const clock = `${hour}:${minute}:${second}${fraction}`;
+  const time = parseTime(`${date} ${clock}${type === 'timestamp' ? zone : ''}`);
+  return time && BigInt(time.milliseconds) * 1000n + BigInt(time.microseconds);
+}
+
+/** Returns the text that a column of this type has for a time. */
+function spell(microseconds: bigint, type: TimeType): string {
+  const whole = roundDown(microseconds, 1000n);
+  const text = printTime(Number(whole / 1000n), Number(microseconds - whole));
+  return text.slice(0, SPELLINGS[type].length);
+}
+
+function roundDown(value: bigint, step: bigint): bigint {
+  return value - (((value % step) + step) % step);
+}
+
+function compare<T extends string | bigint>(
+  a: T,
+  operator: '<' | '<=' | '>' | '>=',
+  b: T,
+): boolean {
+  return { '<': a < b, '<=': a <= b, '>': a > b, '>=': a >= b }[operator];
+}
