@@ -142,6 +142,17 @@ const NAMED_CASES: readonly NamedCase[] = [
     reduces: 5,
   },
   {
+    title: 'sorted numbers in int() and json()',
+    job: 'sorted-numbers',
+    files: {
+      a: 'k 10 1\nk 9 10\nk -1 null\nk 9 [1,10]\nk 9 -0\nj 100 "9"\n',
+      b: 'k 9 9.5\nk -10 true\nk 9 1e21\nk 9 [1,9]\nk 9 -2\nj 100 "10"\nj 20 {"a":1}\n',
+    },
+    splitBytes: 30,
+    reduces: 2,
+    children: 'real',
+  },
+  {
     title: 'windows-1252, with a byte that it does not define',
     job: 'encoded',
     files: { a: Buffer.from('M\xfcller\r\n\x80 5\n\x81\n', 'latin1') },

@@ -3,6 +3,12 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { runMap, runRecords } from './support/run-records.ts';
+import type { Codec } from '../src/codec/codec.ts';
+import { int } from '../src/codec/int.ts';
+import { json } from '../src/codec/json.ts';
+import { text } from '../src/codec/text.ts';
+import { tuple } from '../src/codec/tuple.ts';
+import { warningsIn } from '../src/index.ts';
 import { sortableInt } from '../src/codec/sortable-int.ts';
 import { hashKey, partitionOfHash } from '../src/bytes/hash.ts';
 import { sum } from '../src/fold/sum.ts';
@@ -59,10 +65,14 @@ test('rejects a non-string value with a hint', () => {
   );
 });
 
-test('sorts numbers by value with sortableInt, with or without a combiner', () => {
+test.each([
+  ['sortableInt', sortableInt()],
+  ['int', int()],
+  ['json', json<number>()],
+])('sorts numbers by value with %s(), with or without a combiner', (_name, value) => {
   const definition = {
     sortValues: true,
-    value: sortableInt(),
+    value,
     map(line: string, emit: Emit<string, number>) {
       emit('k', Number(line));
     },
@@ -75,7 +85,7 @@ test('sorts numbers by value with sortableInt, with or without a combiner', () =
     ...definition,
     combine(key, values, emit) {
       const kept = [...values];
-      for (const value of kept.toReversed()) emit(key, value);
+      for (const each of kept.toReversed()) emit(key, each);
     },
   });
   const folded = job({ ...definition, combine: sum });
@@ -96,6 +106,93 @@ test('sorts numbers by value with sortableInt, with or without a combiner', () =
     ),
     { numRuns: caseCount(100, { quick: 15 }) },
   );
+});
+
+/** Returns the values as `reduce` receives them, if each comes from its own map task. */
+function shuffled(value: Codec<unknown>, values: readonly unknown[]): unknown[] {
+  const received: unknown[] = [];
+  const collecting = job({
+    sortValues: true,
+    value,
+    map: (record: unknown, emit) => emit('k', record),
+    reduce(_key, sorted) {
+      received.push(...sorted);
+    },
+  });
+  runRecords(
+    collecting,
+    values.map((each) => [each]),
+  );
+  return received;
+}
+
+test.each<[string, Codec<unknown>, unknown[]]>([
+  ['fractions and exponents', json(), [-1e21, -10, -9, -1e-7, 0, 5e-324, 0.5, 9, 10, 1e21]],
+  ['mixed types', json(), [undefined, '10', '9', -1, 9, 10, [1], [], false, null, true, {}]],
+  ['arrays', json(), [['a"', 9], ['a"', 10], [9, 2], [9, 10], [9], [10]]],
+  [
+    'objects',
+    json(),
+    [
+      { b: 9, a: 2 },
+      { b: 10, a: 1 },
+    ],
+  ],
+  ['digits in strings and names', json(), [[':10'], [':9'], { 10: 1 }, { 9: 1 }]],
+  [
+    'a tuple',
+    tuple(int(), text()),
+    [
+      [-1, 'z'],
+      [9, '10'],
+      [9, '9'],
+      [10, ''],
+    ],
+  ],
+  ['a nested tuple', tuple(tuple(json())), [[[[9]]], [[[10]]]]],
+  ['objects in a tuple, by sorted names', tuple(json()), [[{ b: 10, a: 9 }], [{ b: 9, a: 10 }]]],
+  ['a custom codec by its bytes', { ...int(), encode: String }, [10, 9]],
+])('sorts %s', (_what, codec, sorted) => {
+  expect(shuffled(codec, sorted.toReversed())).toEqual(sorted);
+});
+
+test('sorted JSON arrives as it does without sortValues', () => {
+  const examples: [unknown][] = [[-0], [[-0]], [{ b: '#c022000000000000', a: ['\\', 1.5] }]];
+  fc.assert(
+    fc.property<[unknown]>(fc.jsonValue(), (value) => {
+      const [received] = shuffled(json(), [value]);
+      expect(received).toEqual(JSON.parse(JSON.stringify(value)));
+      expect(JSON.stringify(received)).toBe(JSON.stringify(value));
+    }),
+    { examples, numRuns: caseCount(300, { quick: 50 }) },
+  );
+  expect(() => shuffled(json(), [[NaN]])).toThrow(/NaN/);
+});
+
+test('keys, and values that are not sorted, keep their codecs', () => {
+  const definition = { key: int(), value: int(), map() {}, reduce() {} };
+  expect(job(definition).value).toBe(int());
+  expect(job({ ...definition, sortValues: true }).key).toBe(int());
+});
+
+test.each([
+  [['k=[1,10]', 'k=[1,9]'], 2, true],
+  [['k={"a":10}', 'k={"a":11}', 'k={"a":9}'], 1, true],
+  [['k=[0]', 'k=[10]', 'k=[9]'], 1, false],
+  [['j=[10]', 'k=[9]'], 2, false],
+  [['k=[":10"]', 'k=[":9"]'], 2, false],
+  [['k=10', 'k=9'], 2, false],
+])('the strings %j, of which reduce reads %i, raise a doubt: %s', (lines, wanted, isDoubt) => {
+  const reading = job({
+    sortValues: true,
+    map: (line, emit) => emit(line[0]!, line.slice(2)),
+    reduce(_key, values) {
+      const iterator = values[Symbol.iterator]();
+      for (let read = 0; read < wanted; read++) iterator.next();
+    },
+  });
+  const codes = warningsIn(runRecords(reading, [lines]).counters).map(({ code }) => code);
+  expect(codes).toEqual(isDoubt ? ['LISPING_W_SORTED_AS_TEXT'] : []);
 });
 
 test('ignores shuffleValues', () => {

@@ -71,9 +71,7 @@ test.each<[source: string, outcome: string]>([
   [withTotals('combine: (key, values, emit) => key === "a" && emit(key, sum(values))'), 'a 19'],
 
   [withTotals('sortValues: true, map: (line, emit) => emit(line[0], JSON.stringify(pair(line))), reduce: all'), 'LISPING_W_SORTED_AS_TEXT a ["a",10],["a",9] b ["b",2]'],
-  [withTotals('sortValues: true, value: int(), reduce: all'), 'LISPING_W_SORTED_AS_TEXT a 10,9 b 2'],
-  [withTotals('sortValues: true, value: json(), map: (line, emit) => emit(line[0], ["x\\"", pair(line)[1]]), reduce: all'), 'LISPING_W_SORTED_AS_TEXT a x",10,x",9 b x",2'],
-  [withTotals('sortValues: true, value: json(), map: (line, emit) => emit(line[0], [`:${pair(line)[1]}`]), reduce: all'), 'a :10,:9 b :2'],
+  [withTotals('sortValues: true, value: int(), reduce: all'), 'a 9,10 b 2'],
   [withTotals('sortValues: true, value: tuple(sortableNumber(), json()), map: (line, emit) => emit(line[0], [pair(line)[1], 0]), reduce: all'), 'a 9,0,10,0 b 2,0'],
 ])('%s', async (source, outcome) => {
   expect(await outcomeOf(source)).toBe(outcome);

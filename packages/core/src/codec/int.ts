@@ -45,9 +45,9 @@ const INT: BuiltInCodec<number> = builtIn(
 );
 
 /**
- * A codec for safe integers, encoded as decimal text. They sort as text, so 10 comes before 9; use
- * `sortableInt()` for numeric order. Emitting anything else fails the task with `LISPING_E_KEY` or
- * `LISPING_E_VALUE`.
+ * A codec for safe integers, encoded as decimal text. Keys sort as text, so 10 comes before 9; use
+ * `sortableInt()` for numeric order. With `sortValues`, values sort numerically. Emitting anything
+ * else fails the task with `LISPING_E_KEY` or `LISPING_E_VALUE`.
  *
  * @example
  * job({ key: int(), map(line, emit) { emit(line.length, 1); } });

@@ -15,13 +15,13 @@ const ZERO = 0x30;
 const BACKSLASH = 0x5c;
 
 /** Like `JSON.stringify`, but throws if the value would not survive the round trip. */
-function encodeJson(value: unknown): string {
+export function encodeJson(value: unknown): string {
   if (!isJson(value)) throw jsonError(value);
   return JSON.stringify(value);
 }
 
 /** Sorts the properties of every object, so that equal keys have the same bytes. */
-function encodeKey(key: unknown): string {
+export function encodeJsonKey(key: unknown): string {
   if (!isJson(key)) throw jsonError(key);
   return JSON.stringify(key, (_name, value: unknown) =>
     typeof value !== 'object' || value === null || Array.isArray(value)
@@ -73,9 +73,14 @@ function decodeJson(bytes: Uint8Array, start: number, end: number, decode: Decod
     }
     if (at === end) return isNegative ? -value : value;
   }
+  if (isPlainString(bytes, start, end)) return decode(bytes, start + 1, end - 1);
+  return parseJson(decode(bytes, start, end));
+}
+
+/** Like `JSON.parse`, but throws the error of a codec. */
+export function parseJson(text: string): unknown {
   try {
-    if (isPlainString(bytes, start, end)) return decode(bytes, start + 1, end - 1);
-    return JSON.parse(decode(bytes, start, end));
+    return JSON.parse(text);
   } catch (cause) {
     throw new InvalidValueError(
       'the encoded form is not valid JSON',
@@ -90,7 +95,7 @@ const wire: Wire = {
   name: 'json',
   missing: 'empty',
   write(out, value, role, encode) {
-    if (typeof value === 'object' && role === 'key') writeUtf8(out, encodeKey(value));
+    if (typeof value === 'object' && role === 'key') writeUtf8(out, encodeJsonKey(value));
     else writeJson(out, value, encode);
   },
   read: (bytes, start, end, _role, decode) => decodeJson(bytes, start, end, decode),
@@ -111,6 +116,9 @@ const JSON_CODEC: BuiltInCodec<unknown> = builtIn(
  *
  * The properties of a key are sorted by name, so equal objects form one group. With
  * `output: json()`, key and value are printed as JSON, so the output can be parsed without loss.
+ *
+ * Keys sort by their JSON text. So do values with `sortValues`, except that their numbers sort by
+ * value, also inside arrays and objects.
  *
  * @typeParam T - The type of the data. It is not checked at run time.
  *

@@ -10,7 +10,7 @@ import type { BuiltInCodec } from './codec.ts';
 const SIGN = 0x8000_0000;
 const bits = new DataView(new ArrayBuffer(8));
 
-function encodeSortable(value: unknown): string {
+export function encodeSortableNumber(value: unknown): string {
   if (typeof value !== 'number' || Number.isNaN(value)) {
     throw new InvalidValueError(
       `expected a number, got ${describeValue(value)}`,
@@ -31,7 +31,7 @@ function hex(word: number): string {
   );
 }
 
-function decodeSortable(encoded: string): number {
+export function decodeSortableNumber(encoded: string): number {
   if (!/^[0-9a-f]{16}$/.test(encoded)) {
     throw new InvalidValueError(
       `cannot decode ${describeValue(encoded)} as a sortable number`,
@@ -46,7 +46,7 @@ function decodeSortable(encoded: string): number {
   return bits.getFloat64(0);
 }
 
-const SORTABLE_NUMBER = stringCodec('sortableNumber', encodeSortable, decodeSortable);
+const SORTABLE_NUMBER = stringCodec('sortableNumber', encodeSortableNumber, decodeSortableNumber);
 
 /**
  * A codec for numbers, including fractions and infinities, that sort numerically: -1.5, 9.5, 10.25.

@@ -37,7 +37,7 @@ function notAStringError(value: unknown, role: 'key' | 'value'): InvalidValueErr
     const hint = `Convert it to a string, or set \`key: ${isInteger ? 'int()' : 'json()'}\` in the job.`;
     return new InvalidValueError(message, hint);
   }
-  // This codec is the default for values only with `sortValues`, under which json() sorts as text.
+  // This codec is the default for values only with `sortValues`, so the hints give an order.
   const hint =
     typeof value === 'number'
       ? `Set \`value: ${isInteger ? 'sortableInt()' : 'sortableNumber()'}\` in the job.`

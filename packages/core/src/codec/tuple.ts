@@ -40,10 +40,16 @@ export function tuple(...codecs: unknown[]): BuiltInCodec<unknown[]> {
       hint: 'Pass one codec per element, as in `tuple(text(), sortableInt())`.',
     });
   }
+  return tupleOf(codecs);
+}
+
+/** Like `tuple()`, for a list of codecs that is known to be valid. */
+export function tupleOf(codecs: readonly Codec<unknown>[]): BuiltInCodec<unknown[]> {
   const element = new ByteWriter();
   const wire: Wire = {
     name: 'tuple',
     missing: 'empty',
+    elements: codecs,
     write(out, value) {
       if (!Array.isArray(value) || value.length !== codecs.length) {
         throw new InvalidValueError(
@@ -98,7 +104,8 @@ function encodeElement(
   try {
     // JSON is written as a key, so that equal objects have equal bytes. Anything else is written as
     // a value, which may contain separators.
-    wire.write(scratch, value, wire.name === 'json' ? 'key' : 'value');
+    const isJson = wire.name === 'json' || wire.name === 'sortableJson';
+    wire.write(scratch, value, isJson ? 'key' : 'value');
   } catch (cause) {
     if (!(cause instanceof InvalidValueError) || cause.code !== 'LISPING_E_VALUE') throw cause;
     throw new InvalidValueError(

@@ -49,7 +49,10 @@ interface ReduceProperties<K, V, OK, OV> {
    * `--reduces`. [default: `--reduces`, or 1]
    */
   readonly reduces?: number;
-  /** Passes each key's values to `reduce` sorted by their encoded bytes (a secondary sort). */
+  /**
+   * Passes each key's values to `reduce` in sorted order (a secondary sort). Numbers sort by value,
+   * and text by its UTF-8 bytes.
+   */
   readonly sortValues?: boolean;
   /** Returns the reduce task for a key, from 0 to `partitions - 1`. [default: Hadoop's hash] */
   partition?(key: K, partitions: number): number;

@@ -1,5 +1,6 @@
 // `job()`, the entry point of the job API.
 import { json } from '../codec/json.ts';
+import { withNumericOrder } from '../codec/numeric-order.ts';
 import { RowCodec } from '../rows/row-codec.ts';
 import { TYPED_KEYS } from '../rows/typed-keys.ts';
 import { text } from '../codec/text.ts';
@@ -127,7 +128,7 @@ export function job(definition: unknown, ...surplus: unknown[]): Job {
     partition:
       valid.partition?.bind(definition) ?? (hasTypedKeys ? partitionByValue(sortValues) : null),
     key: valid.key ?? ordered,
-    value: valid.value ?? (sortValues ? ordered : unordered),
+    value: sortValues ? withNumericOrder(valid.value ?? ordered) : (valid.value ?? unordered),
     output: archivedIfBinary(valid.output ?? null),
     reduces: valid.reduce === undefined ? 0 : (valid.reduces ?? null),
     input: valid.input ?? null,

@@ -120,10 +120,10 @@ test('text sorts by its bytes, not by its UTF-16 units', () => {
   expect(partsOf(lines, '\u{10000}\n\uff61\n')).toEqual(['\uff61\n\u{10000}\n']);
 });
 
-test('sortValues orders values by their encoded form', () => {
+test.each([sortableInt(), int()])('sortValues orders numbers by value (%#)', (value) => {
   const sorted = job({
     sortValues: true,
-    value: sortableInt(),
+    value,
     map(line: string, emit) {
       emit('n', Number(line));
     },

@@ -1,34 +1,65 @@
-// Detects values that `sortValues` has put in the wrong order, because their numbers were sorted as
-// text.
+// Detects text that `sortValues` has probably put in the wrong order: the result of a job's own
+// `JSON.stringify`, such as `[1,10]` before `[1,9]`. Text is always sorted by its bytes.
+import type { Decoder } from '../../bytes/utf8-decode.ts';
 import { codecName } from '../../codec/wire.ts';
 import { shorten } from '../../strings.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import type { CounterSet } from '../counters.ts';
+import type { GroupMerge } from './merge.ts';
 
 const NUMBER = /^-?\d[\d.e+-]*/;
+const OPEN_BRACKET = 0x5b;
+const OPEN_BRACE = 0x7b;
 
-/**
- * Returns a function that takes each encoded value of a key, or null if the job needs no such
- * check.
- */
-export function watchNumberOrder(
-  job: AnyJob,
-  counters: CounterSet,
-): ((text: string, isFirst: boolean) => void) | null {
-  const codec = codecName(job.value);
-  if (!job.sortValues || job.kind === 'dataset' || !['json', 'int', 'text'].includes(codec))
-    return null;
-  let previous = '';
-  return (text, isFirst) => {
-    const before = previous;
-    previous = text;
-    // A job may also call JSON.stringify itself.
-    const isJson = codec !== 'text' || text.startsWith('[') || text.startsWith('{');
-    if (isFirst || !isJson || !isDescending(before, text)) return;
-    counters.warn('LISPING_W_SORTED_AS_TEXT', () => ({
-      message: `sortValues put ${shorten(before, 60)} before ${shorten(text, 60)}, because ${codec}() sorts numbers as text`,
-    }));
-  };
+/** Returns whether the values of a job need a `NumberOrderWatcher`. */
+export function sortsText(job: AnyJob): boolean {
+  return job.sortValues && job.kind === 'job' && codecName(job.value) === 'text';
+}
+
+/** Compares the values of each key of one reduce task. */
+export class NumberOrderWatcher {
+  readonly #merge: GroupMerge;
+  readonly #counters: CounterSet;
+  readonly #decode: Decoder;
+  /** The last value that `reduce` has read of the current key, if it looks like JSON. */
+  #lastRead: string | null = null;
+
+  constructor(merge: GroupMerge, counters: CounterSet, decode: Decoder) {
+    this.#merge = merge;
+    this.#counters = counters;
+    this.#decode = decode;
+  }
+
+  /** Must be called whenever `reduce` reads a value. */
+  onRead(): void {
+    this.#lastRead = this.#checkCurrentValue();
+  }
+
+  /**
+   * Consumes the values that `reduce` has left unread. If it takes only the first value, a later
+   * one may be the least.
+   */
+  endGroup(): void {
+    if (this.#lastRead === null) return;
+    while (this.#merge.nextValue()) this.#checkCurrentValue();
+    this.#lastRead = null;
+  }
+
+  /** Warns if the current value belongs before `#lastRead`. Returns it if it looks like JSON. */
+  #checkCurrentValue(): string | null {
+    const { reader, valueStart } = this.#merge;
+    const first = reader.bytes[valueStart];
+    if (valueStart === reader.valueEnd || (first !== OPEN_BRACKET && first !== OPEN_BRACE))
+      return null;
+    const text = this.#decode(reader.bytes, valueStart, reader.valueEnd);
+    const before = this.#lastRead;
+    if (before !== null && isDescending(before, text)) {
+      this.#counters.warn('LISPING_W_SORTED_AS_TEXT', () => ({
+        message: `sortValues put ${shorten(before, 60)} before ${shorten(text, 60)}, because the values are strings, whose numbers sort as text`,
+      }));
+    }
+    return text;
+  }
 }
 
 /**
