@@ -128,7 +128,7 @@ describe('matches Hadoop 3.4.2', () => {
       const [data, output] = [join(directory, 'data'), join(directory, 'out')];
       writeFiles(data, files);
       const input = (inputs ?? ['$/in']).map((given) => given.replaceAll('$/', `${data}/`));
-      const allow = ['LISPING_W_EMPTY_INPUT'] as const;
+      const allow = ['LISPING_W_EMPTY_INPUT', 'LISPING_W_OUTPUT_ESCAPED'] as const;
       const result = run(jobs[name]!, withSettings({ reduces, splitBytes, input, output, allow }));
       if (error !== undefined) {
         await expect(result).rejects.toMatchObject({ code: error });

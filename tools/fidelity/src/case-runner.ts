@@ -234,6 +234,7 @@ export async function runLocally(
       output,
       splitBytes: testCase.splitBytes,
       parameters: PARAMETERS,
+      allow: ['LISPING_W_OUTPUT_ESCAPED'], // the hosts must agree on escapes too
       ...(job.reduce === null ? {} : { reduces: testCase.reduces }),
     }),
   );

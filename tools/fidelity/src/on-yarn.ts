@@ -77,6 +77,7 @@ async function submitted(
       ...job,
       ...site,
       ...parameters,
+      '--allow=LISPING_W_OUTPUT_ESCAPED', // as in `runLocally`
       '--output',
       output,
       '--fetch',
