@@ -207,9 +207,9 @@ export const WARNINGS = {
     hint: 'Counters come from the MapReduce history server. If the cluster has none, start it with `mapred --daemon start historyserver`. `lisping doctor` checks its address. With `--via cli`, they come from the log of the `hadoop` command, so its `log4j.properties` must print INFO messages to the console, in a pattern that ends with `%m%n`.',
   },
   LISPING_W_OUTPUT_ESCAPED: {
-    severity: 'doubt',
-    summary: 'A tab or line break in the output was escaped',
-    hint: "For a table, emit the fields as an array and set `output: csv({ delimiter: '\\t' })`. Use `output: json()` to keep any text, or `output: text()` to accept the escapes.",
+    severity: 'stop',
+    summary: 'A tab or line break in the output cannot be written so that it can be read back',
+    hint: "Set `output: json()`, which keeps any text. For a table, emit the fields as an array and set `output: csv({ delimiter: '\\t' })`. If all keys and values are strings, you can set `output: text()`, which escapes backslashes too.",
   },
   LISPING_W_OUTPUT_IN_INPUT: {
     severity: 'doubt',
@@ -248,8 +248,8 @@ export const WARNINGS = {
   },
   LISPING_W_SORTED_AS_TEXT: {
     severity: 'doubt',
-    summary: 'sortValues sorted numbers as text',
-    hint: 'Set `value` to sortableNumber(), or to a tuple() that starts with the fields to sort by, as in `tuple(sortableNumber(), json())`.',
+    summary: 'sortValues sorted the numbers in strings of JSON as text',
+    hint: 'Emit the array or object itself, without JSON.stringify(), and set `value: json()`. Its numbers then sort by value, so put the fields to sort by first.',
   },
   LISPING_W_SORT_IGNORED: {
     severity: 'doubt',

@@ -68,6 +68,8 @@ export interface TaskInstructions {
   readonly allowedStops?: readonly string[] | undefined;
   /** See `FormatContext.headersDiffer`. */
   readonly headersDiffer?: boolean | undefined;
+  /** True if the caller of `run()` gets the pairs of the pass, and nobody reads its parts. */
+  readonly returnsPairs?: boolean | undefined;
   /** See `ProgramFacts.changeColumns`. */
   readonly changeColumns?: readonly ColumnSet[] | undefined;
 }
@@ -96,6 +98,7 @@ const UPDATE = 'lisping.update';
 const LACKS_ROWS = 'lisping.lacks_rows';
 const ALLOWED_STOPS = 'lisping.allowed_stops';
 const HEADERS_DIFFER = 'lisping.headers_differ';
+const RETURNS_PAIRS = 'lisping.returns_pairs';
 const CHANGE_COLUMNS = 'lisping.change_columns';
 
 /** Adds instructions to the parameters of a pass. */
@@ -112,6 +115,7 @@ export function withInstructions(
     lacksRows,
     allowedStops,
     headersDiffer,
+    returnsPairs,
     changeColumns = [],
   }: TaskInstructions,
 ): Parameters {
@@ -127,6 +131,7 @@ export function withInstructions(
     ...(lacksRows === true && { [LACKS_ROWS]: 'true' }),
     ...(allowedStops !== undefined && { [ALLOWED_STOPS]: JSON.stringify(allowedStops) }),
     ...(headersDiffer === true && { [HEADERS_DIFFER]: 'true' }),
+    ...(returnsPairs === true && { [RETURNS_PAIRS]: 'true' }),
     ...(changeColumns.length > 0 && { [CHANGE_COLUMNS]: JSON.stringify(changeColumns) }),
   };
 }
@@ -156,6 +161,7 @@ export function instructionsOf(context: {
     lacksRows: decode(LACKS_ROWS, Boolean),
     allowedStops: decode(ALLOWED_STOPS, (text) => JSON.parse(text) as string[]),
     headersDiffer: decode(HEADERS_DIFFER, Boolean),
+    returnsPairs: decode(RETURNS_PAIRS, Boolean),
     changeColumns: decode(CHANGE_COLUMNS, (text) => JSON.parse(text) as ColumnSet[]),
   };
 }

@@ -3,6 +3,8 @@ import { expect, test } from 'vitest';
 import { runRecords } from '../../test/support/run-records.ts';
 import { json } from '../codec/json.ts';
 import { text } from '../codec/text.ts';
+import { withInstructions, type TaskInstructions } from '../plan/exchange.ts';
+import type { AnyJob } from '../job/any-job.ts';
 import { job } from '../job/job.ts';
 
 /** Returns the output of a job whose `reduce` emits one pair. */
@@ -40,6 +42,19 @@ test('rejects a pair that cannot be printed', () => {
   expect(() => printing(undefined)).toThrow(expect.objectContaining({ code: 'LISPING_E_KEY' }));
   expect(() => printing('k', NaN)).toThrow(expect.objectContaining({ code: 'LISPING_E_VALUE' }));
   expect(() => printing('\ud800', 1)).toThrow(expect.objectContaining({ code: 'LISPING_E_KEY' }));
+});
+
+test('an escape stops a task whose part is published, unless it is allowed or reversible', () => {
+  const map = (line: string, emit: (key: string, value: string) => void): void => emit('k', line);
+  const print = (one: AnyJob, instructions: TaskInstructions): unknown =>
+    runRecords(one, [['a\nb']], { parameters: withInstructions({}, instructions) }).parts[0];
+  expect(() => print(job({ map }), { allowedStops: [] })).toThrow(
+    expect.objectContaining({ code: 'LISPING_E_STOPPED' }),
+  );
+  const line = 'k\ta\\nb\n';
+  expect(print(job({ map }), { allowedStops: ['LISPING_W_OUTPUT_ESCAPED'] })).toBe(line);
+  expect(print(job({ map, output: text() }), { allowedStops: [] })).toBe(line);
+  expect(print(job({ map }), { allowedStops: [], returnsPairs: true })).toBe(line);
 });
 
 test('output: json() is lossless', () => {

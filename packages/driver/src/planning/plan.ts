@@ -41,6 +41,8 @@ export interface PlanRequest extends Pick<PassPlan, 'environment' | 'limit'> {
    * only some rows, and reports a stop like any other warning.
    */
   readonly publishes?: boolean | undefined;
+  /** True if the caller gets the output as pairs, and not as files. */
+  readonly returnsPairs?: boolean | undefined;
 }
 
 /**
@@ -169,6 +171,7 @@ export async function planPass(
       changeColumns: program.facts.changeColumns,
       lacksRows: capacity.lacksRows,
       allowedStops: request.publishes === true ? settings.allow : undefined,
+      returnsPairs: isOutput && request.returnsPairs === true,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
     }),
     environment,
