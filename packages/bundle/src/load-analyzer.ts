@@ -1,6 +1,7 @@
 // Imports the analyzer, which reads the source of the user's functions for the optimizer and for
 // warnings. Only the planning of a run needs it, so it must not ship with a job.
 import {
+  foldFunctionsOf,
   isJob,
   isPipeline,
   notAJobError,
@@ -20,7 +21,10 @@ export interface PlanningOptions {
  * Returns undefined if `exported`, the default export of a job file, has no use for an analyzer.
  */
 export async function loadAnalyzer(exported: unknown): Promise<SourceAnalyzer | undefined> {
-  if (isJob(exported) || isPipeline(exported)) return undefined;
+  if (isJob(exported) || isPipeline(exported)) {
+    const jobs = isJob(exported) ? [exported] : exported.jobs;
+    if (jobs.every((job) => foldFunctionsOf(job).length === 0)) return undefined;
+  }
   return (await import('./analysis/index.ts')).createAnalyzer();
 }
 

@@ -57,12 +57,12 @@ export interface JobFactory {
   /**
    * Returns the program. For a job file, its module state is fresh. All instances of a dataset
    * program share one analysis: that of the first instance, unless a task gives the one of its
-   * plan.
+   * plan. An instance for a task gets no analyzer.
    *
    * @throws `LISPING_E_JOB_COMPILE`, `LISPING_E_JOB_LOAD`, `LISPING_E_JOB_SHAPE`, or an error from
    * `job()`, with the source location if it is known.
    */
-  readonly instantiate: (analysis?: string) => Promise<CompiledProgram>;
+  readonly instantiate: (analysis?: string, isForTask?: boolean) => Promise<CompiledProgram>;
   readonly locator: SourceLocator;
   readonly watchers: Watchers;
 }
@@ -93,7 +93,7 @@ export function evaluateProgram(
     locator,
     watchers,
     optimizer: () => optimizer,
-    async instantiate(analysis = optimizer.analysis) {
+    async instantiate(analysis = optimizer.analysis, isForTask = false) {
       imported ??= isPortable ? portableEvaluator(module) : await importEvaluator(module, options);
       const evaluate = imported;
       removeNewGlobals ??= trackGlobals();
@@ -103,7 +103,8 @@ export function evaluateProgram(
         const exported = await evaluateJobFile(() => evaluateUnder(evaluation, evaluate), options);
         let analyzer: SourceAnalyzer | undefined;
         const compile = async (program: unknown, member?: string): Promise<CompiledProgram> => {
-          analyzer = analysis === undefined ? await loadAnalyzer?.(program) : undefined;
+          analyzer =
+            analysis === undefined && !isForTask ? await loadAnalyzer?.(program) : undefined;
           const shown = { member, isPreview: !isPortable && module.exportName !== undefined };
           const settings = { ...optimizer, analysis, analyzer, ...shown };
           return evaluation.run(() => compileDefaultExport(program, options, parameters, settings));

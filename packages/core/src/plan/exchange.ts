@@ -29,7 +29,7 @@ export function isReservedName(name: string): boolean {
 
 // From the driver to a task
 
-/** What the driver tells the tasks of a dataset's pass. */
+/** What the driver tells the tasks of a pass. */
 export interface TaskInstructions {
   /**
    * The serialized analysis of the user's functions, so that all tasks prune alike. Absent if the
@@ -70,6 +70,8 @@ export interface TaskInstructions {
   readonly headersDiffer?: boolean | undefined;
   /** True if the caller of `run()` gets the pairs of the pass, and nobody reads its parts. */
   readonly returnsPairs?: boolean | undefined;
+  /** True if a map task may fold a value long after it was emitted. See `waiting-folds.ts`. */
+  readonly mayValuesWait?: boolean | undefined;
   /** See `ProgramFacts.changeColumns`. */
   readonly changeColumns?: readonly ColumnSet[] | undefined;
 }
@@ -99,6 +101,7 @@ const LACKS_ROWS = 'lisping.lacks_rows';
 const ALLOWED_STOPS = 'lisping.allowed_stops';
 const HEADERS_DIFFER = 'lisping.headers_differ';
 const RETURNS_PAIRS = 'lisping.returns_pairs';
+const VALUES_WAIT = 'lisping.values_wait';
 const CHANGE_COLUMNS = 'lisping.change_columns';
 
 /** Adds instructions to the parameters of a pass. */
@@ -116,6 +119,7 @@ export function withInstructions(
     allowedStops,
     headersDiffer,
     returnsPairs,
+    mayValuesWait,
     changeColumns = [],
   }: TaskInstructions,
 ): Parameters {
@@ -132,6 +136,7 @@ export function withInstructions(
     ...(allowedStops !== undefined && { [ALLOWED_STOPS]: JSON.stringify(allowedStops) }),
     ...(headersDiffer === true && { [HEADERS_DIFFER]: 'true' }),
     ...(returnsPairs === true && { [RETURNS_PAIRS]: 'true' }),
+    ...(mayValuesWait === true && { [VALUES_WAIT]: 'true' }),
     ...(changeColumns.length > 0 && { [CHANGE_COLUMNS]: JSON.stringify(changeColumns) }),
   };
 }
@@ -162,6 +167,7 @@ export function instructionsOf(context: {
     allowedStops: decode(ALLOWED_STOPS, (text) => JSON.parse(text) as string[]),
     headersDiffer: decode(HEADERS_DIFFER, Boolean),
     returnsPairs: decode(RETURNS_PAIRS, Boolean),
+    mayValuesWait: decode(VALUES_WAIT, Boolean),
     changeColumns: decode(CHANGE_COLUMNS, (text) => JSON.parse(text) as ColumnSet[]),
   };
 }

@@ -24,7 +24,7 @@ export interface ProgramOutline extends Pick<CompiledProgram, 'kind' | 'facts'> 
 export interface PassOutline
   extends
     Omit<PassLinks, 'origins' | 'alternatives' | 'join' | 'finalShuffle' | 'sample'>,
-    Pick<AnyJob, 'name' | 'reduces' | 'kind' | 'independentOfSplits'> {
+    Pick<CompiledPass, 'name' | 'reduces' | 'kind' | 'independentOfSplits' | 'mayValuesWait'> {
   readonly inputs: readonly InputOutline[];
   readonly join?: AdaptiveJoin<PassOutline> | undefined;
   readonly finalShuffle?: FinalShuffle<PassOutline> | undefined;
@@ -173,6 +173,7 @@ export function outlinePass(
     kind,
     independentOfSplits,
     inputs,
+    ...(job.mayValuesWait && { mayValuesWait: true }),
     hasCombine: job.combine.kind !== 'none',
     shuffle: {
       keyCodec: codecName(job.key),

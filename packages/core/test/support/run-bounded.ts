@@ -52,6 +52,7 @@ export function inputOf(records: readonly string[]): MapInput {
 interface Options {
   readonly memoryBytes: number;
   readonly reduces?: number;
+  readonly parameters?: Readonly<Record<string, string>>;
   readonly write?: (chunk: Uint8Array) => void;
   readonly onRecord?: (offset: number | null) => void;
 }

@@ -169,6 +169,7 @@ export async function planPass(
       rewrittenInputs: outline.inputs.flatMap((input, at) => (isRewritten(input) ? at : [])),
       isUpdate: isOutput && request.output?.update !== undefined,
       changeColumns: program.facts.changeColumns,
+      mayValuesWait: outline.mayValuesWait,
       lacksRows: capacity.lacksRows,
       allowedStops: request.publishes === true ? settings.allow : undefined,
       returnsPairs: isOutput && request.returnsPairs === true,

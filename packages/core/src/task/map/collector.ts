@@ -11,6 +11,8 @@ export interface CollectorContext {
   readonly position: Position;
   readonly failures: FailureTracker;
   readonly context: MapContext;
+  /** See `TaskInstructions.mayValuesWait`. */
+  readonly mayValuesWait: boolean;
 }
 
 /** Receives the pairs of one map attempt. */
@@ -22,9 +24,9 @@ export interface Collector {
   readonly totalsSink?: TotalsSink;
   /**
    * Present if the collector combines with a fold. Folds the values that wait, and lets no later
-   * one wait. The task calls it before `mapCleanup`, which may close what the fold uses.
+   * one wait. The task calls it before `mapCleanup`, whose values belong to no record.
    */
-  readonly endWaiting?: () => void;
+  readonly finishWaiting?: () => void;
   /** Flushes, and returns any retained output: the segments, or the part of a map-only job. */
   finish(): { readonly segments: readonly Segment[]; readonly part: Uint8Array | null };
 }

@@ -107,7 +107,9 @@ export function beginMapTask(
     base: () => base,
     totalsSink: () => collector.totalsSink,
   });
-  const collector: Collector = createCollector(config, { counters, position, failures, context });
+  const { rewrittenInputs = [], headersDiffer, mayValuesWait = false } = instructionsIn(config.parameters);
+  const shared = { counters, position, failures, context, mayValuesWait };
+  const collector: Collector = createCollector(config, shared);
   const { map, mapSetup, mapCleanup } = job;
   let inputRecords = 0;
   let outputRecords = 0;
@@ -129,7 +131,6 @@ export function beginMapTask(
     emitPart(bytes, start, end, value);
   };
   attachRangeEmitter(emit, emitRange);
-  const { rewrittenInputs = [], headersDiffer } = instructionsIn(config.parameters);
   const suspects = validRecordsOf(job.input) && new SuspectSlices(counters);
 
   return {
@@ -179,7 +180,7 @@ export function beginMapTask(
     finish() {
       if (failures.first !== null) throw failures.first;
       if (mapCleanup !== null) {
-        collector.endWaiting?.();
+        collector.finishWaiting?.();
         isMapping = true;
         try {
           failures.callHook('mapCleanup', () => mapCleanup(emit, context));

@@ -3,7 +3,7 @@
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { combineGroups } from './combine.ts';
-import { createFoldTable } from './fold-table.ts';
+import { createFoldTable } from './create-fold-table.ts';
 import type { StreamingOutput } from './streaming-output.ts';
 import { PairEncoder } from './pair-encoder.ts';
 import { PairLineWriter } from './pair-line-writer.ts';
@@ -52,10 +52,7 @@ export function createStreamingCollector(
           write: (key, total) => writer.write(key, total),
           spill() {},
         },
-        endWaiting() {
-          if (table.isWaiting) table.drain(writer);
-          table.forbidWaiting();
-        },
+        finishWaiting: () => table.finishWaiting?.(() => table.drain(writer)),
         finish() {
           table.drain(writer);
           return finishStreaming(writer);

@@ -44,7 +44,7 @@ export class TableMemory {
   }
 
   /** Counts a value that was added to an accumulator which is not new. */
-  noteFoldedValue(bytes: number): void {
+  noteLaterValue(bytes: number): void {
     this.#addedBytes += bytes;
   }
 

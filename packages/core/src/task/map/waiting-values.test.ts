@@ -10,6 +10,7 @@ import type { FoldDefinition } from '../../fold/fold.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import type { Emit } from '../../job/functions.ts';
 import { job } from '../../job/job.ts';
+import { withInstructions } from '../../plan/exchange.ts';
 import { runMapTask } from '../runner.ts';
 import { cloneValue, isSelfContained } from './clone-value.ts';
 import { createStreamingMapTask } from './map-task.ts';
@@ -17,11 +18,16 @@ import { createStreamingMapTask } from './map-task.ts';
 /** It has room for five histograms of `COUNTERS`, at 8 bytes for each counter. */
 const TABLE_BYTES = 48_000;
 const COUNTERS = 1100;
+const MAY_WAIT = withInstructions({}, { mayValuesWait: true });
 
 type Accumulators = [key: string, accumulator: number[]][];
 
 /** Runs one map task with a table of `TABLE_BYTES`, and returns what it has written. */
-type Collect = (one: AnyJob, lines: readonly string[]) => Accumulators;
+type Collect = (
+  one: AnyJob,
+  lines: readonly string[],
+  parameters?: typeof MAY_WAIT,
+) => Accumulators;
 
 function parsePairs(text: string): Accumulators {
   const lines = text.split('\n').slice(0, -1);
@@ -32,15 +38,15 @@ function parsePairs(text: string): Accumulators {
 }
 
 /** The table of the sorting collector gets 3/8 of a task's memory. */
-const MEMORY = { memoryBytes: (TABLE_BYTES * 8) / 3, reduces: 2 };
+const MEMORY = { memoryBytes: (TABLE_BYTES * 8) / 3, reduces: 2, parameters: MAY_WAIT };
 
-const sorting: Collect = (one, lines) =>
-  parsePairs(runBounded(one, [lines], MEMORY).parts.join(''));
+const sorting: Collect = (one, lines, parameters = MAY_WAIT) =>
+  parsePairs(runBounded(one, [lines], { ...MEMORY, parameters }).parts.join(''));
 
-const streaming: Collect = (one, lines) => {
+const streaming: Collect = (one, lines, parameters = MAY_WAIT) => {
   let text = '';
   const task = createStreamingMapTask(
-    { ...taskConfigOf(one), task: 0, file: 'in.txt' },
+    { ...taskConfigOf(one, { parameters }), task: 0, file: 'in.txt' },
     {
       combineBytes: TABLE_BYTES,
       tokens: null,
@@ -195,6 +201,30 @@ describe.each([
     collect(folding({ valueOf: emitting, fold }), lines);
     return most;
   }
+
+  test('folds each value at once unless the driver lets it wait', () => {
+    let current = 0;
+    const parts = { valueOf: (n: number) => (current = n), fold: histogram<number>(() => current) };
+    const lines = mixedLines(40);
+    const pairs = collect(folding(parts), lines, {});
+    expect(mergeByKey(pairs, parts.fold)).toEqual(foldPlainly(parts, lines));
+  });
+
+  test('folds each value at once if map replaces a function of the fold', () => {
+    const fold = histogram(identity);
+    const valueOf = (n: number): number => {
+      Object.assign(
+        fold,
+        histogram(() => n),
+      );
+      return n;
+    };
+    const lines = mixedLines(40);
+    const pairs = collect(folding({ valueOf, fold }), lines);
+    expect(mergeByKey(pairs, fold)).toEqual(
+      foldPlainly({ valueOf: identity, fold: histogram(identity) }, lines),
+    );
+  });
 
   test('folds each value at once while the table has not filled', () => {
     expect(mostWaiting(identity, COUNTERS, mixedLines(100, 2))).toBe(0);

@@ -5,6 +5,9 @@
 // of the filters each time. The values themselves are tiny, so the table keeps those instead. It
 // folds the values of a key once they are as large as a filter, or else while it drains, one key at
 // a time. Spark's object aggregation likewise falls back from hashing to sorting.
+//
+// A value that waits is folded after `map` has gone on to other records. So values wait only if the
+// client has found that the fold reads nothing which can change (see `plan/waiting-folds.ts`).
 import type { Position } from '../position.ts';
 import { estimateAccumulatorBytes } from './accumulator-size.ts';
 import { RecordLog } from './record-log.ts';
@@ -16,7 +19,7 @@ const ACCUMULATOR_BYTES_MIN = 4096;
 /** The memory of a `WaitingValues` with few values. V8 gives an array room for 17 at once. */
 const LIST_BYTES = 416;
 /** The memory of a value's elements in the two arrays of a `WaitingValues`, with spare room. */
-const ELEMENT_BYTES = 20;
+const LIST_ENTRY_BYTES = 20;
 /** A guess at the memory of a record in the `RecordLog`, for values that have not waited. */
 const RECORD_BYTES = 48;
 
@@ -38,7 +41,7 @@ export class WaitingValues {
     this.#values.push(value);
     this.#records.push(this.#log.append(position));
     // Like an accumulator, a value may use an object as a table, such as `{ 900: 1 }`.
-    this.bytes += ELEMENT_BYTES + estimateAccumulatorBytes(value);
+    this.bytes += LIST_ENTRY_BYTES + estimateAccumulatorBytes(value);
   }
 
   /** Calls `visit` with each value, while `position` is at the record of that value. */
@@ -62,17 +65,21 @@ export class WaitingValues {
  * pays again after each drain. What an accumulator gains from later values, as a list does, is
  * written only once whether or not the values wait.
  */
-export class Waiting {
+export class WaitPolicy {
   /** The mode is `direct` until the table has filled. Only in the mode `waiting` do values wait. */
-  #mode: 'direct' | 'waiting' | 'forbidden' = 'direct';
+  #mode: 'direct' | 'waiting' | 'forbidden';
   /** The mean size of a new accumulator, as of the moment at which values began to wait. */
   #accumulatorBytes = 0;
   /** The number of accumulators since the last drain, and their memory when they were new. */
-  #started = 0;
-  #startedBytes = 0;
+  #accumulatorCount = 0;
+  #initialBytes = 0;
   /** The memory that the values since the last drain would have taken, had they waited. */
   #valueBytes = 0;
   #log = new RecordLog();
+
+  constructor(mayWait: boolean) {
+    this.#mode = mayWait ? 'direct' : 'forbidden';
+  }
 
   /** True if the values of a new key wait. */
   get isWaiting(): boolean {
@@ -93,25 +100,27 @@ export class Waiting {
     return values.bytes < this.#accumulatorBytes;
   }
 
-  noteNewAccumulator(bytes: number): void {
-    this.#started++;
-    this.#startedBytes += bytes;
+  countAccumulator(bytes: number): void {
+    this.#accumulatorCount++;
+    this.#initialBytes += bytes;
   }
 
-  noteFoldedValue(bytes: number): void {
-    this.#valueBytes += ELEMENT_BYTES + RECORD_BYTES + bytes;
+  countValue(bytes: number): void {
+    this.#valueBytes += LIST_ENTRY_BYTES + RECORD_BYTES + bytes;
   }
 
   /** Lets values wait from now on, if the table has filled with large and nearly empty sketches. */
-  noteFullTable(): void {
-    if (this.#mode !== 'direct' || this.#startedBytes <= EXPANSION_MAX * this.#valueBytes) return;
-    this.#accumulatorBytes = this.#startedBytes / this.#started;
+  #chooseMode(): void {
+    if (this.#mode !== 'direct' || this.#initialBytes <= EXPANSION_MAX * this.#valueBytes) return;
+    this.#accumulatorBytes = this.#initialBytes / this.#accumulatorCount;
     if (this.#accumulatorBytes >= ACCUMULATOR_BYTES_MIN) this.#mode = 'waiting';
   }
 
+  /** Chooses the mode for the next values. Only a full table is drained before its last value. */
   noteDrain(): void {
-    this.#started = 0;
-    this.#startedBytes = 0;
+    this.#chooseMode();
+    this.#accumulatorCount = 0;
+    this.#initialBytes = 0;
     this.#valueBytes = 0;
     this.#log = new RecordLog();
   }
