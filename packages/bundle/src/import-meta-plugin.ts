@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Loader, Plugin } from 'esbuild';
-import { PLACEHOLDER_ROOT, REQUIRE_HOOK } from '@lisping/host';
+import { PLACEHOLDER_DIRECTORY, REQUIRE_HOOK } from '@lisping/host';
 import { adjustKeptNames } from './kept-names.ts';
 import { readOptionsOfFile } from './tsconfig.ts';
 
@@ -23,22 +23,17 @@ const LOADERS: Readonly<Record<string, Loader>> = { js: 'js', jsx: 'jsx', ts: 't
 
 const USES_COMMONJS_PATHS = /\b(__dirname|__filename|require\.resolve)\b/;
 const RESOLVE = '__lispingResolve';
-/**
- * The made-up directory of all modules in a bundle for another machine. It is nested, so that a
- * path still starts with `PLACEHOLDER_ROOT` after `../..`.
- */
-const PLACEHOLDER = `${PLACEHOLDER_ROOT}lisping/files-next-to-the-code-are-not-bundled`;
 
 /**
  * The values of `import.meta`, `__dirname` and `__filename` in a bundle for another machine. If a
  * job reads a file next to its code, the path in the ENOENT error explains the problem.
  */
 export const PORTABLE_PATHS: Readonly<Record<string, string>> = {
-  'import.meta.url': `"file://${PLACEHOLDER}/job.js"`,
-  'import.meta.dirname': `"${PLACEHOLDER}"`,
-  'import.meta.filename': `"${PLACEHOLDER}/job.js"`,
-  __dirname: `"${PLACEHOLDER}"`,
-  __filename: `"${PLACEHOLDER}/job.js"`,
+  'import.meta.url': `"file://${PLACEHOLDER_DIRECTORY}/job.js"`,
+  'import.meta.dirname': `"${PLACEHOLDER_DIRECTORY}"`,
+  'import.meta.filename': `"${PLACEHOLDER_DIRECTORY}/job.js"`,
+  __dirname: `"${PLACEHOLDER_DIRECTORY}"`,
+  __filename: `"${PLACEHOLDER_DIRECTORY}/job.js"`,
 };
 
 /** Replaces `import.meta` with the binding that the plugin imports. */
@@ -63,7 +58,7 @@ function importMetaOf(file: string): { url: string; dirname: string; filename: s
 function resolveFunction(file: string): string {
   return `function ${RESOLVE}(name, options) {
   if (!name.startsWith('.')) return require.resolve(name);
-  globalThis['${REQUIRE_HOOK}']?.(name);
+  globalThis['${REQUIRE_HOOK}']?.(name, true);
   return process.getBuiltinModule('node:module').createRequire(${JSON.stringify(file)}).resolve(name, options);
 }`;
 }

@@ -27,3 +27,19 @@ test('counts the imported files with invalid UTF-8, and locates the first', asyn
     { count: 2, message: 'Invalid UTF-8 in names.csv at byte 4 was replaced by U+FFFD' },
   ]);
 });
+
+test.each([
+  ["export default 'Müller';", ['stop']],
+  ['export default /Müller/;', ['stop']],
+  ["/*! Müller */ export default [/* Müller */ '\\uFFFD', '\xEF\xBF\xBD'];", []],
+])('the source %s in Latin-1 gives %j', async (source, severities) => {
+  const directory = mkdtempSync(join(tmpdir(), 'lisping-bundle-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'job.ts'), source, 'latin1');
+  const built = await buildModule({
+    directory,
+    lisping: () => ({ external: true }),
+    esbuildOptions: { entryPoints: [join(directory, 'job.ts')], outfile: 'out.mjs' },
+  });
+  expect(sourceWarnings(built, directory).map(({ severity }) => severity)).toEqual(severities);
+});

@@ -11,9 +11,10 @@ import {
   LIBRARY_PREFIX,
   LISPING_PREFIX,
 } from '@lisping/host';
-import { buildModule, virtualModule, type ModuleOptions } from './build-module.ts';
+import { buildModule, sourcesOf, virtualModule, type ModuleOptions } from './build-module.ts';
 import { toAsyncFactory } from './evaluate/job-module.ts';
 import { sourceWarnings } from './invalid-sources.ts';
+import { declareLeftBehind } from './left-behind.ts';
 import { sha256Of } from './sha256.ts';
 
 /** What a job's bundle for another machine is built from. */
@@ -96,7 +97,10 @@ async function build(
   const [map, script] = built.outputFiles;
   if (map === undefined || script === undefined) throw new Error('esbuild produced no output');
   const inlineMap = Buffer.from(toPortableMap(map.text, directory)).toString('base64');
-  const code = Buffer.from(`${script.text}${INLINE_MAP_PREFIX}${inlineMap}\n`);
+  const sources = sourcesOf(built).map((source) => resolve(directory, source));
+  // The declaration shares the first line with esbuild's banner, so the source map stays right.
+  const leftBehind = options.isOwnCode === true ? '' : declareLeftBehind(script.text, sources);
+  const code = Buffer.from(`${leftBehind}${script.text}${INLINE_MAP_PREFIX}${inlineMap}\n`);
   return {
     code,
     hash: sha256Of(code),

@@ -34,7 +34,7 @@ test.each([
   const library = { file: 'node_modules/colors/index.js', line: 1, column: 1 };
   const where = { file: 'job.ts', line: 1, column: 1, ...(reader === 'a package' && { library }) };
   const host = { env: { [name]: 'a' } };
-  const reportReads = enterVariables(host, jobEnvironment({}, host.env));
+  const reportReads = enterVariables(host, jobEnvironment({}, host.env), false);
   expect(host.env[name]).toBe('a');
   const counters = new CounterSet().snapshot();
   expect(reportReads(counters, () => where) !== counters).toBe(isWarning);
@@ -43,7 +43,7 @@ test.each([
 test('the warning names the package that has read a variable, beside the line that called it', () => {
   const library = { file: 'node_modules/config/index.js', line: 9, column: 1 };
   const host = { env: { STAGE: 'a' } };
-  const reportReads = enterVariables(host, jobEnvironment({}, host.env));
+  const reportReads = enterVariables(host, jobEnvironment({}, host.env), false);
   expect(host.env.STAGE).toBe('a');
   const counters = reportReads({}, () => ({ file: 'job.ts', line: 3, column: 1, library }));
   expect(warningsIn(counters)).toMatchObject([
@@ -51,4 +51,25 @@ test('the warning names the package that has read a variable, beside the line th
       message: expect.stringContaining('at job.ts:3, in node_modules/config/index.js.') as unknown,
     },
   ]);
+});
+
+type Variables = Record<string, string | undefined>;
+const byLibrary = (env: Variables) => env['RATE'];
+const byProgram = (env: Variables) => env['RATE'];
+const byCopy = (env: Variables) => ({ ...env });
+
+test.each([
+  ['the program', true, [byProgram], 'stop'],
+  ['the program', false, [byProgram], 'doubt'],
+  ['a library', true, [byLibrary], 'doubt'],
+  ['a library, and then the program', true, [byLibrary, byProgram], 'stop'],
+  ['a copy of all variables', true, [byCopy], 'doubt'],
+])('a read by %s, for a cluster: %s', (_, isForCluster, readers, severity) => {
+  const host = { env: { RATE: '5', HOME: '/home/me', USER: 'me' } };
+  const reportReads = enterVariables(host, jobEnvironment({}, host.env), isForCluster);
+  for (const read of readers) read(host.env);
+  const where = { file: 'job.ts', line: 1, column: 1 };
+  const locate = ({ stack = '' }: Error) =>
+    stack.includes('byLibrary') ? { ...where, library: where } : where;
+  expect(warningsIn(reportReads({}, locate))).toMatchObject([{ severity }]);
 });

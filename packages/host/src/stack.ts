@@ -6,6 +6,16 @@
  */
 export const STACK_FRAMES = 100;
 
+/**
+ * Returns an error with only the frame that made an intercepted call, since Lisping also makes such
+ * calls for the job. `ownLines` is the number of lines that the message and the interception take.
+ */
+export function callerOf({ stack = '' }: Error, ownLines: number): Error {
+  const frames = stack.split('\n').slice(ownLines);
+  const caller = frames.find((frame) => !/[ (]node:|\(<anonymous>\)/.test(frame));
+  return Object.assign(new Error(), { stack: caller ?? '' });
+}
+
 /** Returns an error with the current stack, also in a thread whose limit Lisping has not raised. */
 export function captureStack(message?: string): Error {
   const limit = Error.stackTraceLimit;

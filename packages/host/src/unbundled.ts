@@ -4,26 +4,36 @@
 // For example, `readFileSync('./rates.csv')` works in a local run. But a cluster gets only a
 // portable bundle, which is one module with the job's code and imports, so its tasks would not find
 // the file. This module intercepts `require` and the reads of `node:fs`, and turns such uses into
-// warnings.
+// warnings. A warning is a stop if the job certainly gets something else than it would under Node
+// on the user's machine.
 import fs from 'node:fs';
 import { createRequire, isBuiltin, Module } from 'node:module';
-import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
+import { basename, dirname, isAbsolute, join, posix, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import {
-  CounterSet,
-  createWarning,
-  type Counters,
-  type LispingError,
-  type WarningKind,
-} from '@lisping/core';
+import { createWarning, type Counters, type LispingError } from '@lisping/core';
+import { watchDecoratorMetadata } from './decorator-metadata.ts';
 import type { Locate } from './environment.ts';
 import { intercept } from './intercept.ts';
+import { LIBRARY_PREFIX } from './source-map.ts';
+import { callerOf } from './stack.ts';
+import { withWarnings, type HostWarning } from './stops.ts';
 
-/** Starts the paths that a portable bundle has for `__dirname` and `import.meta`. */
-export const PLACEHOLDER_ROOT = '/not-bundled/';
-/** The global function to which a bundle's `require` reports a name that it cannot resolve. */
+const PLACEHOLDER_ROOT = '/not-bundled/';
+/**
+ * The made-up directory of all modules in a portable bundle, for `__dirname` and `import.meta`. It
+ * is nested, so that a path still starts with `PLACEHOLDER_ROOT` after `../..`.
+ */
+export const PLACEHOLDER_DIRECTORY: string = `${PLACEHOLDER_ROOT}lisping/files-next-to-the-code-are-not-bundled`;
+/**
+ * The global function to which a bundle's `require` reports a name that it cannot resolve. A second
+ * argument of true says that the bundle leaves the name to Node.
+ */
 export const REQUIRE_HOOK = 'lisping.require';
+/** The global function to which a portable bundle gives `Watch.leftBehind`. */
+export const LEFT_BEHIND_HOOK = 'lisping.leftBehind';
 
+/** What Node appends to a relative name to find a module. */
+const MODULE_SUFFIXES = ['', '.js', '.json', '.node', '/index.js'];
 const READS = ['access', 'exists', 'lstat', 'open', 'opendir', 'readdir', 'readFile', 'stat'];
 const MAX_USES = 10_000;
 /** A use's stack starts with the message, `record`, and two frames of the interception. */
@@ -31,23 +41,25 @@ const OWN_STACK_LINES = 4;
 
 interface Use {
   readonly kind: 'module' | 'file';
-  /** The name of the function. */
+  /** The name of the function. `REQUIRE_HOOK` is the bundle's `require`, which has thrown. */
   readonly call: string;
   /** The specifier, or the path. */
   readonly target: string;
   readonly error: Error;
 }
 
-interface UnbundledWarning {
-  readonly kind: WarningKind;
-  readonly message: string;
-  readonly hint: string;
-}
-
 interface Watch {
   /** Null in a portable bundle. */
   readonly jobFile: string | null;
+  /** Whether the run's tasks are on a cluster. */
+  isForCluster: boolean;
   began: number;
+  /**
+   * What the user's machine has, and a portable bundle lacks: paths relative to the sources that
+   * may load them, and packages after `LIBRARY_PREFIX`.
+   */
+  leftBehind: ReadonlySet<string>;
+  readonly takeMetadataWarnings: (locate: Locate) => HostWarning[];
   /** The first use of each target by each function, since the last report. */
   readonly uses: Map<string, Use>;
 }
@@ -67,16 +79,23 @@ export interface UnbundledWatcher {
    */
   readonly explainUnbundled: (error: LispingError, locate: Locate) => LispingError;
   /** Begins another run, which must not get the warnings of the last one. */
-  readonly resetUnbundled: () => void;
+  readonly resetUnbundled: (isForCluster: boolean) => void;
 }
 
-/**
- * Watches for the rest of this thread's life. `jobFile` is null in a portable bundle, which cannot
- * tell whether a module or file exists on the user's machine.
- */
-export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
+/** Watches for the rest of this thread's life. `jobFile` is null in a portable bundle. */
+export function watchUnbundled(jobFile: string | null, isForCluster: boolean): UnbundledWatcher {
   const uses = new Map<string, Use>();
-  const watch = { jobFile: jobFile && resolve(jobFile), began: Date.now(), uses };
+  const watch: Watch = {
+    jobFile: jobFile && resolve(jobFile),
+    isForCluster,
+    began: Date.now(),
+    leftBehind: new Set(),
+    takeMetadataWarnings: watchDecoratorMetadata(),
+    uses,
+  };
+  Reflect.set(globalThis, LEFT_BEHIND_HOOK, (names: readonly string[]) => {
+    watch.leftBehind = new Set(names);
+  });
   const record = (kind: Use['kind'], call: string, target: string): void => {
     const key = `${call} ${target}`;
     if (uses.size >= MAX_USES || uses.has(key)) return;
@@ -86,7 +105,9 @@ export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
     error.stack ??= '';
     uses.set(key, { kind, call, target, error });
   };
-  Reflect.set(globalThis, REQUIRE_HOOK, (name: string) => record('module', REQUIRE_HOOK, name));
+  Reflect.set(globalThis, REQUIRE_HOOK, (name: string, isLeftToNode?: boolean) =>
+    record('module', isLeftToNode === true ? 'resolve' : REQUIRE_HOOK, name),
+  );
   // This is where the function from `createRequire` ends up.
   intercept(Module.prototype, 'require', ([name]) => {
     if (typeof name === 'string' && !isBuiltin(name)) record('module', 'require', name);
@@ -102,84 +123,117 @@ export function watchUnbundled(jobFile: string | null): UnbundledWatcher {
   }
   return {
     reportUnbundled: (counters, locate, sideFiles = {}) =>
-      withWarnings(counters, takeWarnings(watch, locate, Object.values(sideFiles))),
+      withWarnings(
+        counters,
+        takeWarnings(
+          watch,
+          locate,
+          Object.values(sideFiles).map((path) => resolve(path)),
+        ),
+      ),
     explainUnbundled: (error, locate) => withLikelyCause(watch, error, locate),
-    resetUnbundled() {
+    resetUnbundled(isNextForCluster) {
       uses.clear();
+      watch.takeMetadataWarnings(() => undefined);
+      watch.isForCluster = isNextForCluster;
       watch.began = Date.now();
     },
   };
 }
 
-function withWarnings(counters: Counters, warnings: readonly UnbundledWarning[]): Counters {
-  if (warnings.length === 0) return counters;
-  const all = new CounterSet();
-  all.merge(counters);
-  for (const warning of warnings) all.warn(warning.kind, () => warning);
-  return all.snapshot();
-}
-
 function withLikelyCause(watch: Watch, error: LispingError, locate: Locate): LispingError {
   const cause = takeWarnings(watch, locate, []).findLast(
     // A local run finds an unbundled file, so only a portable bundle can fail for lack of one.
-    ({ kind }) => kind === 'LISPING_W_UNBUNDLED.module' || watch.jobFile === null,
+    ({ kind }) => kind !== 'LISPING_W_UNBUNDLED.file' || watch.jobFile === null,
   );
   if (cause === undefined) return error;
-  return error.replacing({
-    hint: `${error.hint} A likely cause: ${cause.message}. ${cause.hint}`,
-  });
+  const { message, hint } = createWarning(cause.kind, cause.message, cause.hint);
+  return error.replacing({ hint: `${error.hint} A likely cause: ${message}. ${hint}` });
 }
 
-function takeWarnings(
-  watch: Watch,
+function takeWarnings(watch: Watch, locate: Locate, sideFiles: readonly string[]): HostWarning[] {
+  const { jobFile, uses } = watch;
+  const warnings = [...uses.values()].flatMap((use) =>
+    jobFile === null
+      ? judgePortableUse(use, watch.leftBehind, locate)
+      : judgeLocalUse(use, { ...watch, jobFile }, locate, sideFiles),
+  );
+  uses.clear();
+  return [...warnings, ...watch.takeMetadataWarnings(locate)];
+}
+
+/** In a portable bundle, `locate` finds nothing if only a library is on the stack. */
+function judgePortableUse(
+  { kind, target, error }: Use,
+  leftBehind: ReadonlySet<string>,
+  locate: Locate,
+): HostWarning[] {
+  if (kind === 'file') {
+    if (!target.startsWith(PLACEHOLDER_ROOT)) return [];
+    const path = posix.relative(PLACEHOLDER_DIRECTORY, target);
+    const isLost = leftBehind.has(path) || leftBehind.has(`${path}/`);
+    return [fileWarning(basename(target), locate(error), isLost)];
+  }
+  if (target.startsWith('.')) {
+    const isLost = MODULE_SUFFIXES.some((suffix) =>
+      leftBehind.has(posix.normalize(target + suffix)),
+    );
+    return [moduleWarning(target, locate(error), isLost)];
+  }
+  if (target.startsWith(PLACEHOLDER_ROOT)) {
+    const relative = `./${posix.relative(PLACEHOLDER_DIRECTORY, target)}`;
+    return judgePortableUse({ kind, call: 'require', target: relative, error }, leftBehind, locate);
+  }
+  // The list does not say which files an installed package has.
+  const [name = target] = /^(@[^/]+\/)?[^/]+/.exec(target) ?? [];
+  if (!leftBehind.has(LIBRARY_PREFIX + name)) return [];
+  return [moduleWarning(target, locate(error), name === target)];
+}
+
+function judgeLocalUse(
+  { kind, call, target, error }: Use,
+  { jobFile, began, isForCluster }: Watch & { readonly jobFile: string },
   locate: Locate,
   sideFiles: readonly string[],
-): UnbundledWarning[] {
-  const { jobFile, began, uses } = watch;
-  const warnings = [...uses.values()].flatMap(({ kind, call, target, error }) => {
-    if (jobFile === null) {
-      // A package that was not found by the build is not installed, so only paths count.
-      if (!target.startsWith(kind === 'file' ? PLACEHOLDER_ROOT : '.')) return [];
-      const where = locate(error); // undefined if only a library is on the stack
-      return [warningOf(kind, kind === 'file' ? basename(target) : target, where)];
-    }
-    // Lisping's own calls have no location in the job, and are not reported.
-    const found = locate(call === REQUIRE_HOOK ? error : callerOf(error));
-    if (found === undefined) return [];
-    const where = found.library ?? found;
-    const caller = resolve(where.file);
-    const isMissed =
-      kind === 'module'
-        ? mayResolve(target, caller)
-        : !sideFiles.includes(resolve(target)) &&
-          isBeside(target, [jobFile, caller]) &&
-          existedAt(began, target);
-    return isMissed ? [warningOf(kind, target, where)] : [];
-  });
-  uses.clear();
-  return warnings;
+): HostWarning[] {
+  const isOfBundle = call === REQUIRE_HOOK || call === 'resolve';
+  // Lisping's own calls have no location in the job, and are not reported.
+  const found = locate(isOfBundle ? error : callerOf(error, OWN_STACK_LINES));
+  if (found === undefined) return [];
+  const where = found.library ?? found;
+  const caller = resolve(where.file);
+  if (kind === 'module') {
+    const verdict = findModule(target, caller);
+    if (verdict === 'absent') return [];
+    return [moduleWarning(target, where, verdict === 'found' && call === REQUIRE_HOOK)];
+  }
+  const isMissed =
+    !sideFiles.includes(resolve(target)) &&
+    isBeside(target, [jobFile, caller]) &&
+    existedAt(began, target);
+  // A task has another working directory. An absolute path may lead to a shared file system.
+  const isLost = isForCluster && !isAbsolute(target);
+  return isMissed ? [fileWarning(target, where, isLost)] : [];
 }
 
 /**
- * Keeps only the frame that made the call, because Lisping also reads files for the job's calls.
+ * Returns whether Node would find the module `name` from the file `caller`. A module that it would
+ * not find either, such as an optional dependency, changes nothing.
  */
-function callerOf({ stack = '' }: Error): Error {
-  const frames = stack.split('\n').slice(OWN_STACK_LINES);
-  const caller = frames.find((frame) => !/[ (]node:|\(<anonymous>\)/.test(frame));
-  return Object.assign(new Error(), { stack: caller ?? '' });
+function findModule(name: string, caller: string): 'found' | 'absent' | 'unknown' {
+  if (resolveFrom(caller, name) !== null) return 'found';
+  const isCompiled = /\.[cm]?js$/.test(caller) && fs.existsSync(caller);
+  if (isCompiled || !name.startsWith('.')) return 'absent';
+  // A source map has led to the original source. The compiled file is often the package's entry.
+  const entry = resolveFrom(caller, packageOf(caller) + sep);
+  return entry !== null && resolveFrom(entry, name) !== null ? 'found' : 'unknown';
 }
 
-/**
- * Returns true if Node might find the module `name` from the file `caller`. A module that Node
- * would not find either, such as an optional dependency, changes nothing.
- */
-function mayResolve(name: string, caller: string): boolean {
+function resolveFrom(file: string, name: string): string | null {
   try {
-    createRequire(caller).resolve(name);
-    return true;
+    return createRequire(file).resolve(name);
   } catch {
-    // If a source map has led to the original source, the compiled file may be elsewhere.
-    return name.startsWith('.') && !(/\.[cm]?js$/.test(caller) && fs.existsSync(caller));
+    return null;
   }
 }
 
@@ -209,26 +263,35 @@ function existedAt(time: number, path: string): boolean {
   return fs.existsSync(path) && fs.statSync(path).birthtimeMs <= time;
 }
 
-function warningOf(kind: Use['kind'], target: string, where: ReturnType<Locate>): UnbundledWarning {
-  const caller = where === undefined ? 'A library' : `The code at ${where.file}:${where.line}`;
-  const [, library] = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(where?.file ?? '') ?? [];
-  if (kind === 'module') {
-    const message = `${caller} requires "${target}", which is not in the job's bundle`;
-    const hint =
+/** `isLost` says that the job has failed to load a module that the user's machine has. */
+function moduleWarning(name: string, where: ReturnType<Locate>, isLost: boolean): HostWarning {
+  const library = libraryOf(where);
+  return {
+    kind: isLost ? 'LISPING_W_UNBUNDLED.lost-module' : 'LISPING_W_UNBUNDLED.module',
+    message: `${describeCaller(where)} requires "${name}", which is not in the job's bundle`,
+    hint:
       library &&
-      `If that is an optional part of ${library}, such as a locale, import it in the job file. Otherwise ${library} cannot be bundled: on a cluster, use another package.`;
-    return withKind('LISPING_W_UNBUNDLED.module', message, hint);
-  }
-  return withKind(
-    'LISPING_W_UNBUNDLED.file',
-    `${caller} looks for ${target}, which is not bundled with the job, so tasks on a cluster do not find it`,
-    target.endsWith('.wasm')
-      ? `Import it, as in \`import bytes from './${basename(target)}'\`, and pass the bytes to \`new WebAssembly.Module()\`. For a library, use its entry point that takes the bytes or has them inline.`
-      : library &&
-          `The package ${library} reads files at run time, so it works only on this machine. On a cluster, use a package that can be bundled.`,
-  );
+      `If that is an optional part of ${library}, such as a locale, import it in the job file. Otherwise ${library} cannot be bundled: use another package.`,
+  };
 }
 
-function withKind(kind: WarningKind, message: string, hint?: string): UnbundledWarning {
-  return { kind, ...createWarning(kind, message, hint) };
+/** `isLost` says that the run is for a cluster, and that only the user's machine has the file. */
+function fileWarning(path: string, where: ReturnType<Locate>, isLost: boolean): HostWarning {
+  const library = libraryOf(where);
+  return {
+    kind: isLost ? 'LISPING_W_UNBUNDLED.lost-file' : 'LISPING_W_UNBUNDLED.file',
+    message: `${describeCaller(where)} looks for ${path}, which is not bundled with the job, so tasks on a cluster do not find it`,
+    hint: path.endsWith('.wasm')
+      ? `Import it, as in \`import bytes from './${basename(path)}'\`, and pass the bytes to \`new WebAssembly.Module()\`. For a library, use its entry point that takes the bytes or has them inline.`
+      : library &&
+        `The package ${library} reads files at run time, so it works only on this machine. On a cluster, use a package that can be bundled.`,
+  };
+}
+
+function describeCaller(where: ReturnType<Locate>): string {
+  return where === undefined ? 'A library' : `The code at ${where.file}:${where.line}`;
+}
+
+function libraryOf(where: ReturnType<Locate>): string | undefined {
+  return /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(where?.file ?? '')?.[1];
 }

@@ -72,6 +72,7 @@ describe('a task process', () => {
       'run',
       ...args,
       ...flags,
+      '--allow=LISPING_W_ENVIRONMENT',
       ...cluster.flags,
     );
     expect(parseJson(result)).toMatchObject({ warnings });
@@ -274,11 +275,10 @@ describe('the reuse of a process', () => {
       '--split-bytes=1',
       ...cluster.flags,
     );
-    expect(result['warnings']).toContainEqual(
-      expect.objectContaining({
-        message: expect.stringContaining('ONLY_HERE from the environment at environment.ts:5'),
-      }),
-    );
+    expect(result['error']).toMatchObject({
+      code: 'LISPING_E_STOPPED',
+      message: expect.stringContaining('ONLY_HERE from the environment at environment.ts:5'),
+    });
   });
 
   test('a process cannot change, replace or link the files that its replica uses', async () => {

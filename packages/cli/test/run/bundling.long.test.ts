@@ -73,13 +73,24 @@ async function runJob(name: string, ...flags: string[]): Promise<object> {
 }
 
 test.each(CASES)('run reports what the bundle lacks: %s', async (name, _, message) => {
-  expect(await runJob(name)).toMatchObject({
+  expect(await runJob(name, '--allow', code)).toMatchObject({
     warnings: [{ code, message: expect.stringMatching(message), count: 1 }],
   });
 });
 
+test.each([
+  ['alias', 'LISPING_E_STOPPED'],
+  ['glob', 'LISPING_E_STOPPED'],
+  ['create-require', undefined],
+  ['wasm', undefined],
+])('only a module that fails to load stops a local run: %s', async (name, errorCode) => {
+  const result = await sandbox.lisping('run', `${name}.mjs`, '--input=in', '--output=-', '--quiet');
+  expect(result.code).toBe(errorCode === undefined ? 0 : 1);
+  expect(/LISPING_E_\w+/.exec(result.stderr)?.[0]).toBe(errorCode);
+});
+
 test('adds the module to the error that the job throws instead', async () => {
-  expect(await runJob('throws')).toMatchObject({
+  expect(await runJob('throws', '--allow', code)).toMatchObject({
     error: {
       message: expect.stringContaining('No locale'),
       hint: expect.stringContaining(`requires "./locale/de", which is not in the job's bundle`),
@@ -107,6 +118,8 @@ test.each([
 ])('%s reports the same', async (_, command) => {
   const files = { t: sandbox.file('table.json') };
   for (const [name] of [CASES[0], CASES[4]])
-    expect((await command(sandbox.file(`${name}.mjs`))).warnings).toMatchObject([{ code }]);
+    expect((await command(sandbox.file(`${name}.mjs`), { allow: [code] })).warnings).toMatchObject([
+      { code },
+    ]);
   expect((await command(sandbox.file('correct.mjs'), { files })).warnings).toEqual([]);
 });

@@ -52,9 +52,10 @@ export const WARNINGS = {
     hint: 'Use compare(), as in `row.vat.compare(0) === 0`. For Dates, compare the results of getTime(). To test a sum for zero, write `decimal(total).compare(0) === 0`.',
   },
   LISPING_W_DECORATOR_METADATA: {
-    severity: 'doubt',
-    summary: 'The bundler does not emit the type metadata of decorators',
-    hint: 'If a library reads that metadata, as class-transformer does for implicit conversion, compile these files with `tsc`, and import the result.',
+    severity: 'stop',
+    isCertain: true,
+    summary: 'A library reads the type metadata of decorators, which the bundler does not emit',
+    hint: 'Compile the files that have these decorators with `tsc`, and import the result.',
   },
   LISPING_W_DELIMITER: {
     severity: 'doubt',
@@ -118,8 +119,9 @@ export const WARNINGS = {
     hint: 'If files were concatenated, pass the original files to --input.',
   },
   LISPING_W_IMPORT_ENCODING: {
-    severity: 'doubt',
-    summary: 'The job file, or a file that it imports, is not UTF-8',
+    severity: 'stop',
+    isCertain: true,
+    summary: 'The code or data of the job file, or of a file that it imports, is not UTF-8',
     hint: 'Convert the file, as with `iconv -f WINDOWS-1252 -t UTF-8`.',
   },
   LISPING_W_INPUT_SKIPPED: {
@@ -342,8 +344,15 @@ export const VARIANTS = {
   'LISPING_W_DECIMAL_EQUALITY.possible': {
     code: 'LISPING_W_DECIMAL_EQUALITY',
     severity: 'doubt',
-    summary: 'The same test is in a branch that a setting may turn off',
+    summary:
+      'A Decimal, a Date or a sum is tested with === or !== in a branch that a setting may turn off',
     hint: 'Use compare(), as in `row.vat.compare(0) === 0`. For Dates, compare the results of getTime(). To test a sum for zero, write `decimal(total).compare(0) === 0`.',
+  },
+  'LISPING_W_ENVIRONMENT.cluster': {
+    code: 'LISPING_W_ENVIRONMENT',
+    severity: 'stop',
+    summary: "The program's own code reads a variable of this machine that a cluster does not get",
+    hint: 'Pass it with `--env NAME=VALUE`. If the tasks should not have it, unset it for this command.',
   },
   'LISPING_W_EXPECTATION_UNUSED.dropped': {
     code: 'LISPING_W_EXPECTATION_UNUSED',
@@ -378,6 +387,13 @@ export const VARIANTS = {
     isCertain: true,
     summary: 'The keys of a join have different types by their schemas, so no row can match',
     hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
+  },
+  'LISPING_W_LOCALE.time': {
+    code: 'LISPING_W_LOCALE',
+    severity: 'stop',
+    summary:
+      "A task of run() uses local time, and the process's time zone is not that of the tasks",
+    hint: 'Start Node with TZ=UTC. For another zone, set TZ both for Node and in the `env` option.',
   },
   'LISPING_W_MISSING_COLUMN.fallback': {
     code: 'LISPING_W_MISSING_COLUMN',
@@ -444,6 +460,19 @@ export const VARIANTS = {
     severity: 'doubt',
     summary: 'The job looked for a file beside its code, which tasks on a cluster do not have',
     hint: "Import the file, which bundles it, or pass it with `--file NAME=PATH` and read context.file('NAME').",
+  },
+  'LISPING_W_UNBUNDLED.lost-file': {
+    code: 'LISPING_W_UNBUNDLED',
+    severity: 'stop',
+    summary: 'A task on a cluster looks for a file that only the client has',
+    hint: "Import the file, which bundles it, or pass it with `--file NAME=PATH` and read context.file('NAME').",
+  },
+  'LISPING_W_UNBUNDLED.lost-module': {
+    code: 'LISPING_W_UNBUNDLED',
+    severity: 'stop',
+    isCertain: true,
+    summary: 'The job failed to load a module that Node would find, since it is not in the bundle',
+    hint: 'The bundler follows only an import or a plain require() of a fixed name. Load the module in that way. If a package needs it and offers no such import, use another package.',
   },
   'LISPING_W_UNBUNDLED.module': {
     code: 'LISPING_W_UNBUNDLED',

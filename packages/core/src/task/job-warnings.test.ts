@@ -8,7 +8,7 @@ const parameters = { c: '', a: '', b: '', d: '' };
 function task(reads: readonly string[], messages: readonly string[]): Counters {
   const counters = new CounterSet();
   reads.forEach(trackReads('parameters', Object.keys(parameters), counters));
-  for (const message of messages) counters.warn('LISPING_W_LOCALE', () => ({ message }));
+  for (const message of messages) counters.warn('LISPING_W_DELIMITER', () => ({ message }));
   counters.add('own', 1);
   return counters.snapshot();
 }
@@ -16,7 +16,7 @@ function task(reads: readonly string[], messages: readonly string[]): Counters {
 test('counts all occurrences, and describes the first in task order', () => {
   const totals = sumCounters([task([], []), task([], ['z', 'y']), task([], ['a'])]);
   expect({ counters: publicCounters(totals), warnings: warningsIn(totals) }).toMatchObject({
-    warnings: [{ code: 'LISPING_W_LOCALE', message: 'z', count: 3 }],
+    warnings: [{ code: 'LISPING_W_DELIMITER', message: 'z', count: 3 }],
   });
 });
 

@@ -1,5 +1,5 @@
 // A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
-import { job, warningKindOf, warningsIn } from '@lisping/core';
+import { job, warningKindOf, warningsIn, withInstructions } from '@lisping/core';
 import { jobEnvironment, NODE_MAJOR } from '@lisping/host';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { jobCounters } from '../../src/submit/output/counters.ts';
@@ -38,7 +38,11 @@ test('passes variables, and reports the first description and the total count', 
     2,
   ]);
   expect(warningsIn(jobCounters(second))).toMatchObject([
-    { message: 'The job read an environment variable that was not passed', count: 1 },
+    {
+      message:
+        "The program's own code reads a variable of this machine that a cluster does not get",
+      count: 1,
+    },
   ]);
 });
 
@@ -69,4 +73,21 @@ export default job({ map: (_line, emit) => emit(String(found)) });`;
     expect.stringMatching(/UNBUNDLED: .*:3 looks for blocked\.txt/),
     expect.stringMatching(/UNBUNDLED: .*:4 requires "\.\/de"/),
   ]);
+});
+
+test('a task fails for a file and a module that only the client has', async () => {
+  const source = `import { existsSync } from 'node:fs';
+import { job } from 'lisping';
+existsSync(new URL('./blocked.txt', import.meta.url));
+for (const name of ['./xx', './de']) try { require(name); } catch {}
+export default job({ map() {} });`;
+  const own = await prepareJob(source, job({ map() {} }), {
+    siblings: { 'blocked.txt': '', 'de.js': '' },
+    parameters: withInstructions({}, { allowedStops: [] }),
+  });
+  onTestFinished(() => own.remove());
+  expect(own.map('0\ta\n').failure?.error).toMatchObject({
+    code: 'LISPING_E_STOPPED',
+    message: expect.stringMatching(/looks for blocked\.txt.*requires "\.\/de"/),
+  });
 });

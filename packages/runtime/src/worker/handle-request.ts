@@ -17,6 +17,8 @@ export function createRequestHandler(host: TaskHost, files: FileSystem): HandleR
     switch (request.kind) {
       case 'outline':
         return outlineProgram(await host.program());
+      case 'evaluation-stops':
+        return host.evaluationStops(request);
       case 'filter-partitions':
         host.markProbed();
         return await (await program()).filterPartitions(request);

@@ -8,7 +8,7 @@ import {
   withJobDirectory,
   type SourceLocator,
 } from '@lisping/bundle/evaluate';
-import { assert, type ProgramOutline } from '@lisping/core';
+import { assert, type ProgramOutline, type Warning } from '@lisping/core';
 import { LocalCopies, type Engine, type Program, type RunSettings } from '@lisping/driver';
 import { FileSystems, removeQuietly, type FileRef, type FileSystem } from '@lisping/io';
 import { clientEngine, type ClientEngineOptions } from '../run/client-engine.ts';
@@ -26,6 +26,8 @@ export interface JobEvaluatorOptions {
 export interface EvaluatedJob extends Pick<JobModule, 'file' | 'warnings'> {
   readonly outline: ProgramOutline;
   readonly locator: SourceLocator;
+  /** What the evaluation has shown that would stop a run on a cluster. */
+  readonly stops: readonly Warning[];
   /** Returns the program, which reads remote files from `files` until the evaluator is closed. */
   readonly connect: (files: FileSystem) => Program;
   /** Returns an engine that runs tasks in the evaluator's worker. Call `connect` first. */
@@ -59,7 +61,13 @@ export class JobEvaluator {
     });
     return withJobDirectory(async (directory) => {
       const compiling = compileJobModule(path, running, directory());
-      const worker = new TaskThread({ module: compiling, files, jobOutput, settings });
+      const worker = new TaskThread({
+        module: compiling,
+        files,
+        jobOutput,
+        settings,
+        isClusterClient: true,
+      });
       this.#worker = worker;
       const queued = this.#queue(worker);
       const [module, outline] = await Promise.all([
@@ -70,7 +78,9 @@ export class JobEvaluator {
         this.#worker = undefined;
         throw error;
       });
+      const { allow, files: sideFiles } = settings;
       return {
+        stops: await queued.call({ kind: 'evaluation-stops', allow, files: sideFiles }),
         file: module.file,
         warnings: module.warnings,
         outline,

@@ -4,7 +4,7 @@ import type { FileSystems } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import type { CompiledProgram } from '@lisping/core';
-import { NO_WATCHERS } from '@lisping/host';
+import { NO_WATCHERS, watchLocalTimeOfTasks, type ZoneMismatch } from '@lisping/host';
 import { createRequestHandler } from './handle-request.ts';
 
 /** Runs one request at a time. After a failure, only `stop` may be called. */
@@ -91,14 +91,19 @@ export class Pool {
 }
 
 /** Runs job objects on the calling thread. Their tasks share whatever state they close over. */
-export function inCallingThread(program: Promise<CompiledProgram>, files: FileSystems): TaskWorker {
+export function inCallingThread(
+  program: Promise<CompiledProgram>,
+  files: FileSystems,
+  zones: ZoneMismatch | null,
+): TaskWorker {
   program.catch(() => undefined); // the first request reports it
   const factory = {
     instantiate: () => program,
     locator: { find: () => undefined },
     watchers: NO_WATCHERS,
   };
-  const host = new TaskHost(factory, files.open);
+  const localTime = zones === null ? undefined : watchLocalTimeOfTasks(zones);
+  const host = new TaskHost(factory, files.open, { localTime });
   const handleRequest = createRequestHandler(host, files);
   let isStopped = false;
   return {

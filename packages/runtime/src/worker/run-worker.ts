@@ -11,9 +11,12 @@ import { TaskHost } from '../task/task-host.ts';
 import type { RunSettings } from '@lisping/driver';
 import {
   createRecordWriter,
+  watchLocalTimeOfThread,
+  type LocalTimeWatcher,
   type Watchers,
   type JobEnvironment,
   type SharedRecord,
+  type ZoneMismatch,
 } from '@lisping/host';
 import { createRequestHandler } from './handle-request.ts';
 import { releaseBuffers } from './release-buffers.ts';
@@ -32,6 +35,9 @@ interface RunStart {
   readonly module: JobModule;
   readonly settings: RunSettings;
   readonly environment: JobEnvironment;
+  readonly isClusterClient: boolean;
+  /** Null unless the run's tasks are local, and need another time zone than the process has. */
+  readonly zones: ZoneMismatch | null;
   /** The variables of the calling thread, which may have changed since this thread started. */
   readonly inherited: NodeJS.ProcessEnv;
   /**
@@ -66,12 +72,13 @@ interface Thread {
   readonly send: (event: WorkerEvent) => void;
   readonly context: WorkerContext;
   readonly watchers: Watchers;
+  readonly localTime: LocalTimeWatcher | undefined;
 }
 
 /** Answers the requests of one run, up to its `finish`. */
 async function serveRun(
-  { data, send, context, watchers }: Thread,
-  { module, settings, environment }: RunStart,
+  { data, send, context, watchers, localTime }: Thread,
+  { module, settings, environment, isClusterClient }: RunStart,
   first: ToWorker['request'],
 ): Promise<void> {
   const factory = evaluateProgram(module, {
@@ -82,7 +89,8 @@ async function serveRun(
     optimize: settings.optimize,
   });
   const files = context.fileSystems;
-  const host = new TaskHost(factory, files.open, createRecordWriter(data.sharedRecord));
+  const currentRecord = createRecordWriter(data.sharedRecord);
+  const host = new TaskHost(factory, files.open, { currentRecord, localTime, isClusterClient });
   const handleRequest = createRequestHandler(host, files);
   context.onExit((code) => {
     if (host.isEvaluating) return null;
@@ -102,9 +110,11 @@ await workerMain<WorkerData, WorkerEvent, null>(async (data, send, context) => {
     const { start, request } = await receive(data);
     assert(start !== undefined, 'the first request of a run names the job');
     resetVariables(start.inherited);
-    const watchers = enterHost(start.module.file, { environment: start.environment });
+    const { environment, isClusterClient, zones } = start;
+    const watchers = enterHost(start.module.file, { environment, isClusterClient });
+    const localTime = zones === null ? undefined : watchLocalTimeOfThread(zones);
     const isClean = start.mayStay ? watchThreadState() : null;
-    await serveRun({ data, send, context, watchers }, start, request);
+    await serveRun({ data, send, context, watchers, localTime }, start, request);
     if (isClean === null || !(await isClean())) return null;
     send({ kind: 'response', response: undefined });
   }

@@ -5,7 +5,7 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { JobModule } from '@lisping/bundle';
 import { assert } from '@lisping/core';
 import { environmentOf, type RunSettings } from '@lisping/driver';
-import { createSharedRecord, describeSharedRecord } from '@lisping/host';
+import { createSharedRecord, describeSharedRecord, findZoneMismatch } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import type { TaskWorker } from './pool.ts';
@@ -20,6 +20,8 @@ export interface ThreadRun {
   readonly files: FileSystems;
   readonly jobOutput: NodeJS.WritableStream;
   readonly settings: RunSettings;
+  /** True if a cluster runs the tasks, except perhaps those of small passes. */
+  readonly isClusterClient: boolean;
   /** Lets the thread outlive `finish`. [default: false] */
   readonly mayStay?: boolean;
 }
@@ -125,12 +127,15 @@ export class TaskThread implements TaskWorker {
   }
 
   async #describeRun(): Promise<ToWorker['start']> {
-    const { module, settings, mayStay = false } = this.#currentRun();
+    const { module, settings, isClusterClient, mayStay = false } = this.#currentRun();
     this.module ??= await module;
+    const environment = environmentOf(settings, process.env);
     return {
       module: this.module,
       settings,
-      environment: environmentOf(settings, process.env),
+      environment,
+      isClusterClient,
+      zones: isClusterClient ? null : findZoneMismatch(environment),
       inherited: { ...process.env },
       mayStay: mayStay && this.module.codeHash !== null,
     };

@@ -66,7 +66,7 @@ export async function prepareJob(
   } = evaluated;
   reducesOf(passes, options.settings.reduces); // throws if the flag does not fit the job
   const bundle = await bundleForHadoop({ file, jobApi: UNBUNDLED_JOB_API });
-  const warnings = [...bundle.warnings, ...timeZoneWarnings(options.settings)];
+  const warnings = [...bundle.warnings, ...evaluated.stops, ...timeZoneWarnings(options.settings)];
   return { ...evaluated, bundle: { ...bundle, warnings } };
 }
 
