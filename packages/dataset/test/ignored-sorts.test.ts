@@ -38,6 +38,13 @@ test.each<[string, unknown]>([
   expect(await warningsOf(program)).toMatchObject([{ message: `sortBy(n) ${problem}`, count: 1 }]);
 });
 
+test('it is a stop only if nothing uses the order, and the next step depends on one', async () => {
+  const grouped = sorted.groupBy('id').flatMapGroups(all);
+  expect(await warningsOf(grouped)).toMatchObject([{ severity: 'stop' }]);
+  expect(await warningsOf(outputs({ sorted, grouped }))).toMatchObject([{ severity: 'doubt' }]);
+  expect(await warningsOf(counted)).toMatchObject([{ severity: 'doubt' }]);
+});
+
 test('counts the calls', async () => {
   expect(await warningsOf(sorted.sortBy('id').distinct())).toMatchObject([{ count: 2 }]);
 });

@@ -33,6 +33,9 @@ test.each([true, false])(
 
 test.each([
   ['sales.filter((r) => r.id > 0).distinct().cache()', 'price', 'town'],
+  ['sales.map((s) => ({ total: s.price }))', 'total', 'price'],
+  ['sales.map((s) => (s.id ? { ...s, a: 1 } : { b: 2 }))', 'price + r.a + r.b', 'x'],
+  ['sales.join(shops, "id", "id").map(([a, b]) => ({ ...a, ...b }))', 'town', 'x'],
   ['sales.select("id")', 'id', 'price'],
   ['sales.drop("price")', 'id', 'price'],
   ['sales.union(shops)', 'town', 'x'],
@@ -62,6 +65,9 @@ test.each([
 
 test.each([
   'sales.map(Object)',
+  'sales.map((s) => ({ ...s, ...extra(s) }))',
+  'sales.map((s) => ({ [s.id]: 1 }))',
+  'sales.map((s) => { const o = { id: s.id }; o.x = 1; return o; })',
   'sales.union(sales.map(Object))',
   'sales.updateWhere(() => true, (r) => ({ ...r, x: 1 }))',
   'sales.merge(shops, "id", "id", () => ({ x: 1 }))',
@@ -101,6 +107,18 @@ test.each([
   'function (r) { arguments[0].x = 1; return r.x; }',
 ])('does not warn of %s', (f) => {
   expect(warningsOf(`sales.map(${f})`)).toEqual([]);
+});
+
+test.each([
+  ['r.x !== "a"', 'stop'],
+  ['r.x || r.id', 'stop'],
+  ['(r.y ?? 1) + r.x', 'stop'],
+  ['r.x ?? 1', 'doubt'],
+  ['r.x || 0', 'doubt'],
+  ['r.x?.length', 'doubt'],
+  ['r.x == null', 'doubt'],
+])('the read %s is a %s', (read, severity) => {
+  expect(warningsOf(`sales.map((r) => ${read})`)).toMatchObject([{ severity }]);
 });
 
 test('a shared function may read the columns of any of its datasets', () => {

@@ -33,7 +33,7 @@ test.each([
   ['sales.groupBy("id").flatMapGroups(function* () { throw 7; })', 'JOB_THREW', 'flatMapGroups() threw 7, on {"id":1}'],
   ['sales.flatMap(async function* () {})', 'ASYNC', 'The function of flatMap() returned an async generator'],
   ['sales.aggregate(async (a) => ({ n: a.count() }))', 'JOB_SHAPE', 'which returns an object, got a Promise'],
-  ['sales.map(({ id, m }) => ({ id, m })).sortBy("m")', 'ROW', 'the column "m", but its value is undefined'],
+  ['sales.map(({ id }) => ({ id, m: undefined })).sortBy("m")', 'ROW', 'the column "m", but its value is undefined'],
   ['sales.sortBy("m")', 'ROW', 'sortBy() needs the column "m", but the row is an object with id, n'],
   ['sales.select("m")', 'FORMAT', 'Cannot select "m": the schema of csv() has no such column'],
   ['sales.join(items, () => NaN, "id")', 'KEY', 'Invalid key in join(): NaN is not allowed in a key'],

@@ -41,6 +41,7 @@ test.each<[string, Parameters<typeof run>[0], Files, RegExp[]]>([
   ['a join', joined, SHOP, []],
   ['a misspelled column', joined, { a: SHOP.a, b: SHOP.a }, [/^MISSING_COLUMN: in.a has no column "item"/]],
   ['a column that a dataset lacks', dataset, { a: 'halt,n\nQuay,1\n' }, [/^MISSING_COLUMN/]],
+  ['a numbered column', table((row) => row['item2'] ?? ''), { a: 'id,item1\n1,axe\n' }, [/^MISSING_COLUMN/]],
   ['a short row', table((row) => row['n'], { relaxColumnCount: true }), { a: 'stop,n\nQuay\n' }, []],
   ['a row that is cloned and tested', table((row) => [structuredClone(row), 'x' in row]), { a: JAN }, []],
   ['a dataset that shuffles its rows', read('in', csv({ header: true })).distinct(), { a: JAN }, []],
@@ -124,4 +125,12 @@ test.each([
   createInput({ 'd/a.log': 'x', _link: '-> d' });
   const { warnings } = await outcome(names, input, output);
   expect(warnings).toEqual(warns ? [expect.stringMatching(/^OUTPUT_IN_INPUT/)] : []);
+});
+
+test.each(['Stop', 'stops', 'sotp'])('CSV: the header %s stops a job that reads "stop"', async (name) => {
+  createInput({ a: `${name},n\nQuay,1\n` });
+  await expect(outcome(stops)).rejects.toMatchObject({
+    code: 'LISPING_E_STOPPED',
+    message: expect.stringContaining('has no column "stop"'),
+  });
 });

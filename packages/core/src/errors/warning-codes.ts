@@ -402,10 +402,10 @@ export const VARIANTS = {
     summary: 'A function reads a column that its rows lack, and has a fallback for it',
     hint: 'The fallback always applies. Correct the name, or add the column to the schema. If the column is optional, first test `"name" in row`.',
   },
-  'LISPING_W_MISSING_COLUMN.nowhere': {
+  'LISPING_W_MISSING_COLUMN.misspelled': {
     code: 'LISPING_W_MISSING_COLUMN',
     severity: 'stop',
-    summary: 'The job read a column that no CSV file of its input has',
+    summary: 'The job read a column that no CSV file of its input has, and the header has almost that name',
     hint: "Check the column's name. If files may lack it, list it in `optional` of csv().",
   },
   'LISPING_W_MISSING_COLUMN.read': {

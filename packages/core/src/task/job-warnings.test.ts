@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest';
-import { publicCounters, trackReads, warningsIn, type Counters } from '../plan/exchange.ts';
+import {
+  publicCounters,
+  trackDefaults,
+  trackReads,
+  warningsIn,
+  type Counters,
+} from '../plan/exchange.ts';
 import { CounterSet, sumCounters } from './counters.ts';
 import { unusedWarnings } from './job-warnings.ts';
 
@@ -37,6 +43,23 @@ test('a parameter is unused only if no task has read it', () => {
   expect(publicCounters(totals)).toEqual({ own: 2 });
   expect(unusedWarnings('parameters', parameters, totals)).toMatchObject([
     { message: 'The job never read --param b, --param d', count: 2 },
+  ]);
+});
+
+test.each([
+  ['lest', 'least', 'stop'],
+  ['laest', 'least', 'stop'],
+  ['Least', 'least', 'stop'],
+  ['run_id', 'least', 'doubt'],
+  ['mix', 'min', 'doubt'],
+])('an unread --param %s, while %s takes its default, is a %s', (typed, meant, severity) => {
+  const counters = new CounterSet();
+  trackDefaults([typed], counters)(meant);
+  const given = { [typed]: '' };
+  expect(unusedWarnings('parameters', given, counters.snapshot())).toMatchObject([{ severity }]);
+  expect(unusedWarnings('parameters', given, {}, [meant])).toMatchObject([{ severity }]);
+  expect(unusedWarnings('parameters', { ...given, [meant]: '' }, {}, [meant])).toMatchObject([
+    { severity: 'doubt' },
   ]);
 });
 

@@ -208,7 +208,6 @@ function collectWarnings(
   return [
     ...warnings,
     ...unusedOptionWarnings(program, request, finished),
-    ...keyTypeWarnings(finished.filter(producesRows)),
     ...allRejectedWarnings(program.facts.operators, finished),
     ...(mayBeEmpty ? [] : emptyOutputWarnings(program, finished)),
   ];
@@ -228,15 +227,27 @@ function inPass(warning: Warning, { pass }: PassPlan): Warning {
   return pass === undefined ? warning : { ...warning, pass };
 }
 
-function taskWarnings({ result, headers }: FinishedPass): Warning[] {
+function taskWarnings(pass: FinishedPass): Warning[] {
+  const { result, headers } = pass;
   // CSV files with different headers cause a warning, unless a `job()` joins them itself and tells
   // them apart by file name. The counters show whether it has read the file name. A pass that ended
   // early (`parts` is null) has incomplete counters, so its headers are not compared.
   const compared = result.parts === null ? [] : headers;
-  return [
+  const warnings = [
     ...warningsWithHeaders(sumCounters([result.counters]), compared),
     ...(result.warnings ?? []),
   ];
+  const hasAllRows = result.parts !== null && !result.isPartial && producesRows(pass);
+  return hasAllRows && lacksKeyType(result.counters) ? warnings.map(confirmKeyTypes) : warnings;
+}
+
+/**
+ * Turns a task's doubt about the keys of a broadcast join into a stop, now that the totals show a
+ * type which only one side has.
+ */
+function confirmKeyTypes(warning: Warning): Warning {
+  const { code, message, count } = warning;
+  return code === 'LISPING_W_JOIN_KEY_TYPES' ? { ...createWarning(code, message), count } : warning;
 }
 
 /**
@@ -255,20 +266,6 @@ function ignoredReducesWarnings(
   if (passes.some((pass) => pass.reduces === null || pass.independentOfSplits)) return [];
   const message = `--reduces ${wanted} was ignored: job "${name}" sets \`reduces: ${reduces}\``;
   return [createWarning('LISPING_W_REDUCES_IGNORED', message)];
-}
-
-/** Returns a stop if a join's broadcast side has a type of key that its other side never has. */
-function keyTypeWarnings(finished: readonly FinishedPass[]): Warning[] {
-  const code = 'LISPING_W_JOIN_KEY_TYPES';
-  return finished
-    .filter(({ result }) => lacksKeyType(result.counters))
-    .flatMap((pass) =>
-      taskWarnings(pass)
-        .filter((doubt) => doubt.code === code)
-        .map(({ message }) =>
-          inPass(createWarning(code, `${message}, and one side has only one of them`), pass.plan),
-        ),
-    );
 }
 
 function unusedOptionWarnings(

@@ -2,7 +2,7 @@
 //
 // Without a schema, a misspelled `row.pirce` is just undefined. So some rows are watched for reads
 // of missing properties, which become a warning.
-import type { FormatContext } from '@lisping/core';
+import { isMisspelling, type FormatContext } from '@lisping/core';
 import { missingColumnError } from '../schema/read-row.ts';
 
 /** This many rows at the start of a split are watched, and after them one row in this many. */
@@ -26,10 +26,6 @@ export function watchColumns(
   context: FormatContext,
 ): Emit {
   const known = new Set([...names, ...optional]);
-  // If another file has the column, the job may be a join of several tables. The driver decides that.
-  const kind = context.headersDiffer
-    ? 'LISPING_W_MISSING_COLUMN.read'
-    : 'LISPING_W_MISSING_COLUMN.nowhere';
   const watcher = new Proxy(Object.prototype, {
     has(target, name): boolean {
       // A job that tests for a column with `in` knows that it may be missing.
@@ -39,6 +35,10 @@ export function watchColumns(
     get(target, name, row): unknown {
       if (typeof name === 'string' && !(name in target || known.has(name) || PROBED.test(name))) {
         known.add(name);
+        // The watcher cannot see a fallback such as `row.weight ?? 1`, so only a misspelling is a
+        // stop. If the headers differ, another file may have the column.
+        const isMistake = !context.headersDiffer && names.some((each) => isMeantFor(name, each));
+        const kind = isMistake ? 'LISPING_W_MISSING_COLUMN.misspelled' : 'LISPING_W_MISSING_COLUMN.read';
         context.warn(kind, () => {
           const remedy = `If these are not its columns, set \`delimiter\` or \`skipLines\`. If files may lack it, add \`optional: ['${name}']\` to csv().`;
           const { message, hint } = missingColumnError(name, input, names, remedy);
@@ -55,4 +55,10 @@ export function watchColumns(
     emit(row, offset);
     Reflect.setPrototypeOf(row, Object.prototype);
   };
+}
+
+/** Returns true if `read` misspells `column`. A job may look for `item3` after `item2` on purpose. */
+function isMeantFor(read: string, column: string): boolean {
+  if (read.replaceAll(/\d/g, '') === column.replaceAll(/\d/g, '')) return false;
+  return read.toLowerCase() === column.trim().toLowerCase() || isMisspelling(read, column);
 }
