@@ -1,6 +1,6 @@
 // The exports of @lisping/bundle.
 export type { ModuleOptions } from './build-module.ts';
-export { evict, privateDirectory } from './cache-directory.ts';
+export { evict, nullOnError, privateDirectory, writeEntry } from './cache-directory.ts';
 export { bundleJob, type RunningCopy } from './evaluate/bundle.ts';
 export { findJobFile } from './evaluate/job-file.ts';
 export { compileJobModule, type JobModule } from './evaluate/job-module.ts';

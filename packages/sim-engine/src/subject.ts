@@ -20,6 +20,8 @@ export interface Replay {
   readonly files: Readonly<Record<string, string>>;
   /** The file to write the schedule to, as a vitest test. */
   readonly asTest?: string | undefined;
+  /** Whether that test must skip the compiler, because the job file's types would stop it. */
+  readonly skipsTypes?: boolean | undefined;
 }
 
 export function programOf(subject: SimSubject): SimProgram {

@@ -6,13 +6,18 @@ import { checkTypes } from './check-types.ts';
 
 const running = { lisping: import.meta.url, 'lisping/job': import.meta.url };
 const base = (strict: boolean): string =>
-  JSON.stringify({ compilerOptions: { strict, types: [], lib: ['es5'], module: 'preserve' } });
+  JSON.stringify({ compilerOptions: { strict, noImplicitAny: true, types: [], lib: ['es5'], module: 'preserve' } });
 const PROJECT = {
   'base.json': base(false),
   'tsconfig.json': '{ "extends": "./base.json" }',
   'id/index.ts': 'export type Id = number;',
   'row.d.ts': 'interface Row { name: string }',
+  'node_modules/library/index.js': 'exports.count = 1;',
   'job.ts': `import type { Id } from './id';
+    import type { Name } from './absent';
+    import { count } from 'library';
+    const name: Name = 'a';
+    const text: string = count;
     const id: Id = 1;
     const row: Row = { name: null };
     export default [id, row];`,
@@ -21,6 +26,8 @@ const PROJECT = {
 test.each([
   ['id/index.ts', 'export type Id = string;'],
   ['id.ts', 'export type Id = string;'],
+  ['absent.ts', 'export type Name = number;'],
+  ['node_modules/library/index.d.ts', 'export const count: number;'],
   ['base.json', base(true)],
   ['types/more.d.ts', 'interface Row { age: number }'],
 ])('the compiler runs again only after %s is written', async (changed, contents) => {

@@ -1,70 +1,25 @@
-// The property `types`: the compiler accepts the job file. It runs as a process, since TypeScript 7
-// has no stable API, and so that it can be stopped.
-import { execFile } from 'node:child_process';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+// Checks the types of a job file: as the property `types` of `check`, and before any other command
+// runs the program. See docs/internals/adr/0129-types-before-a-run.md.
 import { bundleJob, findJobFile, type RunningCopy } from '@lisping/bundle';
-import { displayPath, withJobDirectory } from '@lisping/bundle/evaluate';
-import { errorMessage, plural } from '@lisping/core';
-import { passed, skipped, type Finding } from '../properties/invariance.ts';
+import { displayPath } from '@lisping/bundle/evaluate';
+import { errorMessage, LispingError, plural } from '@lisping/core';
+import type { Finding } from '../properties/invariance.ts';
 import type { PropertyResult } from '../result.ts';
-import { resolveConfig, writeConfig, type CompilerConfig } from './config.ts';
-import {
-  isUnresolvedImport,
-  parseDiagnostics,
-  parseListedFiles,
-  stopsCompiler,
-  userErrors,
-  type Diagnostic,
-} from './diagnostics.ts';
-import { listDeclarations, snapshotSources } from './sources.ts';
+import { compileUnlessUnchanged } from './cache.ts';
+import { findCompilers, type Compilation, type CompileOptions, type Compiler } from './compiler.ts';
+import { resolveConfig, type CompilerConfig, type Scope } from './config.ts';
+import { stopsCompiler, userErrors, type Diagnostic } from './diagnostics.ts';
+import { selectMistakes } from './mistakes.ts';
 
-interface TypesOptions {
+interface TypesOptions extends CompileOptions {
   readonly running: RunningCopy;
-  /** Ends a compiler that hangs. [default: 10 minutes] */
-  readonly timeoutMs?: number;
-  readonly signal?: AbortSignal | undefined;
 }
 
-interface Compiler {
-  readonly script: string;
-  readonly version: string;
-}
-
-/**
- * The `package.json` of `typescript`. If that is an npm alias of `@typescript/typescript6`, the
- * executable is `tsc6`.
- */
-interface CompilerManifest {
-  readonly bin: { readonly tsc?: string; readonly tsc6?: string };
-  readonly version: string;
-}
-
-/** What one run of the compiler has reported. */
-interface Compilation {
-  readonly error: Error | null;
-  readonly diagnostics: readonly Diagnostic[];
-  /** The files that the compiler has read. */
-  readonly files: readonly string[];
-}
-
-/**
- * The latest findings, by compiler and configuration. A property test must not start the compiler
- * in each of its runs.
- */
-const findings = new Map<
-  string,
-  { readonly finding: Finding; readonly isCurrent: () => boolean }
->();
-const FINDINGS_MAX = 32;
-
-const TIMEOUT_MS = 600_000;
 const ERRORS_LISTED_MAX = 5;
-const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
 
 /**
- * Returns null if the job file is not TypeScript, and a warning if the compiler is installed but
- * cannot finish.
+ * Tests the property `types`. Returns null if the job file is not TypeScript, and a warning if the
+ * compiler cannot finish.
  *
  * @throws `LISPING_E_NO_JOB` or `LISPING_E_JOB_COMPILE`.
  */
@@ -73,91 +28,68 @@ export async function checkTypes(
   options: TypesOptions,
 ): Promise<PropertyResult | null> {
   const job = findJobFile(path);
-  if (!/\.[cm]?tsx?$/.test(job)) return null;
-  const compiler = findCompiler(job) ?? findCompiler(options.running.lisping);
-  const finding =
-    compiler === null
-      ? skipped('Not tested: TypeScript is not installed. Run `npm install --save-dev typescript`')
-      : await checkUnlessUnchanged(compiler, job, options);
+  if (!isTypeScript(job)) return null;
+  const finding = await examine(job, 'all', options);
   // A file that does not compile has the same error in every command.
   if (finding.status === 'failed') await bundleJob(job, options.running);
   return { ...finding, name: 'types', pass: 0 };
 }
 
-/** Returns the TypeScript that a module would import. */
-function findCompiler(importer: string): Compiler | null {
-  try {
-    const require = createRequire(importer);
-    const path = require.resolve('typescript/package.json');
-    const { bin, version } = require(path) as CompilerManifest;
-    const script = bin.tsc ?? bin.tsc6;
-    return script === undefined ? null : { script: join(dirname(path), script), version };
-  } catch {
-    return null;
-  }
+/**
+ * Returns the error that must stop a run of the job file: `LISPING_E_TYPES` for a mistake, or
+ * `LISPING_E_INCONCLUSIVE` if the compiler cannot finish. Otherwise it returns null.
+ *
+ * @throws `LISPING_E_NO_JOB` or `LISPING_E_JOB_COMPILE`.
+ */
+export async function findTypeMistake(
+  path: string,
+  options: TypesOptions,
+): Promise<LispingError | null> {
+  const job = findJobFile(path);
+  if (!isTypeScript(job)) return null;
+  const { code, message, hint, where } = await examine(job, 'mistakes', options);
+  if (code === undefined) return null;
+  // A file that does not compile has the same error in every command.
+  await bundleJob(job, options.running);
+  return new LispingError(code, message, { hint, where });
 }
 
-async function checkUnlessUnchanged(
-  compiler: Compiler,
-  job: string,
-  options: TypesOptions,
-): Promise<Finding> {
+function isTypeScript(job: string): boolean {
+  return /\.[cm]?tsx?$/.test(job);
+}
+
+/** Returns the finding of the first compiler that accepts the options and the syntax. */
+async function examine(job: string, scope: Scope, options: TypesOptions): Promise<Finding> {
   let config: CompilerConfig;
   try {
-    config = resolveConfig(job, options.running);
+    config = resolveConfig(job, options.running, scope);
   } catch (error) {
     return notChecked(`tsconfig.json cannot be read: ${errorMessage(error)}`, 'Correct it');
   }
-  const declarations = config.json.include.flatMap(listDeclarations);
-  // A finding has paths that are relative to the working directory.
-  const key = JSON.stringify([compiler, config, declarations, process.cwd()]);
-  const known = findings.get(key);
-  if (known?.isCurrent() === true) return known.finding;
-
-  const startedAt = Date.now();
-  const compilation = await withJobDirectory((directory) =>
-    compile(compiler, config, directory(), options),
+  let finding = notChecked(
+    'TypeScript is not installed',
+    'Run `npm install --save-dev typescript`',
   );
-  const finding = toFinding(compilation, compiler);
-  const { files, diagnostics } = compilation;
-  // The file of an unresolved import may appear in a place that is not watched.
-  const areSourcesKnown = files.length > 0 && !diagnostics.some(isUnresolvedImport);
-  if (areSourcesKnown && finding.status !== 'warning' && options.signal?.aborted !== true) {
-    if (findings.size === FINDINGS_MAX) findings.clear();
-    findings.set(key, { finding, isCurrent: snapshotSources(files, startedAt) });
+  for (const compiler of findCompilers(job)) {
+    const compilation = await compileUnlessUnchanged(compiler, config, options);
+    finding = toFinding(compilation, compiler, scope);
+    // A project's compiler may be too old for Lisping's declarations, which must not prevent a run.
+    if (scope === 'all' || !compilation.diagnostics.some(stopsCompiler)) break;
   }
   return finding;
 }
 
-async function compile(
-  { script }: Compiler,
-  config: CompilerConfig,
-  directory: string,
-  { timeoutMs: timeout = TIMEOUT_MS, signal }: TypesOptions,
-): Promise<Compilation> {
-  const project = writeConfig(config, directory);
-  const args = [script, '--project', project, '--pretty', 'false', '--listFiles'];
-  const { error, printed } = await new Promise<{ error: Error | null; printed: string }>(
-    (resolve) => {
-      const settings = { cwd: directory, timeout, signal, maxBuffer: OUTPUT_BYTES_MAX };
-      execFile(process.execPath, args, settings, (failure, stdout) =>
-        resolve({ error: failure, printed: stdout }),
-      );
-    },
-  );
-  return {
-    error,
-    diagnostics: parseDiagnostics(printed, directory),
-    files: parseListedFiles(printed),
-  };
-}
-
-function toFinding({ error, diagnostics }: Compilation, { version }: Compiler): Finding {
-  const [first, ...others] = userErrors(diagnostics);
+function toFinding(
+  { crash, diagnostics }: Compilation,
+  { version }: Compiler,
+  scope: Scope,
+): Finding {
+  const errors = userErrors(diagnostics);
+  const [first, ...others] = scope === 'all' ? errors : selectMistakes(errors);
   if (first !== undefined) return failure(first, others);
-  if (error !== null && 'signal' in error && typeof error.signal === 'string')
+  if (crash?.signal !== undefined)
     return notChecked(
-      `the compiler did not finish, and was ended with ${error.signal}`,
+      `the compiler did not finish, and was ended with ${crash.signal}`,
       'Run `npx tsc --noEmit` to see whether it hangs or lacks memory',
     );
   const rejected = diagnostics.find(stopsCompiler);
@@ -166,12 +98,12 @@ function toFinding({ error, diagnostics }: Compilation, { version }: Compiler): 
       `TypeScript ${version} stopped at its options or at a library: ${rejected.message}`,
       'Correct tsconfig.json or update TypeScript',
     );
-  if (error !== null && diagnostics.length === 0)
+  if (crash !== null)
     return notChecked(
-      `TypeScript ${version} did not run: ${errorMessage(error)}`,
-      'Install it again',
+      `TypeScript ${version} did not run: ${crash.message}`,
+      'Install it again, with its optional dependencies',
     );
-  return passed(`TypeScript ${version} finds no error`);
+  return { status: 'passed', message: `TypeScript ${version} finds no error` };
 }
 
 function notChecked(reason: string, remedy: string): Finding {

@@ -7,6 +7,7 @@ import {
   compressFlag,
   inputFlag,
   programArg,
+  noTypesFlag,
   overwriteFlags,
   toClusterOptions,
   toOverwriteOptions,
@@ -75,6 +76,7 @@ Exit codes: 0 success, 1 the program failed, 2 invalid usage, program or configu
         'Run a pass of a dataset on this machine if it reads at most this much, and is not the first. 0 runs all on YARN [default: 32 MiB]',
     }),
     ...settingFlags,
+    'no-types': noTypesFlag,
     ...clusterFlags,
   };
 
@@ -87,6 +89,7 @@ Exit codes: 0 success, 1 the program failed, 2 invalid usage, program or configu
       ...toOverwriteOptions(flags),
       compress: flags.compress,
       ...toSettingOptions(flags),
+      types: !flags['no-types'],
       fetch: flags.fetch,
       resume: flags.resume,
       localBytes: flags['local-bytes'],

@@ -1,6 +1,6 @@
 // The flags of `lisping check`.
 import { Flags, type Interfaces } from '@oclif/core';
-import { inputFlag, namenodeFlag, sampleFlag } from './common.ts';
+import { inputFlag, namenodeFlag, noTypesFlag, sampleFlag } from './common.ts';
 import { PROGRAM } from './groups.ts';
 import { settingFlags } from './settings.ts';
 import { durationFlag, nonEmptyFlag } from './types.ts';
@@ -18,7 +18,7 @@ export const checkFlags = {
     summary: 'End within about this time, by reading less of the input [default: 30s]',
   }),
   sample: sampleFlag({ summary: 'Test the whole input, without a time limit' }),
-  'no-types': Flags.boolean({ summary: 'Do not run the TypeScript compiler on the program' }),
+  'no-types': noTypesFlag,
   strict: Flags.boolean({
     ...PROGRAM,
     summary: 'Fail if a warning says that the output may be wrong',

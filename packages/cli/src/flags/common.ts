@@ -2,7 +2,7 @@
 import type { OverwriteOptions } from '@lisping/io';
 import { Flags, type Interfaces } from '@oclif/core';
 import type { ClusterOptions } from '../api/submit/options.ts';
-import { CLUSTER, DEBUGGING, INPUT, OUTPUT, TABLE, TUNING } from './groups.ts';
+import { CLUSTER, DEBUGGING, INPUT, OUTPUT, PROGRAM, TABLE, TUNING } from './groups.ts';
 import {
   integerFlag,
   memoryFlag,
@@ -203,3 +203,8 @@ export const localResourceFlags = {
       'Limit for the buffers of all workers together, in MiB or with a unit; more data spills to disk [default: 256 per worker, if memory allows]',
   }),
 };
+
+export const noTypesFlag = Flags.boolean({
+  ...PROGRAM,
+  summary: 'Do not run the TypeScript compiler on the program',
+});

@@ -15,44 +15,47 @@ const withCompiler = (project: string, script: string) => ({
   [`${project}/node_modules/typescript/tsc.cjs`]: script,
 });
 
-const sandbox = useSandbox({
-  'orders.csv': 'status\npaid\n',
-  'misspelled.ts': program('', "order.staus !== 'void'"),
-  'optional.ts': `${program('', 'true').slice(0, -1)}
+const sandbox = useSandbox(
+  {
+    'orders.csv': 'status\npaid\n',
+    'misspelled.ts': program('', "order.staus !== 'void'"),
+    'optional.ts': `${program('', 'true').slice(0, -1)}
   .map((order) => ({ state: order.status.at(0) })).groupBy('state').aggregate((a) => ({ n: a.count() }));`,
-  'broken.ts': 'export default (;',
-  'aliased/node_modules/typescript/package.json': '{"version":"6.0.99","bin":{"tsc6":"tsc6.js"}}',
-  'aliased/node_modules/typescript/tsc6.js': '',
-  'aliased/job.ts': program('', 'true'),
-  'project/tsconfig.json': JSON.stringify({
-    compilerOptions: {
-      strict: true,
-      module: 'preserve',
-      types: ['node'],
-      paths: { '@/*': ['./src/*'] },
-    },
-    include: ['src'],
-  }),
-  'project/node_modules/untyped/index.js': 'exports.some = (list, f) => list.some(f);',
-  ...withCompiler('slow', 'setTimeout(() => {}, 2500);'),
-  ...withCompiler('killed', "process.kill(process.pid, 'SIGKILL');"),
-  'nest/tsconfig.json':
-    '{ "compilerOptions": { "module": "preserve", "types": ["runner/globals"] } }',
-  'nest/node_modules/runner/globals.d.ts': 'declare const BUILD: string;',
-  'nest/job.ts': program('', 'order.staus === BUILD'),
-  'project/src/globals.d.ts': 'type Status = string;',
-  'project/src/unrelated.ts': "export const n: number = 'not imported';",
-  'project/src/paid.ts': "export const PAID: Status = 'paid';",
-  'project/src/job.ts': `${program(
-    "import { some } from 'untyped';\nimport { PAID } from '@/paid';\nimport 'node:fs';",
-    'some([PAID], (status) => status === order.status) && Buffer.from(PAID).length > 0',
-  ).slice(0, -1)}
+    'broken.ts': 'export default (;',
+    'aliased/node_modules/typescript/package.json': '{"version":"6.0.99","bin":{"tsc6":"tsc6.js"}}',
+    'aliased/node_modules/typescript/tsc6.js': '',
+    'aliased/job.ts': program('', 'true'),
+    'project/tsconfig.json': JSON.stringify({
+      compilerOptions: {
+        strict: true,
+        module: 'preserve',
+        types: ['node'],
+        paths: { '@/*': ['./src/*'] },
+      },
+      include: ['src'],
+    }),
+    'project/node_modules/untyped/index.js': 'exports.some = (list, f) => list.some(f);',
+    ...withCompiler('slow', 'setTimeout(() => {}, 2500);'),
+    ...withCompiler('killed', "process.kill(process.pid, 'SIGKILL');"),
+    'nest/tsconfig.json':
+      '{ "compilerOptions": { "module": "preserve", "types": ["runner/globals"] } }',
+    'nest/node_modules/runner/globals.d.ts': 'declare const BUILD: string;',
+    'nest/job.ts': program('', 'order.staus === BUILD'),
+    'project/src/globals.d.ts': 'type Status = string;',
+    'project/src/unrelated.ts': "export const n: number = 'not imported';",
+    'project/src/paid.ts': "export const PAID: Status = 'paid';",
+    'project/src/job.ts': `${program(
+      "import { some } from 'untyped';\nimport { PAID } from '@/paid';\nimport 'node:fs';",
+      'some([PAID], (status) => status === order.status) && Buffer.from(PAID).length > 0',
+    ).slice(0, -1)}
   .map((order) => ({ isPaid: some([order.status], Boolean), list: [some([], Boolean)] }))
   .flatMap((row) => [[row, some([], Boolean)], some([], Boolean)])
   .map((row) => ({ ...some([row], Boolean), key: 1 }))
   .groupBy('key')
   .aggregate((a) => ({ n: a.count() }));`,
-});
+  },
+  { checksTypes: true },
+);
 
 const check = (...args: string[]) =>
   sandbox.lisping('check', ...args, '--input=orders.csv', '--time-limit=5m', '--json');

@@ -14,6 +14,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll } from 'vitest';
+import { installLenientCompiler } from './lenient-compiler.ts';
 import { runInWarmProcess, type ProcessResult } from './warm-process.ts';
 
 export type { ProcessResult };
@@ -25,6 +26,11 @@ export const BIN: string = fileURLToPath(new URL('../../bin/lisping.js', import.
 const UNSET = { NO_COLOR: undefined, FORCE_COLOR: undefined, LISPING_DEBUG: undefined };
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
+
+interface SandboxOptions {
+  /** Uses the real compiler, instead of one that accepts every program. [default: false] */
+  readonly checksTypes?: boolean;
+}
 
 /** A temporary directory in which to run `lisping`. */
 export interface Sandbox {
@@ -58,9 +64,9 @@ export interface Sandbox {
 }
 
 /** Creates a sandbox with these files, in a test or a hook. Call `remove()` when done. */
-export function createSandbox(files: Files): Sandbox {
+export function createSandbox(files: Files, options: SandboxOptions = {}): Sandbox {
   const sandbox = sandboxAt(temporaryPath());
-  populate(sandbox, files);
+  populate(sandbox, files, options);
   return sandbox;
 }
 
@@ -68,19 +74,21 @@ export function createSandbox(files: Files): Sandbox {
  * Returns a sandbox for all tests of a file or a suite. Its directory exists only while those tests
  * run, so loading the file has no effect. The hooks that follow the call can use the directory.
  */
-export function useSandbox(files: Files): Sandbox {
+export function useSandbox(files: Files, options: SandboxOptions = {}): Sandbox {
   const sandbox = sandboxAt(temporaryPath());
-  beforeAll(() => populate(sandbox, files));
+  beforeAll(() => populate(sandbox, files, options));
   afterAll(() => sandbox.remove());
   return sandbox;
 }
 
+/** The parent directory belongs to the sandbox too. It holds the compiler of its programs. */
 function temporaryPath(): string {
-  return join(realpathSync(tmpdir()), `lisping-test-${randomBytes(4).toString('hex')}`);
+  return join(realpathSync(tmpdir()), `lisping-test-${randomBytes(4).toString('hex')}`, 'work');
 }
 
-function populate(sandbox: Sandbox, files: Files): void {
-  mkdirSync(sandbox.path, { mode: 0o700 });
+function populate(sandbox: Sandbox, files: Files, { checksTypes = false }: SandboxOptions): void {
+  mkdirSync(sandbox.path, { mode: 0o700, recursive: true });
+  if (!checksTypes) installLenientCompiler(dirname(sandbox.path));
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(sandbox.file(name)), { recursive: true });
     writeFileSync(sandbox.file(name), content);
@@ -110,7 +118,7 @@ function sandboxAt(path: string): Sandbox {
     lispingWithEnv,
     start: (...args) => startWithEnv({}, ...args),
     startWithEnv,
-    remove: () => rmSync(path, { recursive: true, force: true }),
+    remove: () => rmSync(dirname(path), { recursive: true, force: true }),
   };
 }
 

@@ -63,6 +63,7 @@ export function regressionTest(
       allowFatalFaults: (hasFaults && typeof last.faults === 'function') || undefined,
       knobs: hasFaults ? knobs : undefined,
       memo: request.memo ? undefined : false,
+      types: replayOf(request.subject)?.skipsTypes === true ? false : undefined,
       sample: request.sample,
       checkDeterminism: isNondeterministic || undefined,
       // Shrinking would wait for the timeout again.

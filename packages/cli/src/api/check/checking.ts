@@ -5,13 +5,13 @@ import { compileInThread } from '@lisping/bundle/load-analyzer';
 import {
   checkInWorker,
   checkProgram,
-  checkTypes,
   propertyError,
   type Caller,
   type CheckProgress,
   type CheckResult,
   type PropertyResult,
 } from '@lisping/check';
+import { checkTypes } from '@lisping/check/types';
 import { rejectWarnings } from '@lisping/core';
 import { testInputsOf, withSettings, type WithSettings } from '@lisping/driver';
 import { processWarnings } from '@lisping/runtime';

@@ -43,6 +43,8 @@ export interface SimulateOptions extends SettingOptions, TestOptions<SimulatePro
    * The maximum number of threads for a job file. [default: the available cores, if memory allows]
    */
   readonly workers?: number | undefined;
+  /** Stops at a mistake that the compiler finds in a TypeScript job file. [default: true] */
+  readonly types?: boolean | undefined;
   /** Continues after a schedule fails. [default: false] */
   readonly keepGoing?: boolean | undefined;
   /** Minimizes a failure. [default: true] */

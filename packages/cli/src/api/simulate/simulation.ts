@@ -27,6 +27,7 @@ import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';
 import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
+import { findTypeError, rejectTypeMistakes } from '../type-mistakes.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
 import { simError, simResult } from './result.ts';
 
@@ -104,7 +105,7 @@ export async function simulateSubject(
   const warnings = processWarnings(isInThread ? subject.compiled : 'job file', options.settings);
   // A replay id records the job's file. Job objects have none, so `job.ts` is a placeholder.
   const request = requestOf(
-    isInThread ? { kind: 'job', path: 'job.ts' } : subject,
+    isInThread ? { kind: 'job', path: 'job.ts' } : await checkSubjectTypes(subject, options),
     options,
     warnings,
   );
@@ -137,6 +138,20 @@ export async function simulateSubject(
       throw error;
     }
   });
+}
+
+/**
+ * Stops at a mistake in the types of a job file. A replay repeats a run that has already happened, so
+ * it never stops, but it needs the verdict for the test that it writes.
+ */
+async function checkSubjectTypes(
+  subject: SimSubject,
+  options: SubjectOptions,
+): Promise<SimSubject> {
+  if (subject.kind === 'job') await rejectTypeMistakes(subject.path, options);
+  if (subject.kind !== 'replay' || subject.asTest === undefined || subject.program.kind !== 'job')
+    return subject;
+  return { ...subject, skipsTypes: (await findTypeError(subject.program.path, options)) !== null };
 }
 
 function writeOutput(

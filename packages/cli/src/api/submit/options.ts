@@ -54,6 +54,8 @@ export interface SubmitOptions extends SettingOptions, ClusterOptions, Overwrite
    * clock]
    */
   readonly resume?: boolean | undefined;
+  /** Stops at a mistake that the compiler finds in a TypeScript job file. [default: true] */
+  readonly types?: boolean | undefined;
   /** Writes the parts as `part-00000.gz` and so on. */
   readonly compress?: 'gzip' | undefined;
   /**

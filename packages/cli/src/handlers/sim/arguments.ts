@@ -62,6 +62,7 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
       workers: flags.workers,
       sample: flags.sample,
       keepGoing: flags['keep-going'],
+      types: !flags['no-types'],
       memo: !flags['no-memo'],
       shrink: !flags['no-shrink'],
       checkDeterminism: flags['check-determinism'],
@@ -170,7 +171,9 @@ function simCommandLine(
     ...flagWords('latency', flags.latency),
     ...flagWords('faults', faults === 'none' ? undefined : faults),
     ...flagWords('schedules', schedules === 1 ? undefined : schedules),
-    ...(['no-memo', 'check-determinism'] as const).flatMap((flag) => flagWords(flag, flags[flag])),
+    ...(['no-types', 'no-memo', 'check-determinism'] as const).flatMap((flag) =>
+      flagWords(flag, flags[flag]),
+    ),
     ...settingsAsFlags(settings).flatMap(settingWords),
   ]);
 }

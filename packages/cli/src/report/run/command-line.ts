@@ -30,6 +30,7 @@ export function commandOf(jobFile: string, options: ResolvedRunOptions): string 
     ...flag('delta', options.delta),
     ...flag('compress', options.compress),
     ...settingsAsFlags(options.settings).map(formatSetting),
+    ...flag('no-types', options.types === false),
     ...flag('workers', options.workers),
     ...flag('max-memory', options.maxMemory),
     ...flag('namenode', options.nameNode && withoutCredentials(options.nameNode)),

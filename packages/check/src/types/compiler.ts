@@ -1,0 +1,105 @@
+// Finds and runs the TypeScript compiler. It runs as a process, since TypeScript 7 has no stable API,
+// and so that it can be stopped.
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { nullOnError } from '@lisping/bundle';
+import { withJobDirectory } from '@lisping/bundle/evaluate';
+import { writeConfig, type CompilerConfig } from './config.ts';
+import { parseDiagnostics, parseListedFiles, type Diagnostic } from './diagnostics.ts';
+
+export interface Compiler {
+  /** The executable, and the arguments that precede the compiler's options. */
+  readonly command: readonly [string, ...string[]];
+  readonly version: string;
+}
+
+export interface CompileOptions {
+  /** Ends a compiler that hangs. [default: 10 minutes] */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What one run of the compiler has reported. */
+export interface Compilation {
+  /** Why the compiler did not start or finish. */
+  readonly crash: { readonly message: string; readonly signal: string | undefined } | null;
+  readonly diagnostics: readonly Diagnostic[];
+  /** The files that the compiler has read. */
+  readonly files: readonly string[];
+}
+
+/**
+ * The `package.json` of `typescript`. If that is an npm alias of `@typescript/typescript6`, the
+ * executable is `tsc6`.
+ */
+interface CompilerManifest {
+  readonly bin: { readonly tsc?: string; readonly tsc6?: string };
+  readonly version: string;
+  readonly optionalDependencies?: Readonly<Record<string, string>>;
+}
+
+/** A project that also needs the API of TypeScript 6 installs version 7 under the first name. */
+const PACKAGE_NAMES = ['@typescript/native', 'typescript'];
+const PLATFORM_PACKAGE = `@typescript/typescript-${process.platform}-${process.arch}`;
+
+const TIMEOUT_MS = 600_000;
+const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
+
+/** Yields the compilers of the job's project, and then Lisping's own. */
+export function* findCompilers(job: string): Generator<Compiler> {
+  for (const name of PACKAGE_NAMES) yield* resolveCompiler(name, job);
+  yield* resolveCompiler('typescript', import.meta.url);
+}
+
+/** Returns the compiler that a module would import by this name, if there is one. */
+function resolveCompiler(name: string, importer: string): Compiler[] {
+  const require = createRequire(importer);
+  const path = nullOnError(() => require.resolve(`${name}/package.json`));
+  if (path === null) return [];
+  const { bin, version, optionalDependencies = {} } = require(path) as CompilerManifest;
+  const native = PLATFORM_PACKAGE in optionalDependencies ? findNativeExecutable(path) : null;
+  if (native !== null) return [{ command: [native, '--singleThreaded'], version }];
+  const script = nullOnError(() => bin.tsc ?? bin.tsc6);
+  return script ? [{ command: [process.execPath, join(dirname(path), script)], version }] : [];
+}
+
+/**
+ * Finds the executable that the script of TypeScript 7 would start. The script costs a start of
+ * Node, and leaves the executable running if it is killed.
+ */
+function findNativeExecutable(manifest: string): string | null {
+  const file = process.platform === 'win32' ? 'lib/tsc.exe' : 'lib/tsc';
+  return nullOnError(() => {
+    const path = createRequire(manifest).resolve(`${PLATFORM_PACKAGE}/package.json`);
+    return join(dirname(path), file);
+  });
+}
+
+export async function compile(
+  { command: [executable, ...leading] }: Compiler,
+  config: CompilerConfig,
+  { timeoutMs: timeout = TIMEOUT_MS, signal }: CompileOptions,
+): Promise<Compilation> {
+  // Imported on demand, because a run with a cached result starts no process.
+  const { execFile } = await import('node:child_process');
+  return await withJobDirectory((directory) => {
+    const cwd = directory();
+    const project = writeConfig(config, cwd);
+    const args = [...leading, '--project', project, '--pretty', 'false', '--listFiles'];
+    // With one thread and fewer garbage collections, the native compiler needs half the CPU time.
+    const env = { GOGC: '400', ...process.env };
+    const settings = { cwd, env, timeout, signal, maxBuffer: OUTPUT_BYTES_MAX };
+    return new Promise<Compilation>((resolve) => {
+      execFile(executable, args, settings, (error, printed) => {
+        const diagnostics = parseDiagnostics(printed, cwd);
+        // The compiler also exits with a code other than 0 if it has found errors.
+        const hasFinished =
+          error === null || (typeof error.code === 'number' && diagnostics.length > 0);
+        const crash = hasFinished
+          ? null
+          : { message: error.message, signal: error.signal ?? undefined };
+        resolve({ crash, diagnostics, files: parseListedFiles(printed) });
+      });
+    });
+  });
+}
