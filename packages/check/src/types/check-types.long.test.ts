@@ -6,7 +6,9 @@ import { checkTypes } from './check-types.ts';
 
 const running = { lisping: import.meta.url, 'lisping/job': import.meta.url };
 const base = (strict: boolean): string =>
-  JSON.stringify({ compilerOptions: { strict, noImplicitAny: true, types: [], lib: ['es5'], module: 'preserve' } });
+  JSON.stringify({
+    compilerOptions: { strict, noImplicitAny: true, types: [], lib: ['es5'], module: 'preserve' },
+  });
 const PROJECT = {
   'base.json': base(false),
   'tsconfig.json': '{ "extends": "./base.json" }',

@@ -10,6 +10,7 @@ import type { Diagnostic } from './diagnostics.ts';
 import {
   isMixed,
   isPrimitive,
+  isScalar,
   isUninformative,
   listProperties,
   splitUnion,
@@ -44,7 +45,8 @@ const RULES: readonly (readonly [codes: readonly number[], rule: Rule])[] = [
 const ACCESS_CHAIN = /^(?:[\w$]|\s*\??\.|\[[^\]]*\]|\((?:[^()]|\([^()]*\))*\))+/;
 /** The type of a parameter that takes one of several names, or a function of the row. */
 const COLUMN_PARAMETER = /^"|KeyFunction<|Value<|\(row: /;
-const UNTYPED_ROW = /(KeyFunction<|Value<|\(row: )(unknown|any|never|object|\{\}|Record<)|\[\w+: string\]|: never\b(?!\[)/;
+const UNTYPED_ROW =
+  /(KeyFunction<|Value<|\(row: )(unknown|any|never|object|\{\}|Record<)|\[\w+: string\]|: never\b(?!\[)/;
 const COERCING_CALL =
   /\b(parseInt|parseFloat|isNaN|isFinite|encodeURIComponent|Math\.\w+|\.test)\([^()]*$/;
 
@@ -80,6 +82,9 @@ function readsMissingProperty({ message, before, after }: Site): boolean {
   // that is `never`, or an element instead of the array of `reduce(add, [])`.
   if (/: never\b(?!\[)/.test(type) || (name in Array.prototype && text.includes('.reduce(')))
     return false;
+  // A job whose types cannot be inferred is assumed to read lines and to emit numbers.
+  const mayBeDefault = /^(string|number|Iterable<.*>)$/.test(type) && /\bjob\(/.test(text);
+  if (mayBeDefault && !message.includes("Did you mean 'length'")) return false;
   if (type.startsWith('{') && hasLostSpread(text, listProperties(type))) return false;
   return !addsProperty(text, name) && !isLostKey(before, name, type);
 }
@@ -101,8 +106,9 @@ function hasLostSpread(text: string, names: readonly string[]): boolean {
 function addsProperty(text: string, name: string): boolean {
   const escaped = escapeRegExp(name);
   const assignment = String.raw`(\.${escaped}|\[['"]${escaped}['"]\])\s*(\?\?|\|\|)?=(?![=>])`;
+  const destructuring = String.raw`\.${escaped}\b[\w$.,\s]*\]\s*=(?![=>])`;
   const merge = String.raw`Object\.(assign|defineProperty)\([^;]*\b${escaped}\b`;
-  return new RegExp(`${assignment}|${merge}`).test(text);
+  return new RegExp(`${assignment}|${destructuring}|${merge}`).test(text);
 }
 
 /**
@@ -116,7 +122,7 @@ function computesWithNull({ message, before, after }: Site): boolean {
     name === undefined
       ? /\.(match|exec)\(|\]\??\./.test(chain)
       : chain.replaceAll(/[\s?]/g, '') !== name;
-  if (isDereferenced) return false;
+  if (chain === '' || isDereferenced) return false;
   const precedesOperator = /^\s*[-+*/%<>&|^]/.test(after.slice(chain.length));
   return precedesOperator || /([-+*/%<&|^~]|(?<!=)>)=?$/.test(before.trimEnd().slice(-3));
 }
@@ -158,12 +164,16 @@ function passesWrongType(site: Site): boolean {
   // The type of an initial null says nothing, and any value can be a condition.
   if (/^(null|null \| undefined|boolean)$/.test(wanted)) return false;
   if (causes.some(([, type = '']) => isMixed(type))) return false;
-  if (widen(given) === 'string' && COLUMN_PARAMETER.test(wanted)) return namesMissingColumn(wanted, site);
+  if (widen(given) === 'string' && COLUMN_PARAMETER.test(wanted))
+    return namesMissingColumn(wanted, site);
   // A variable has the type of its first value, and an array literal is never inferred as a tuple.
   const isReassignment =
     /^[\w$.[\]'"]+\s*[-+|?]*=(?![=>])/.test(after) &&
     !/\b(const|let|var)\s+$/.test(before.slice(-20));
   if (isReassignment || /Target (requires|allows)/.test(message)) return false;
+  // An object's type may be the consequence of any missing type, and so may that of a job's pairs.
+  const areScalars = [given, wanted].flatMap(splitUnion).every(isScalar);
+  if (!areScalars || /\bemit\(([^()]|\([^()]*\))*$/.test(before.slice(-200))) return false;
   if (given === 'null') return true;
   // Without `as const`, the type of 'int' is `string`.
   const isWidened =

@@ -41,3 +41,8 @@ export function widen(type: string): string {
 export function isPrimitive(type: string): boolean {
   return ['string', 'number', 'bigint', 'boolean'].includes(type);
 }
+
+/** Whether a type is that of a single value, as in a column. */
+export function isScalar(type: string): boolean {
+  return isPrimitive(widen(type)) || ['null', 'undefined', 'Date', 'Decimal'].includes(type);
+}

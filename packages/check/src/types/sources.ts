@@ -8,7 +8,18 @@ import { unresolvedImport, type Diagnostic } from './diagnostics.ts';
 
 /** The entries of a directory that decide how the imports below it resolve. */
 const RESOLUTION_ENTRIES = ['package.json', 'node_modules', 'node_modules/@types'];
-const EXTENSIONS = ['.ts', '.tsx', '.mts', '.cts', '.d.ts', '.d.mts', '.d.cts', '.js', '.mjs', '.cjs'];
+const EXTENSIONS = [
+  '.ts',
+  '.tsx',
+  '.mts',
+  '.cts',
+  '.d.ts',
+  '.d.mts',
+  '.d.cts',
+  '.js',
+  '.mjs',
+  '.cjs',
+];
 const EXTENSION = /(\.d)?\.[cm]?[jt]sx?$/;
 /** A file of an installed or a built package, beside which no new source appears. */
 const LIBRARY_FILE = /[\\/]node_modules[\\/]|[\\/]dist[\\/].*\.d\.ts$/;
@@ -44,7 +55,9 @@ export function fingerprintSources({ files, missing }: Sources, startedAt: numbe
   const present = [...missing, ...candidates].filter((path) => existsSync(path));
   return nullOnError(() => {
     const stats = [
-      ...[...files, ...present.filter((path) => EXTENSION.test(path))].map((file) => statSync(file)),
+      ...[...files, ...present.filter((path) => EXTENSION.test(path))].map((file) =>
+        statSync(file),
+      ),
       ...entries.map((entry) => statSync(entry, { throwIfNoEntry: false })),
     ];
     if (stats.some((each) => each !== undefined && mayBeAfter(each.ctimeMs, startedAt)))
