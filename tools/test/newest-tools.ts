@@ -32,7 +32,10 @@ test('faults shrink', async () => {
  * Defines the test. `tarball` is the path of the package, which must exist when the test starts.
  */
 export function testNewestTools(tarball: string): void {
-  const sandbox = useSandbox({ 'package.json': '{ "type": "module" }', 'node/package.json': '{}' });
+  const sandbox = useSandbox(
+    { 'package.json': '{ "type": "module" }', 'node/package.json': '{}' },
+    { checksTypes: true },
+  );
 
   function run(directory: string, command: string, ...args: string[]): string {
     const programs = [`node/node_modules/${NODE_PACKAGE}/bin`, 'node_modules/.bin'];

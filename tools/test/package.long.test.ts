@@ -16,7 +16,11 @@ const ENTRY_POINTS = ['lisping', 'lisping/job', 'lisping/testing', 'lisping/sim'
 /** A user's time zone and locale, which must not change a result. */
 const LAPTOP = { TZ: 'America/New_York', LC_ALL: 'sv_SE.UTF-8' };
 
-const home = useSandbox({}).file('lisping package');
+const sandbox = useSandbox(
+  { 'wrong.ts': "export const n: number = 'one';" },
+  { checksTypes: true },
+);
+const home = sandbox.file('lisping package');
 const tarball = join(home, 'lisping.tgz');
 const lisping = join(home, 'node_modules/.bin/lisping');
 const tsc = join(home, 'node_modules/.bin/tsc');
@@ -151,6 +155,16 @@ describe('the tarball', () => {
     expect(check('--import=data:text/javascript,process.versions.pnp="3"')).toMatchObject({
       error: { hint: expect.stringContaining('nodeLinker node-modules') },
     });
+  });
+
+  test('checks the types of a program outside any project, with its own compiler', () => {
+    const { stdout } = execute(sandbox.path, lisping, [
+      'run',
+      'wrong.ts',
+      '--output=out',
+      '--json',
+    ]);
+    expect(JSON.parse(stdout)).toMatchObject({ error: { code: 'LISPING_E_TYPES' } });
   });
 
   test('has entry points that can be required', () => {

@@ -41,7 +41,7 @@ const pages = [
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));
 
-const scratch = useSandbox({ 'package.json': '{ "type": "module" }' }).path;
+const scratch = useSandbox({ 'package.json': '{ "type": "module" }' }, { checksTypes: true }).path;
 const bin = join(scratch, 'bin');
 
 /**

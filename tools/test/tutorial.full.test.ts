@@ -9,7 +9,7 @@ import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
 import { searchPath } from './snippets.ts';
 import { testTutorial } from './tutorial.ts';
 
-const sandbox = useSandbox({});
+const sandbox = useSandbox({}, { checksTypes: true });
 
 beforeAll(() => {
   execFileSync('node', ['tools/scripts/pack.mjs', sandbox.file('home/lisping.tgz')], { cwd: ROOT });

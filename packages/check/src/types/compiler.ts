@@ -1,5 +1,5 @@
-// Finds and runs the TypeScript compiler. It runs as a process, since TypeScript 7 has no stable API,
-// and so that it can be stopped.
+// Finds and runs the TypeScript compiler. It runs as a process, since TypeScript 7 has no stable
+// API, and so that it can be stopped.
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { nullOnError } from '@lisping/bundle';

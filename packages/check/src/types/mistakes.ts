@@ -1,7 +1,7 @@
-// Selects the compiler's errors that stop a run. Plain JavaScript in a .ts file has many errors that
-// only say that a type is missing or too narrow, as for `total.count` after `const total = {}`. So an
-// error counts only if a rule for its code finds that the code contradicts a known type, as in
-// `row.staus` or `row.price < 10` with a price that may be null.
+// Selects the compiler's errors that stop a run. Plain JavaScript in a .ts file has many errors
+// that only say that a type is missing or too narrow, as for `total.count` after
+// `const total = {}`. So an error counts only if a rule for its code finds that the code
+// contradicts a known type, as in `row.staus` or `row.price < 10` with a price that may be null.
 //
 // The compiler has no stable API, so the rules read its message and the source at its position.
 import { readFileSync } from 'node:fs';
@@ -78,8 +78,8 @@ function readsMissingProperty({ message, before, after }: Site): boolean {
   const isOpen = /^(\w*Error|typeof globalThis)$/.test(type);
   if (isUninformative(type) || isOpen || isMixed(type)) return false;
   const text = before + after;
-  // A call that the compiler has rejected for a missing type has a wrong result: a row with a column
-  // that is `never`, or an element instead of the array of `reduce(add, [])`.
+  // A call that the compiler has rejected for a missing type has a wrong result: a row with a
+  // column that is `never`, or an element instead of the array of `reduce(add, [])`.
   if (/: never\b(?!\[)/.test(type) || (name in Array.prototype && text.includes('.reduce(')))
     return false;
   // A job whose types cannot be inferred is assumed to read lines and to emit numbers.
@@ -91,7 +91,8 @@ function readsMissingProperty({ message, before, after }: Site): boolean {
 
 /**
  * Whether all these properties of a type are written beside a spread. The type of
- * `{ ...row, n: 1 }` is `{ n: number }` if the row has no schema, though the columns are still there.
+ * `{ ...row, n: 1 }` is `{ n: number }` if the row has no schema, though the columns are still
+ * there.
  */
 function hasLostSpread(text: string, names: readonly string[]): boolean {
   const literals = [...text.matchAll(/\{(?=((?:[^{}]|\{[^{}]*\})*\}))/g)].map(
@@ -102,7 +103,10 @@ function hasLostSpread(text: string, names: readonly string[]): boolean {
   return names.length > 0 && names.every((name) => written.has(name));
 }
 
-/** Whether the text has an assignment such as `row.total = 0`, `row['total'] ??= 0` or `Object.assign(row, { total })`. */
+/**
+ * Whether the text has an assignment such as `row.total = 0`, `row['total'] ??= 0` or
+ * `Object.assign(row, { total })`.
+ */
 function addsProperty(text: string, name: string): boolean {
   const escaped = escapeRegExp(name);
   const assignment = String.raw`(\.${escaped}|\[['"]${escaped}['"]\])\s*(\?\?|\|\|)?=(?![=>])`;
@@ -112,8 +116,8 @@ function addsProperty(text: string, name: string): boolean {
 }
 
 /**
- * `row.price < 10`, where JavaScript takes null for 0. Reading a property of null throws instead, so
- * `line.match(pattern)[1]` cannot give a wrong result.
+ * `row.price < 10`, where JavaScript takes null for 0. Reading a property of null throws instead,
+ * so `line.match(pattern)[1]` cannot give a wrong result.
  */
 function computesWithNull({ message, before, after }: Site): boolean {
   const chain = ACCESS_CHAIN.exec(after)?.[0] ?? '';
@@ -199,13 +203,17 @@ function namesMissingColumn(wanted: string, { before, after }: Site): boolean {
   return !new RegExp(String.raw`(?<![\w$])${escapeRegExp(name)}['"]?\??:`).test(declarations);
 }
 
-/** Whether a type is that of groups which lack a key, because the compiler has rejected its name. */
+/**
+ * Whether a type is that of groups which lack a key, because the compiler has rejected its name.
+ */
 function isLostKey(before: string, name: string, type: string): boolean {
   const grouping = new RegExp(String.raw`groupBy\([^()]*['"]${escapeRegExp(name)}['"]`);
   return /Results<|"key"/.test(type) && grouping.test(before);
 }
 
-/** `limt`, unless the program defines or tests for such a global. A capital starts a type's name. */
+/**
+ * `limt`, unless the program defines or tests for such a global. A capital starts a type's name.
+ */
 function readsUndeclaredVariable({ message, before, after }: Site): boolean {
   const name = /'([a-z][\w$]*)'/.exec(message)?.[1];
   if (name === undefined) return false;

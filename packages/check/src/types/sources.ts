@@ -36,8 +36,8 @@ export interface Sources {
 
 /**
  * Returns a text that changes if a source changes, or if a new file takes the place of one. Returns
- * null if that has happened since `startedAt`. The libraries have several megabytes of declarations,
- * so it uses the files' times instead of their contents.
+ * null if that has happened since `startedAt`. The libraries have several megabytes of
+ * declarations, so it uses the files' times instead of their contents.
  */
 export function fingerprintSources({ files, missing }: Sources, startedAt: number): string | null {
   const directories = new Set([...new Set(files.map(dirname))].flatMap(ancestorsOf));

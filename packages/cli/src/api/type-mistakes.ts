@@ -11,7 +11,8 @@ interface TypeOptions {
  * Checks the types of a TypeScript job file, unless `types` is false. If `signal` aborts, it
  * returns, so that the caller reports the interruption in its own words.
  *
- * @throws `LISPING_E_TYPES` for a mistake, or `LISPING_E_INCONCLUSIVE` if the compiler cannot finish.
+ * @throws `LISPING_E_TYPES` for a mistake, or `LISPING_E_INCONCLUSIVE` if the compiler cannot
+ * finish.
  */
 export async function rejectTypeMistakes(job: string, options: TypeOptions): Promise<void> {
   const error = await findTypeError(job, options);

@@ -1,6 +1,7 @@
-// A project's own TypeScript that accepts every program. Most tests are not about types, and many of
-// their programs are wrong on purpose. Lisping prefers a project's compiler to its own, so these tests
-// need no flag, print the same commands as a user's run, and do not wait for the real compiler.
+// A project's own TypeScript that accepts every program. Most tests are not about types, and many
+// of their programs are wrong on purpose. Lisping prefers a project's compiler to its own, so these
+// tests need no flag, print the same commands as a user's run, and do not wait for the real
+// compiler.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -8,9 +8,9 @@ import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';
  *
  * @param job - The path or URL of a job file, which runs on a worker thread and gets the command's
  * verdict. Or a job object, which runs on the calling thread: its tasks share their state.
- * @throws A `LispingError` for invalid options, a mistake in the types of a job file, a job or input
- * that cannot be loaded, a job that
- * exits or leaves a timer, or an aborted `signal` (`LISPING_E_INTERRUPTED`).
+ * @throws A `LispingError` for invalid options, a mistake in the types of a job file, a job or
+ * input that cannot be loaded, a job that exits or leaves a timer, or an aborted `signal`
+ * (`LISPING_E_INTERRUPTED`).
  * @example
  * const { verdict, error } = await simulate('word-count.ts', {
  *   input: 'books',

@@ -141,8 +141,8 @@ export async function simulateSubject(
 }
 
 /**
- * Stops at a mistake in the types of a job file. A replay repeats a run that has already happened, so
- * it never stops, but it needs the verdict for the test that it writes.
+ * Stops at a mistake in the types of a job file. A replay repeats a run that has already happened,
+ * so it never stops, but it needs the verdict for the test that it writes.
  */
 async function checkSubjectTypes(
   subject: SimSubject,
