@@ -56,15 +56,24 @@ test('run() analyzes a program that is an object, unless `optimize` is false', a
 
 // prettier-ignore
 test.each([
-  ['sales.sortBy("n").groupBy("id").flatMapGroups((_, rows) => rows)', ['SORT_IGNORED']],
-  ['sales.groupBy("id").sortBy("n").aggregate((a) => ({ top: a.first(1) }))', ['SORT_IGNORED']],
+  ['sales.sortBy("n").distinct()', ['SORT_IGNORED']],
   ['sales.sortBy("n").limit(1).groupBy("id").flatMapGroups((_, rows) => rows)', []],
-  ['sales.leftJoin(items, "id", (item) => String(item.id))', ['JOIN_KEY_TYPES']],
-  ['sales.antiJoin(items, (sale) => [1, sale.id], (item) => [1, String(item.id)], { broadcast: true })', ['JOIN_KEY_TYPES']],
   ['sales.fullJoin(items, "n", "n").fullJoin(items, () => null, "id")', []],
 ])('%s warns of %j', async (exported, codes) => {
   const { warnings } = await runInProcess(exported);
   expect(warnings.map(({ code }) => code)).toEqual(codes.map((code) => `LISPING_W_${code}`));
+});
+
+// prettier-ignore
+test.each([
+  ['sales.groupBy("id").sortBy("n").aggregate((a) => ({ top: a.first(1) }))', 'SORT_IGNORED'],
+  ['sales.leftJoin(items, "id", (item) => String(item.id))', 'JOIN_KEY_TYPES'],
+  ['sales.antiJoin(items, (sale) => [1, sale.id], (item) => [1, String(item.id)], { broadcast: true })', 'JOIN_KEY_TYPES'],
+])('%s stops with %s', async (exported, code) => {
+  await expect(runInProcess(exported)).rejects.toMatchObject({
+    code: 'LISPING_E_STOPPED',
+    message: expect.stringContaining(`LISPING_W_${code}`),
+  });
 });
 
 const table = csv({ header: true, schema: { id: 'bigint', n: 'int' } });
