@@ -28,6 +28,7 @@ test.each<[string, unknown, boolean]>([
   ],
   ['a call and a computed value', bills.filter((b) => money('0.2') !== b.vat?.round(1)), true],
   ['a column and a constant', bills.map(({ vat }) => vat === ZERO), true],
+  ['a column and a number', bills.filter((b) => (b.net as unknown) !== 5), true],
   [
     'the rows of a group',
     bills.groupBy('id').flatMapGroups((_, rows) => [...rows].filter((b) => b.vat === money(0))),

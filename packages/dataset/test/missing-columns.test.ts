@@ -36,6 +36,7 @@ test.each([
   ['sales.map((s) => ({ total: s.price }))', 'total', 'price'],
   ['sales.map((s) => (s.id ? { ...s, a: 1 } : { b: 2 }))', 'price + r.a + r.b', 'x'],
   ['sales.join(shops, "id", "id").map(([a, b]) => ({ ...a, ...b }))', 'town', 'x'],
+  ['sales.map((s) => ({ id: s.id, ...(s.id > 1 && { big: 1 }) }))', 'big', 'x'],
   ['sales.select("id")', 'id', 'price'],
   ['sales.drop("price")', 'id', 'price'],
   ['sales.union(shops)', 'town', 'x'],
@@ -96,6 +97,7 @@ test.each([
   '({ x = 0 }) => x',
   '({ x, ...rest }) => rest',
   '(r) => (hasX ? r.x : 0)',
+  '(r, c) => (c.parameter("x") === "yes" ? r.x : 0)',
   '(r) => delete r.x',
   '(r) => { [r.x] = [1]; return r.x; }',
   '(r) => { ({ a: r.x } = b); return r.x; }',
@@ -111,14 +113,23 @@ test.each([
 
 test.each([
   ['r.x !== "a"', 'stop'],
-  ['r.x || r.id', 'stop'],
+  ['r.x ? 1 : 0', 'stop'],
   ['(r.y ?? 1) + r.x', 'stop'],
   ['r.x ?? 1', 'doubt'],
-  ['r.x || 0', 'doubt'],
+  ['r.x || r.id', 'doubt'],
+  ['r.x && r.x.length', 'doubt'],
+  ['r.x ? r.x : r.id', 'doubt'],
   ['r.x?.length', 'doubt'],
   ['r.x == null', 'doubt'],
 ])('the read %s is a %s', (read, severity) => {
   expect(warningsOf(`sales.map((r) => ${read})`)).toMatchObject([{ severity }]);
+});
+
+test('a fallback for a field that a map omits is no mistake', () => {
+  const rows = 'sales.map((s) => ({ id: s.id }))';
+  expect(warningsOf(`${rows}.map((r) => (Array.isArray(r.x) ? r.x.length : r.y ?? 0))`)).toEqual(
+    [],
+  );
 });
 
 test('a shared function may read the columns of any of its datasets', () => {

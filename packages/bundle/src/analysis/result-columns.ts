@@ -26,7 +26,12 @@ export function resultColumnsOf(f: object): ResultColumns | undefined {
   const add = (node: Node): boolean => {
     if (node.type === 'ConditionalExpression') return add(node.consequent) && add(node.alternate);
     if (node.type === 'ObjectExpression') return node.properties.every(add);
-    if (node.type === 'SpreadElement') return add(node.argument);
+    if (node.type === 'SpreadElement') {
+      // `...(isBig && { big: true })` adds either those columns or none.
+      const { argument } = node;
+      const isOptional = argument.type === 'LogicalExpression' && argument.operator === '&&';
+      return add(isOptional ? argument.right : argument);
+    }
     if (node.type === 'Property') {
       const name = nameOf(node);
       if (name === undefined || name === '__proto__') return false;

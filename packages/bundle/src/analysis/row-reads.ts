@@ -34,6 +34,8 @@ function findReads({ node: { params, body }, script }: SourceFunction, at: numbe
   const paths: (readonly string[])[] = [];
   const uncertain: (readonly string[])[] = [];
   const withFallback: (readonly string[])[] = [];
+  const context = new RowParts(script);
+  for (const pattern of params.slice(at + 1, at + 2)) context.bind(pattern, []);
   const visit = (node: Node, isHandedOn: boolean): void => {
     if (node.type === 'VariableDeclarator' && node.init) {
       const initial = parts.pathOf(node.init);
@@ -48,11 +50,14 @@ function findReads({ node: { params, body }, script }: SourceFunction, at: numbe
       const owner = parts.pathOf(target)?.slice(0, -1);
       if (owner !== undefined) uncertain.push(owner);
     }
-    for (const operand of listOperandsWithFallback(node)) {
+    for (const operand of [
+      ...listOperandsWithFallback(node),
+      ...listTestedBeforeUse(node, parts),
+    ]) {
       const optional = parts.pathOf(operand);
       if (optional !== undefined) withFallback.push(optional);
     }
-    if (branchesOnSetting(node, script)) uncertain.push([]);
+    if (branchesOnSetting(node, script, context)) uncertain.push([]);
     for (const child of childrenOf(node)) visit(child, handsOn(node, child) ?? isHandedOn);
   };
   const row = params[at];
@@ -93,16 +98,35 @@ function changedOrProbedBy(node: Node): Node[] {
 /** Returns the operands for which a node has a fallback: the `a` of `a ?? b` or `a?.b`, for example. */
 function listOperandsWithFallback(node: Node): Node[] {
   if (node.type === 'MemberExpression') return node.optional ? [node.object] : [];
-  if (node.type === 'LogicalExpression') {
-    // `a || b` may also be a test, as in `row.isNew || row.isOpen`, unless `b` is a plain value.
-    const isValue = ['Literal', 'ArrayExpression', 'ObjectExpression'].includes(node.right.type);
-    const hasFallback = node.operator === '??' || (node.operator === '||' && isValue);
-    if (!hasFallback) return [];
+  if (node.type === 'LogicalExpression' && node.operator !== '&&')
     return node.left.type === 'LogicalExpression' ? [node.left.right] : [node.left];
-  }
   if (node.type !== 'BinaryExpression' || !['==', '!='].includes(node.operator)) return [];
   const sides = childrenOf(node);
   return sides.some((side) => side.type === 'Literal' && side.raw === 'null') ? sides : [];
+}
+
+/**
+ * Returns the parts of the row that a branch tests before it uses them, as in
+ * `row.tags && row.tags.length` or `Array.isArray(row.tags) ? row.tags.length : 0`.
+ */
+function listTestedBeforeUse(node: Node, parts: RowParts): Node[] {
+  const isBranch =
+    'alternate' in node || (node.type === 'LogicalExpression' && node.operator === '&&');
+  if (!isBranch) return [];
+  const [test, ...branches] = childrenOf(node);
+  const uses = (inner: Node, path: string): boolean =>
+    parts.pathOf(inner)?.join() === path || childrenOf(inner).some((each) => uses(each, path));
+  return (test === undefined ? [] : listTested(test)).filter((tested) => {
+    const path = parts.pathOf(tested)?.join();
+    return path !== undefined && branches.some((branch) => uses(branch, path));
+  });
+}
+
+/** Returns the values whose presence a condition may test. */
+function listTested(test: Node): Node[] {
+  if (test.type === 'CallExpression') return test.arguments;
+  const isCompound = test.type === 'LogicalExpression' || test.type === 'UnaryExpression';
+  return isCompound ? childrenOf(test).flatMap(listTested) : [test];
 }
 
 /** Returns true for `undefined`, and for `void 0`, which a bundler writes in its place. */
@@ -112,12 +136,13 @@ function isUndefined(node: Node): boolean {
 }
 
 /**
- * Returns true for a branch such as `hasTax ? row.tax : 0`. The same outer variable may have chosen
- * the schema.
+ * Returns true for a branch such as `hasTax ? row.tax : 0`. The same outer variable, or parameter of
+ * the `context`, may have chosen the schema.
  */
-function branchesOnSetting(node: Node, script: Script): boolean {
+function branchesOnSetting(node: Node, script: Script, context: RowParts): boolean {
   const isOuter = (each: Node): boolean =>
-    !script.variables.has(each) && childrenOf(each).every(isOuter);
+    context.pathOf(each)?.join() === 'parameter' ||
+    (!script.variables.has(each) && childrenOf(each).every(isOuter));
   if (node.type === 'LogicalExpression')
     return isOuter(node.left) || (node.operator === '&&' && isOuter(node.right));
   if (node.type === 'SwitchStatement') return isOuter(node.discriminant);

@@ -127,10 +127,13 @@ test.each([
   expect(warnings).toEqual(warns ? [expect.stringMatching(/^OUTPUT_IN_INPUT/)] : []);
 });
 
-test.each(['Stop', 'stops', 'sotp'])('CSV: the header %s stops a job that reads "stop"', async (name) => {
-  createInput({ a: `${name},n\nQuay,1\n` });
-  await expect(outcome(stops)).rejects.toMatchObject({
-    code: 'LISPING_E_STOPPED',
-    message: expect.stringContaining('has no column "stop"'),
-  });
-});
+test.each(['Stop', 'stops', 'sotp'])(
+  'CSV: the header %s stops a job that reads "stop"',
+  async (name) => {
+    createInput({ a: `${name},n\nQuay,1\n` });
+    await expect(outcome(stops)).rejects.toMatchObject({
+      code: 'LISPING_E_STOPPED',
+      message: expect.stringContaining('has no column "stop"'),
+    });
+  },
+);

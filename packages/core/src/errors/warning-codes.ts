@@ -405,7 +405,8 @@ export const VARIANTS = {
   'LISPING_W_MISSING_COLUMN.misspelled': {
     code: 'LISPING_W_MISSING_COLUMN',
     severity: 'stop',
-    summary: 'The job read a column that no CSV file of its input has, and the header has almost that name',
+    summary:
+      'The job read a column that no CSV file of its input has, and the header has almost that name',
     hint: "Check the column's name. If files may lack it, list it in `optional` of csv().",
   },
   'LISPING_W_MISSING_COLUMN.read': {

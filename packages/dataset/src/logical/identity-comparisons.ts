@@ -78,8 +78,14 @@ function checkComparison(
     const kind = mayNotRun ? 'LISPING_W_DECIMAL_EQUALITY.possible' : 'LISPING_W_DECIMAL_EQUALITY';
     return [createWarning(kind, message, hint)];
   };
-  if (other.kind === 'zero') {
+  if (other.kind === 'number') {
     if (type === 'date') return [];
+    const { value } = other;
+    if (value !== 0) {
+      const remedy =
+        type === 'bigint' ? `\`BigInt(${value})\`` : `\`value.compare(decimal('${value}')) === 0\``;
+      return warn(`${value} using === or !==, but a ${name} is never a number`, `Write ${remedy}.`);
+    }
     const problem = `0 using === or !==, but a ${name} that is zero is not the number 0`;
     return warn(problem, type === 'bigint' ? BIGINT_ZERO_HINT : DECIMAL_ZERO_HINT);
   }

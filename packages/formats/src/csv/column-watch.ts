@@ -38,7 +38,9 @@ export function watchColumns(
         // The watcher cannot see a fallback such as `row.weight ?? 1`, so only a misspelling is a
         // stop. If the headers differ, another file may have the column.
         const isMistake = !context.headersDiffer && names.some((each) => isMeantFor(name, each));
-        const kind = isMistake ? 'LISPING_W_MISSING_COLUMN.misspelled' : 'LISPING_W_MISSING_COLUMN.read';
+        const kind = isMistake
+          ? 'LISPING_W_MISSING_COLUMN.misspelled'
+          : 'LISPING_W_MISSING_COLUMN.read';
         context.warn(kind, () => {
           const remedy = `If these are not its columns, set \`delimiter\` or \`skipLines\`. If files may lack it, add \`optional: ['${name}']\` to csv().`;
           const { message, hint } = missingColumnError(name, input, names, remedy);

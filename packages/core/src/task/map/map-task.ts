@@ -107,7 +107,11 @@ export function beginMapTask(
     base: () => base,
     totalsSink: () => collector.totalsSink,
   });
-  const { rewrittenInputs = [], headersDiffer, mayValuesWait = false } = instructionsIn(config.parameters);
+  const {
+    rewrittenInputs = [],
+    headersDiffer,
+    mayValuesWait = false,
+  } = instructionsIn(config.parameters);
   const shared = { counters, position, failures, context, mayValuesWait };
   const collector: Collector = createCollector(config, shared);
   const { map, mapSetup, mapCleanup } = job;
