@@ -296,6 +296,7 @@ module.exports = {
       core,
       formats,
       host,
+      '^packages/host/dist/stdout\\.',
       bundle,
       io,
       driver,

@@ -40,7 +40,7 @@ export {
   withFiltersOfTasks,
 } from './inputs/inputs.ts';
 export type { FileContent } from './output/append-digest.ts';
-export { skippedInputWarnings } from './inputs/missing-input.ts';
+export { skippedInputWarnings } from './inputs/skipped-input.ts';
 export { countPartitions, type InputPartitions } from './inputs/skipped-partitions.ts';
 export { LocalCopies } from './inputs/local-copies.ts';
 export type { JoinSummary } from './planning/joins/chooser.ts';

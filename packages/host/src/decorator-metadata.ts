@@ -1,8 +1,8 @@
 // Notices when a library asks for the type metadata that `tsc` would have emitted for a decorator.
 // The bundler emits none, so `Reflect.getMetadata('design:type', Order.prototype, 'cents')` gives
 // undefined, and a library such as class-transformer then leaves the field unconverted.
+import { type Locate } from './stack.ts';
 import { describeLine } from '@lisping/core';
-import type { Locate } from './environment.ts';
 import { replaceCalls } from './intercept.ts';
 import type { HostWarning } from './stops.ts';
 

@@ -3,9 +3,8 @@
 // Stockholm, `getDate()` gives 1 for March 31 at 23:30 UTC, where a cluster would give 31.
 import { describeLine, shellCommand, type Counters } from '@lisping/core';
 import { observeNewDates } from './clock.ts';
-import type { Locate } from './environment.ts';
 import { intercept, replaceCalls } from './intercept.ts';
-import { captureStack } from './stack.ts';
+import { captureStack, type Locate } from './stack.ts';
 import { withWarnings } from './stops.ts';
 
 /** Two different time zones. */

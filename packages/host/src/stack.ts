@@ -1,4 +1,5 @@
 // Captures stack traces that are deep enough to reach the user's code from inside a package.
+import type { SourceRef } from '@lisping/core';
 
 /**
  * The most frames in a stack trace of a job. V8 keeps 10 by default, which the calls within a
@@ -24,3 +25,6 @@ export function captureStack(message?: string): Error {
   Error.stackTraceLimit = limit;
   return error;
 }
+
+/** Finds the position in the user's source at which an error was created. */
+export type Locate = (error: Error) => SourceRef | undefined;

@@ -12,10 +12,9 @@ import { basename, dirname, isAbsolute, join, posix, resolve, sep } from 'node:p
 import { fileURLToPath } from 'node:url';
 import { createWarning, type Counters, type LispingError } from '@lisping/core';
 import { watchDecoratorMetadata } from './decorator-metadata.ts';
-import type { Locate } from './environment.ts';
 import { intercept } from './intercept.ts';
 import { LIBRARY_PREFIX } from './source-map.ts';
-import { callerOf } from './stack.ts';
+import { callerOf, type Locate } from './stack.ts';
 import { withWarnings, type HostWarning } from './stops.ts';
 
 const PLACEHOLDER_ROOT = '/not-bundled/';

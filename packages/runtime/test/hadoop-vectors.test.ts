@@ -116,7 +116,9 @@ function encodeLike(part: Buffer, like: unknown): unknown {
   return part.toString();
 }
 
-/** Hadoop reads a file as often as these paths reach it, and so repeats its part. Lisping does not. */
+/**
+ * Hadoop reads a file as often as these paths reach it, and so repeats its part. Lisping does not.
+ */
 const REACHES_TWICE = /^(?:lists, trailing slashes|only braces that contain|in a character class)/;
 
 describe('matches Hadoop 3.4.2', () => {

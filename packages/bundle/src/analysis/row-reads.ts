@@ -95,7 +95,9 @@ function changedOrProbedBy(node: Node): Node[] {
   return 'left' in node && node.type !== 'LogicalExpression' ? [node.left] : [];
 }
 
-/** Returns the operands for which a node has a fallback: the `a` of `a ?? b` or `a?.b`, for example. */
+/**
+ * Returns the operands for which a node has a fallback: the `a` of `a ?? b` or `a?.b`, for example.
+ */
 function listOperandsWithFallback(node: Node): Node[] {
   if (node.type === 'MemberExpression') return node.optional ? [node.object] : [];
   if (node.type === 'LogicalExpression' && node.operator !== '&&')
@@ -136,8 +138,8 @@ function isUndefined(node: Node): boolean {
 }
 
 /**
- * Returns true for a branch such as `hasTax ? row.tax : 0`. The same outer variable, or parameter of
- * the `context`, may have chosen the schema.
+ * Returns true for a branch such as `hasTax ? row.tax : 0`. The same outer variable, or parameter
+ * of the `context`, may have chosen the schema.
  */
 function branchesOnSetting(node: Node, script: Script, context: RowParts): boolean {
   const isOuter = (each: Node): boolean =>

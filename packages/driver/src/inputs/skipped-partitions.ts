@@ -11,7 +11,7 @@ import {
   type PartitionSkipper,
 } from '@lisping/io';
 import type { Program } from '../program.ts';
-import { hasEmptyPartition } from './missing-input.ts';
+import { hasEmptyPartition } from './complete-directories.ts';
 
 /** The partition directories that were skipped while listing one input. */
 export interface SkippedPartitions {
@@ -49,7 +49,9 @@ export class InputJudge {
    * has accepted it.
    */
   obstacle: SkipObstacle | undefined;
-  /** The paths of the directories that the filters accept, as opposed to not being able to decide. */
+  /**
+   * The paths of the directories that the filters accept, as opposed to not being able to decide.
+   */
   readonly accepted: Set<string> = new Set();
   readonly #filter: InputFilter;
 

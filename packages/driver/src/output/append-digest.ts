@@ -27,9 +27,9 @@ export interface FileContent {
 export interface AppendSources {
   readonly parameters: readonly (readonly [name: string, value: string])[];
   /** Lists the files of each input or side file that has any. */
-  listContents(): Promise<FileContent[][]>;
+  readonly listContents: () => Promise<FileContent[][]>;
   /** Lists the sizes of the files that belong to no table. */
-  listSizes(): Promise<number[]>;
+  readonly listSizes: () => Promise<number[]>;
 }
 
 export async function computeDigest({ parameters, listContents }: AppendSources): Promise<string> {

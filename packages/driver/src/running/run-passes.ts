@@ -28,9 +28,8 @@ import type {
   RunProgress,
 } from '../engine.ts';
 import { doHeadersDiffer, sampleHeaders } from '../inputs/headers.ts';
-import { invalidInputWarnings } from '../inputs/invalid-files.ts';
-import { skippedInputWarnings } from '../inputs/missing-input.ts';
 import { withMixedInputHint } from '../inputs/mixed-input.ts';
+import { skippedInputWarnings } from '../inputs/skipped-input.ts';
 import { CsvScans } from '../planning/csv-scans.ts';
 import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
 import type { Quota } from '../planning/joins/trials.ts';
@@ -39,6 +38,7 @@ import type { EndsLoop } from '../planning/loops.ts';
 import { PassCursor } from '../planning/pass-cursor.ts';
 import { storedOutput, type Stored } from '../planning/stored-outputs.ts';
 import type { Program } from '../program.ts';
+import { invalidInputWarnings } from './invalid-files.ts';
 import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
 import { summarize, type FinishedPass, type RunSummary } from '../summary/summary.ts';

@@ -59,7 +59,9 @@ export function watchColumns(
   };
 }
 
-/** Returns true if `read` misspells `column`. A job may look for `item3` after `item2` on purpose. */
+/**
+ * Returns true if `read` misspells `column`. A job may look for `item3` after `item2` on purpose.
+ */
 function isMeantFor(read: string, column: string): boolean {
   if (read.replaceAll(/\d/g, '') === column.replaceAll(/\d/g, '')) return false;
   return read.toLowerCase() === column.trim().toLowerCase() || isMisspelling(read, column);

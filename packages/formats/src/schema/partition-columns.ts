@@ -47,6 +47,6 @@ function addingColumns<R>(emit: OnRecord<R>, file: string, context: FormatContex
 /** Returns true if a directory's text means this value, as `03` means 3. */
 function spellsValue(text: string | null, value: unknown): boolean {
   if (text === null || typeof value === 'object') return false;
-  const stored = String(value);
+  const stored = String(value as string | number | bigint | boolean | undefined);
   return deepEqual(parseAsAnyType(text) ?? text, parseAsAnyType(stored) ?? stored);
 }

@@ -145,7 +145,9 @@ export class JoinKeyTypes {
     };
   }
 
-  /** Tells for each type that a side has had whether the opposite side has had it in the same place. */
+  /**
+   * Tells for each type that a side has had whether the opposite side has had it in the same place.
+   */
   listTypes(side: JoinSide): SeenType[] {
     return listSharedPositions(this.#sides.left, this.#sides.other).flatMap((position) => {
       const opposite = position[oppositeOf(side)].types;
