@@ -133,7 +133,8 @@ test.each(['Stop', 'stops', 'sotp'])(
     createInput({ a: `${name},n\nQuay,1\n` });
     await expect(outcome(stops)).rejects.toMatchObject({
       code: 'LISPING_E_STOPPED',
-      message: expect.stringContaining('has no column "stop"'),
+      message: 'in/a has no column "stop", which the job reads (LISPING_W_MISSING_COLUMN)',
+      hint: expect.stringContaining(`Did you mean "${name}"?`),
     });
   },
 );

@@ -1,7 +1,7 @@
 // Notices that the job reads a column that its file lacks (ADR 54).
 //
 // Without a schema, a misspelled `row.pirce` is just undefined. So some rows are watched for reads
-// of missing properties, which become a warning.
+// of missing properties, which become a warning or a stop.
 import { isMisspelling, type FormatContext } from '@lisping/core';
 import { missingColumnError } from '../schema/read-row.ts';
 
@@ -35,17 +35,7 @@ export function watchColumns(
     get(target, name, row): unknown {
       if (typeof name === 'string' && !(name in target || known.has(name) || PROBED.test(name))) {
         known.add(name);
-        // The watcher cannot see a fallback such as `row.weight ?? 1`, so only a misspelling is a
-        // stop. If the headers differ, another file may have the column.
-        const isMistake = !context.headersDiffer && names.some((each) => isMeantFor(name, each));
-        const kind = isMistake
-          ? 'LISPING_W_MISSING_COLUMN.misspelled'
-          : 'LISPING_W_MISSING_COLUMN.read';
-        context.warn(kind, () => {
-          const remedy = `If these are not its columns, set \`delimiter\` or \`skipLines\`. If files may lack it, add \`optional: ['${name}']\` to csv().`;
-          const { message, hint } = missingColumnError(name, input, names, remedy);
-          return { message: `${message}, which the job reads`, hint };
-        });
+        warnOfRead(name, input, names, context);
       }
       return Reflect.get(target, name, row);
     },
@@ -57,6 +47,27 @@ export function watchColumns(
     emit(row, offset);
     Reflect.setPrototypeOf(row, Object.prototype);
   };
+}
+
+function warnOfRead(
+  name: string,
+  input: string,
+  names: readonly string[],
+  context: FormatContext,
+): void {
+  // The watcher cannot see a fallback such as `row.weight ?? 1`, so only a misspelling is a stop.
+  // If the headers differ, another file may have the column.
+  const meant = context.headersDiffer ? undefined : names.find((each) => isMeantFor(name, each));
+  const optional = `If files may lack it, add \`optional: ['${name}']\` to csv().`;
+  const remedy = `If these are not its columns, set \`delimiter\` or \`skipLines\`. ${optional}`;
+  const { message, hint } = missingColumnError(name, input, names, remedy);
+  context.warn(
+    meant === undefined ? 'LISPING_W_MISSING_COLUMN.read' : 'LISPING_W_MISSING_COLUMN.misspelled',
+    () => ({
+      message: `${message}, which the job reads`,
+      hint: meant === undefined ? hint : `Did you mean ${JSON.stringify(meant)}? ${optional}`,
+    }),
+  );
 }
 
 /**

@@ -9,7 +9,8 @@ type OnRetry = (attempt: number, error: LispingError) => void;
 
 /**
  * Calls `attempt` with 0, 1, 2 and 3 until it succeeds. Only failures of the job itself (exit
- * code 1) are retried, and only if `canRetry` allows it.
+ * code 1) are retried, and only if `canRetry` allows it. A stop is not, since each attempt would
+ * meet it again.
  */
 export async function withRetries<T>(
   task: string,
@@ -23,7 +24,8 @@ export async function withRetries<T>(
     } catch (error) {
       if (!isLispingError(error)) throw error;
       if (isInfrastructureError(error.code)) throw withoutRecord(error);
-      if (ERRORS[error.code].exit !== 1 || !canRetry()) throw error;
+      const mayPass = ERRORS[error.code].exit === 1 && error.code !== 'LISPING_E_STOPPED';
+      if (!mayPass || !canRetry()) throw error;
       if (number === ATTEMPTS_MAX - 1)
         throw error.replacing({
           message: `${error.message} (${task} failed ${ATTEMPTS_MAX} times)`,
