@@ -46,7 +46,12 @@ function addingColumns<R>(emit: OnRecord<R>, file: string, context: FormatContex
 
 /** Returns true if a directory's text means this value, as `03` means 3. */
 function spellsValue(text: string | null, value: unknown): boolean {
-  if (text === null || typeof value === 'object') return false;
-  const stored = String(value as string | number | bigint | boolean | undefined);
+  const isScalar =
+    typeof value === 'string' ||
+    typeof value === 'number' ||
+    typeof value === 'bigint' ||
+    typeof value === 'boolean';
+  if (text === null || !isScalar) return false;
+  const stored = String(value);
   return deepEqual(parseAsAnyType(text) ?? text, parseAsAnyType(stored) ?? stored);
 }
