@@ -89,7 +89,7 @@ describe('on a real HDFS', () => {
   });
 
   test('run reads files in the order in which HDFS lists them', async () => {
-    const names = ['z', 'é', 'a', '世', '~', 'ab', '🐘', 'ｱ', 'Z'];
+    const names = ['z', 'é', 'a', '世', '|', 'ab', '🐘', 'ｱ', 'Z'];
     for (const name of names) writeFileSync(sandbox.file(name), `${name}\n`);
     writeFileSync(sandbox.file('names.ts'), jobFile('map(line, emit) { emit(line); },'));
     await hdfs('mkdir', `${dir}/in`);

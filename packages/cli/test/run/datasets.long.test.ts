@@ -27,7 +27,7 @@ const NAMES = "The program's inputs are: sales, items";
 
 // prettier-ignore
 test.each<[program: string, code: string, message: string, { input?: string; line?: number | null }?]>([
-  ['sales.map((row) => row.n.a.b)', 'JOB_THREW', `map() threw TypeError: Cannot read properties of undefined (reading 'b'), on {"id":1,"n":5}`],
+  ['sales.map((row) => row.id + row.n.a.b)', 'JOB_THREW', `map() threw TypeError: Cannot read properties of undefined (reading 'b'), on {"id":1,"n":5}`],
   ['sales.filter(async () => { throw 7; })', 'ASYNC', 'The function of filter() returned a Promise'],
   ['async () => sales', 'JOB_SHAPE', 'exports an async function', { line: null }],
   ['sales.map(() => [new Map()])\n.distinct()', 'ROW', 'Invalid row in map(): a Map is not allowed in a row, at [0]'],

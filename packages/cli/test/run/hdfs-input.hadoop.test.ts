@@ -165,7 +165,8 @@ describe('on a real HDFS', () => {
     const names = printed
       .filter(Boolean)
       .map((line) => line.split('\t')[0]?.slice(root.length + 1));
-    expect(names).toEqual(['e/2', 'd/a', 'd/b', 'd/a', 'e/1']);
+    // Both inputs reach d/a, which is read once.
+    expect(names).toEqual(['e/2', 'd/a', 'd/b', 'e/1']);
   });
 
   test.each([

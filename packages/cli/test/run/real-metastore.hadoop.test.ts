@@ -7,7 +7,7 @@ import { ROOT } from '@lisping/test-support/cli';
 import { hadoopCluster, hiveMetastore } from '@lisping/test-support/hadoop';
 import { clientVariables, createShop, type Shop } from '@lisping/test-support/shop';
 import { createDatabase, type TestDatabase } from '@lisping/test-support/warehouse';
-import { fromRows, hive, read, run, type Schema } from 'lisping';
+import { fromRows, hive, read, run, type RunOptions, type Schema } from 'lisping';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
 
@@ -53,10 +53,14 @@ function useVariables(variables: Readonly<Record<string, string>>): () => void {
 }
 
 /** Returns the rows as sorted lines, with spaces between the values. */
-async function readLines(input: string, schema: Schema): Promise<string[]> {
+async function readLines(
+  input: string,
+  schema: Schema,
+  allow: RunOptions['allow'] = [],
+): Promise<string[]> {
   const table = read('t', hive({ schema, timeZone: 'America/New_York' }));
   const lines: string[] = [];
-  for await (const row of await run(table, { input }))
+  for await (const row of await run(table, { input, allow }))
     lines.push(
       Object.keys(schema)
         .map((name) => row[name])
@@ -149,13 +153,15 @@ describe('without security', () => {
     ]);
   });
 
-  test('a dropped partition is not read, and a relocated one is read where it is', async () => {
+  test('a dropped partition is not read, and a relocated one is read if that is allowed', async () => {
     const table = await database.createTable('moved', { ...IDS_BY_DAY, format: 'txt' });
     await table.addPartition(['dropped']);
     await table.addPartition(['relocated'], { location: `file:${sandbox.file('archive')}` });
     await table.addPartition(['usual']);
     await table.dropPartition(['dropped']);
-    expect(await readLines(table.url, { dt: 'string', id: 'int' })).toEqual([
+    const schema = { dt: 'string', id: 'int' } as const;
+    await expect(readLines(table.url, schema)).rejects.toMatchObject({ code: 'LISPING_E_STOPPED' });
+    expect(await readLines(table.url, schema, ['LISPING_W_OUTSIDE_TABLE'])).toEqual([
       'relocated 20',
       'usual 3',
     ]);
