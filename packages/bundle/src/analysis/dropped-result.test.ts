@@ -1,11 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { isResultDropped } from './dropped-result.ts';
-
-const directory = mkdtempSync(join(tmpdir(), 'lisping-dropped-'));
-afterAll(() => rmSync(directory, { recursive: true }));
 
 test.each([
   ['rows.expect(f);', true],
@@ -18,6 +15,8 @@ test.each([
   ['tables.push(rows.expect(f));', false],
   ['export const check = () => rows.expect(f);', false],
 ])('%s drops the result: %s', (source, expected) => {
+  const directory = mkdtempSync(join(tmpdir(), 'lisping-dropped-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'job.ts');
   writeFileSync(file, `// A comment\n${source}\n`);
   expect(isResultDropped({ file, line: 2, column: source.indexOf('expect') + 1 })).toBe(expected);
