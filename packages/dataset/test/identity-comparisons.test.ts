@@ -28,6 +28,8 @@ test.each<[string, unknown, boolean]>([
   ],
   ['a call and a computed value', bills.filter((b) => money('0.2') !== b.vat?.round(1)), true],
   ['a column and a constant', bills.map(({ vat }) => vat === ZERO), true],
+  ['a column and its text', bills.filter((b) => (b.net as unknown) !== '5.00'), true],
+  ['a column and an empty text', bills.filter((b) => (b.net as unknown) !== ''), false],
   ['a column and a number', bills.filter((b) => (b.net as unknown) !== 5), true],
   [
     'the rows of a group',

@@ -8,10 +8,10 @@
 import { hashWords, toConstant, type ComparedColumn, type Constant } from '@lisping/core';
 import type { BinaryExpression, MemberExpression, Node } from 'estree';
 import { isOpaque } from './bindings.ts';
-import { nameOf } from './row-parts.ts';
 import { findConstant, isCapturedConstant } from './constants.ts';
 import type { Locator } from './locator.ts';
 import { childrenOf, parseFunction, type Script, type SourceFunction } from './script.ts';
+import { nameOf } from './syntax.ts';
 
 const ORDERINGS = ['<', '<=', '>', '>='];
 const ARITHMETIC = ['+', '-', '*', '/', '%', '**'];

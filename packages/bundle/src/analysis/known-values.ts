@@ -8,8 +8,9 @@ import { findCaptured, inspectFunction, type InspectedFunction } from '@lisping/
 import type { Node, SimpleCallExpression } from 'estree';
 import { fixedValueOf } from './bindings.ts';
 import type { Guard } from './guards.ts';
-import { nameOf, RowParts } from './row-parts.ts';
+import { RowParts } from './row-parts.ts';
 import { childrenOf, type Script, type SourceFunction } from './script.ts';
+import { nameOf } from './syntax.ts';
 
 /** Returns the value of an expression, or undefined if it is not known. */
 export type ConstantOf = (node: Node) => unknown;

@@ -34,8 +34,8 @@ export function resultColumnsOf(f: object): ResultColumns | undefined {
     }
     if (node.type === 'Property') {
       const name = nameOf(node);
-      if (name === undefined || name === '__proto__') return false;
-      names.push(String(name));
+      if (name === undefined) return false;
+      names.push(name);
       return true;
     }
     const path = parts.pathOf(node);

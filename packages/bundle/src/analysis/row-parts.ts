@@ -1,7 +1,8 @@
 // Tracks which expressions in a user's function stand for a part of its row.
 import type { Variable } from 'eslint-scope';
-import type { MemberExpression, Node, ObjectPattern, Property } from 'estree';
+import type { Node, ObjectPattern } from 'estree';
 import type { Script } from './script.ts';
+import { nameOf } from './syntax.ts';
 
 /** The property names and array indexes that lead from the row to one of its parts. */
 export type Path = readonly string[];
@@ -86,11 +87,4 @@ export class RowParts {
     const name = nameOf(node);
     return outer === undefined || name === undefined ? undefined : [...outer, name];
   }
-}
-
-/** Returns the name of a property, unless it is computed at run time. */
-export function nameOf(node: MemberExpression | Property): string | undefined {
-  const key = node.type === 'Property' ? node.key : node.property;
-  if (key.type === 'Literal') return String(key.value);
-  return key.type === 'Identifier' && !node.computed ? key.name : undefined;
 }

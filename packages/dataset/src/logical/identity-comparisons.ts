@@ -68,16 +68,22 @@ function checkNode(
 function checkComparison(
   method: string,
   type: ComparedType,
-  { path, operator, other, mayNotRun }: Comparison,
+  { path, operator, other, isStrict, mayNotRun }: Comparison,
 ): Warning[] {
   // The analyzer reports `!==` as `===` too.
-  if (operator !== '===' || other.kind === 'text') return [];
+  if (operator !== '===') return [];
   const name = TYPE_NAMES[type];
   const warn = (problem: string, hint: string): Warning[] => {
     const message = `${method}() compares the ${name} "${path.at(-1)}" with ${problem}`;
     const kind = mayNotRun ? 'LISPING_W_DECIMAL_EQUALITY.possible' : 'LISPING_W_DECIMAL_EQUALITY';
     return [createWarning(kind, message, hint)];
   };
+  if (other.kind === 'text') {
+    // A test for another text, such as '', may belong to code that also handles unparsed rows.
+    if (type !== 'decimal' || !isStrict || !/^-?\d+(?:\.\d+)?$/.test(other.text)) return [];
+    const hint = `Write \`value.compare(decimal('${other.text}')) === 0\`.`;
+    return warn(`'${other.text}' using === or !==, but a Decimal is never a string`, hint);
+  }
   if (other.kind === 'number') {
     if (type === 'date') return [];
     const { value } = other;

@@ -24,8 +24,8 @@ export async function withRetries<T>(
     } catch (error) {
       if (!isLispingError(error)) throw error;
       if (isInfrastructureError(error.code)) throw withoutRecord(error);
-      const mayPass = ERRORS[error.code].exit === 1 && error.code !== 'LISPING_E_STOPPED';
-      if (!mayPass || !canRetry()) throw error;
+      const isRetryable = ERRORS[error.code].exit === 1 && error.code !== 'LISPING_E_STOPPED';
+      if (!isRetryable || !canRetry()) throw error;
       if (number === ATTEMPTS_MAX - 1)
         throw error.replacing({
           message: `${error.message} (${task} failed ${ATTEMPTS_MAX} times)`,
