@@ -17,6 +17,21 @@ export function findName(
   return names.find((each) => each.toLowerCase() === inLowerCase);
 }
 
+/**
+ * Returns the `names` of a file that may stand for the column `name`: the exact one, or else those
+ * that differ only in case or surrounding spaces. A name that another of the `declared` columns has
+ * exactly belongs to that column.
+ */
+export function findCandidates(
+  names: readonly string[],
+  name: string,
+  declared: readonly string[],
+): string[] {
+  if (names.includes(name)) return [name];
+  const wanted = name.trim().toLowerCase();
+  return names.filter((each) => each.trim().toLowerCase() === wanted && !declared.includes(each));
+}
+
 /** Returns the column's entry in a map by name. */
 export function lookUpName<T>(byName: ReadonlyMap<string, T>, column: ColumnName): T | undefined {
   return byName.get(findName([...byName.keys()], column) ?? column.name);
