@@ -7,6 +7,7 @@ import { asScalar, columnsOf, type SchemaOptions } from '../schema/schema.ts';
 import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
+import { checkSpellingOptions, type SpellingOptions } from '../types/spellings.ts';
 
 const RECORD_BYTES_DEFAULT = 16 * 1024 * 1024;
 
@@ -49,7 +50,7 @@ export interface CsvDialect extends TextOptions, MalformedOption {
 }
 
 /** The options of `csv()` that apply only with a schema. */
-export interface CsvTableOptions extends UnknownOption {
+export interface CsvTableOptions extends UnknownOption, SpellingOptions {
   /**
    * Whether files start with the column names. Input must set it: the columns are then found by
    * name, or else by position. [default for output: false]
@@ -72,8 +73,10 @@ export interface CsvOptions extends CsvDialect, Partial<SchemaOptions>, CsvTable
 }
 
 /** Validated options with the defaults filled in. */
-export interface CheckedCsvOptions {
+export interface CheckedCsvOptions extends SpellingOptions {
   readonly delimiter: string;
+  /** True for a file whose delimiter was not declared but found, and is not a comma. */
+  readonly isDelimiterFound: boolean;
   readonly quote: string | false;
   readonly quotedNewlines: boolean;
   /** Whether to warn about a record that spans lines. */
@@ -118,6 +121,8 @@ const NAMES = [
   'columns',
   'schema',
   'nulls',
+  'decimalMark',
+  'dateOrder',
   'optional',
   'skipLines',
   'maxRecordBytes',
@@ -205,6 +210,8 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
   }
   return {
     ...flags,
+    ...checkSpellingOptions('csv', options),
+    isDelimiterFound: false,
     skipLines,
     maxRecordBytes,
     nulls,

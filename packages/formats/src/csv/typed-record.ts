@@ -3,6 +3,7 @@ import { compile, createToObject, objectLiteral } from '../compile.ts';
 import type { OnMalformed } from '../malformed.ts';
 import { mismatchOf } from '../schema/read-row.ts';
 import { copyOfConstant, type ColumnSource } from '../schema/vectors.ts';
+import { createTextParser } from '../types/spellings.ts';
 import { suggestFix } from './field-hints.ts';
 import { asCsvColumn, type CheckedCsvOptions, type CsvColumn } from './options.ts';
 import { textOfRow } from './parser.ts';
@@ -44,7 +45,8 @@ export function createTypedRecords(
   const readers = sources.map((source): FieldReader => {
     const { index, constant } = source;
     const column = asCsvColumn(source.column);
-    const { fromText, isText = false } = column.type;
+    const { isText = false } = column.type;
+    const fromText = createTextParser(column.type, options);
     const parse = (text: string, row: Omit<CsvFields, 'fields'>): unknown => {
       if (!column.isNullable)
         return isEscapedNull(row.spellings?.[index]) ? undefined : fromText(text);
@@ -52,7 +54,7 @@ export function createTypedRecords(
         nulls.includes(row.spellings?.[index] ?? text) && !(isText && row.isQuoted(index));
       return isNull ? null : fromText(text);
     };
-    return { column, index, constant, parse, shortcut: shortcutOf(column, nulls) };
+    return { column, index, constant, parse, shortcut: shortcutOf(column, options) };
   });
   const toObject = createToObject<unknown>(sources.map(({ column }) => column.name));
   const values: unknown[] = sources.map(() => null);

@@ -26,6 +26,7 @@ import { columnsOf, type SchemaOptions } from '../schema/schema.ts';
 import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { roundingError } from '../types/exact.ts';
+import { checkSpellingOptions, type SpellingOptions } from '../types/spellings.ts';
 import { findRoundedNumbers } from './numerals.ts';
 import { createJsonRowReader, HEAD_BYTES } from './rows.ts';
 import { ShapeCache } from './shape.ts';
@@ -44,11 +45,14 @@ const JSON_OPTIONS: readonly string[] = [
   'malformed',
   'unknown',
   'bigints',
+  'decimalMark',
+  'dateOrder',
   'encoding',
 ];
 
 /** The options of `jsonLines()` and `json()`. */
-export interface JsonLinesOptions extends TextOptions, MalformedOption, UnknownOption {
+export interface JsonLinesOptions
+  extends TextOptions, MalformedOption, UnknownOption, SpellingOptions {
   /**
    * What to do with an integer beyond ±(2^53 - 1), which a number cannot hold exactly. `'string'`
    * keeps its digits as a string; smaller integers remain numbers. [default: `'fail'`]
@@ -101,6 +105,7 @@ export function checkJsonOptions(
   options: JsonLinesOptions & Partial<SchemaOptions>,
 ): { columns: Column[]; policy: UnknownPolicy } | null {
   assertFormatOptions(format, options, JSON_OPTIONS);
+  checkSpellingOptions(format, options);
   const columns = columnsOf(format, options);
   const refuses = refusesUnknown(format, options);
   if (columns === null) return null;
@@ -127,7 +132,7 @@ export function prepareJsonReader(
   return (input, emit, context, framing) => {
     const onMalformed = withLine(createMalformedHandler(skips, context), framing);
     const source = { input, emit, context, onMalformed, skips, framing };
-    return type === null ? readUntyped(source, bigints) : readTyped(source, type);
+    return type === null ? readUntyped(source, bigints) : readTyped(source, type, options);
   };
 }
 
@@ -135,9 +140,13 @@ function withLine(handle: OnMalformed, framing: Framing): OnMalformed {
   return (malformed) => handle({ ...malformed, line: framing.currentLine() });
 }
 
-function readTyped(source: RecordSource, { matcher, policy }: RowType): LineReader {
+function readTyped(
+  source: RecordSource,
+  { matcher, policy }: RowType,
+  spelling: SpellingOptions,
+): LineReader {
   const { input, emit, context, onMalformed, framing } = source;
-  const rows = createJsonRowReader(matcher, input, context, onMalformed, policy);
+  const rows = createJsonRowReader(matcher, input, context, onMalformed, policy, spelling);
   const parseRow = (text: string, offset: number): unknown => {
     const value = framing.parse(text, offset, source);
     return value === undefined ? undefined : rows.read(value, text, offset);

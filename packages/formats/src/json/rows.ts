@@ -8,11 +8,13 @@ import { describeUnknown } from '../schema/unknown-fields.ts';
 import { childrenOf, type Field, type ScalarType } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
 import { BOOLEAN, numericValueOf } from '../types/numbers.ts';
+import type { SpellingOptions } from '../types/spellings.ts';
 import { hasEmbedded, quoteEmbedded } from './embedded.ts';
 import { MissingFields } from './fields.ts';
 import { JSON_ARRAY_HINT, mismatchHint } from './hints.ts';
 import { findRoundedNumbers, membersOf, Numeral, parseExactly, PropertyName } from './numerals.ts';
 import { createLineScanner, type Member } from './scanner.ts';
+import { withSpellings } from './spellings.ts';
 import { findUnknown, type UnknownPolicy } from './unknown.ts';
 
 /**
@@ -128,6 +130,7 @@ export function createJsonRowReader(
   context: FormatContext,
   onMalformed: OnMalformed,
   policy: UnknownPolicy,
+  spelling: SpellingOptions = {},
 ): JsonRowReader {
   const members = matcher.matchRecords(input, context);
   const columns = members.map(({ field }) => field);
@@ -136,7 +139,10 @@ export function createJsonRowReader(
     members.filter(({ isInPath }) => isInPath).map(({ field }) => field),
   );
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
-  const conversion = context.reject === undefined ? FROM_JSON : FROM_WELL_FORMED_JSON;
+  const conversion = withSpellings(
+    context.reject === undefined ? FROM_JSON : FROM_WELL_FORMED_JSON,
+    spelling,
+  );
   const converters = columns.map((column) => createConverter(column, conversion));
   const inspected = policy.kind === 'fail' ? policy.schema : columns;
   const hasExactColumn = inspected.some(needsExactParse);

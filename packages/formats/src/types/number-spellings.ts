@@ -1,0 +1,45 @@
+// Rewrites a numeral with a decimal comma or with groups of digits, such as `1.299,50`, as the plain
+// numeral that the numeric types read: `1299.50`.
+
+export type DecimalMark = '.' | ',';
+
+export const DECIMAL_MARKS: readonly DecimalMark[] = [',', '.'];
+
+const UNGROUPED: Readonly<Record<DecimalMark, RegExp>> = {
+  '.': /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i,
+  ',': /^[+-]?(?:\d+(?:,\d*)?|,\d+)(?:e[+-]?\d+)?$/i,
+};
+
+/**
+ * One separator divides all groups. The first group does not start with 0, and there is no
+ * exponent, so that neither `0.125` nor `1.200E+03` is taken for a grouped numeral. The limit on
+ * the groups keeps a long field from overflowing the stack of the regular expression.
+ */
+const GROUPED: Readonly<Record<DecimalMark, RegExp>> = {
+  '.': /^[+-]?[1-9]\d{0,2}([, \u00a0\u202f])\d{3}(?:\1\d{3}){0,101}(?:\.\d+)?$/,
+  ',': /^[+-]?[1-9]\d{0,2}([. \u00a0\u202f])\d{3}(?:\1\d{3}){0,101}(?:,\d+)?$/,
+};
+
+const TWO_READINGS = /^[+-]?[1-9]\d{0,2}[.,]\d{3}$/;
+const ZERO_FRACTION = /^([+-]?\d+)\.0+$/;
+
+/** Returns undefined if the text is not a numeral with this decimal mark. */
+export function toPlainNumeral(text: string, mark: DecimalMark): string | undefined {
+  if (UNGROUPED[mark].test(text)) return text.replace(',', '.');
+  const separator = GROUPED[mark].exec(text)?.[1];
+  return separator === undefined ? undefined : text.replaceAll(separator, '').replace(',', '.');
+}
+
+/** Returns true for a numeral such as `1.200` or `1,200`, which is either 1200 or 1.2. */
+export function hasTwoReadings(text: string): boolean {
+  return TWO_READINGS.test(text);
+}
+
+/**
+ * Turns a plain numeral such as `5.0` into `5`, and returns any other unchanged. That includes one
+ * from 2^53 on: its writer held it as a double, and so may have rounded it.
+ */
+export function dropZeroFraction(numeral: string): string {
+  const integer = ZERO_FRACTION.exec(numeral)?.[1];
+  return integer !== undefined && Number.isSafeInteger(Number(integer)) ? integer : numeral;
+}
