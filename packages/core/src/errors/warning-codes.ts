@@ -84,9 +84,9 @@ export const WARNINGS = {
     hint: 'Find the filter or join that drops every row: the summary of a run counts the rows of each step. If the input has none, check the --input paths.',
   },
   LISPING_W_ENCODING: {
-    severity: 'doubt',
-    summary: 'The input has bytes that are invalid in its encoding',
-    hint: "Set the encoding of the job's input, as in `lines({ encoding: 'windows-1252' })`, or read it with bytes().",
+    severity: 'stop',
+    summary: 'Bytes that are invalid in the encoding of the input were replaced by U+FFFD',
+    hint: "Different texts may now be equal. Set the option `encoding` of the input's format to the encoding of the file.",
   },
   LISPING_W_ENVIRONMENT: {
     severity: 'doubt',

@@ -66,6 +66,8 @@ export interface TaskInstructions {
    * this list has its code.
    */
   readonly allowedStops?: readonly string[] | undefined;
+  /** The codes of the run's option `allow`, in every kind of run. See `FormatContext.allows`. */
+  readonly allowedWarnings?: readonly string[] | undefined;
   /** See `FormatContext.headersDiffer`. */
   readonly headersDiffer?: boolean | undefined;
   /** True if the caller of `run()` gets the pairs of the pass, and nobody reads its parts. */
@@ -99,6 +101,7 @@ const REWRITTEN = 'lisping.rewritten';
 const UPDATE = 'lisping.update';
 const LACKS_ROWS = 'lisping.lacks_rows';
 const ALLOWED_STOPS = 'lisping.allowed_stops';
+const ALLOWED_WARNINGS = 'lisping.allowed_warnings';
 const HEADERS_DIFFER = 'lisping.headers_differ';
 const RETURNS_PAIRS = 'lisping.returns_pairs';
 const VALUES_WAIT = 'lisping.values_wait';
@@ -117,6 +120,7 @@ export function withInstructions(
     isUpdate,
     lacksRows,
     allowedStops,
+    allowedWarnings = [],
     headersDiffer,
     returnsPairs,
     mayValuesWait,
@@ -134,6 +138,7 @@ export function withInstructions(
     ...(isUpdate === true && { [UPDATE]: 'true' }),
     ...(lacksRows === true && { [LACKS_ROWS]: 'true' }),
     ...(allowedStops !== undefined && { [ALLOWED_STOPS]: JSON.stringify(allowedStops) }),
+    ...(allowedWarnings.length > 0 && { [ALLOWED_WARNINGS]: allowedWarnings.join() }),
     ...(headersDiffer === true && { [HEADERS_DIFFER]: 'true' }),
     ...(returnsPairs === true && { [RETURNS_PAIRS]: 'true' }),
     ...(mayValuesWait === true && { [VALUES_WAIT]: 'true' }),
@@ -144,6 +149,12 @@ export function withInstructions(
 /** Returns the instructions among the parameters of a pass. */
 export function instructionsIn(parameters: Parameters): TaskInstructions {
   return instructionsOf({ parameter: (name, fallback) => parameters[name] ?? fallback });
+}
+
+/** Returns `FormatContext.allows` for a pass with these parameters. */
+export function createAllows(parameters: Parameters): (code: string) => boolean {
+  const { allowedWarnings = [] } = instructionsIn(parameters);
+  return (code) => allowedWarnings.includes(code);
 }
 
 /** Returns the instructions of a running task, given its context. */
@@ -165,6 +176,7 @@ export function instructionsOf(context: {
     isUpdate: decode(UPDATE, Boolean),
     lacksRows: decode(LACKS_ROWS, Boolean),
     allowedStops: decode(ALLOWED_STOPS, (text) => JSON.parse(text) as string[]),
+    allowedWarnings: decode(ALLOWED_WARNINGS, (text) => text.split(',')),
     headersDiffer: decode(HEADERS_DIFFER, Boolean),
     returnsPairs: decode(RETURNS_PAIRS, Boolean),
     mayValuesWait: decode(VALUES_WAIT, Boolean),

@@ -172,6 +172,7 @@ export async function planPass(
       mayValuesWait: outline.mayValuesWait,
       lacksRows: capacity.lacksRows,
       allowedStops: request.publishes === true ? settings.allow : undefined,
+      allowedWarnings: settings.allow,
       returnsPairs: isOutput && request.returnsPairs === true,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
     }),

@@ -20,7 +20,7 @@ import { createMapContext } from '../context.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
 import { surplusEmitError } from '../../errors/surplus-arguments.ts';
 import type { FileBase } from '../../input/table-file.ts';
-import { instructionsIn, type Counters } from '../../plan/exchange.ts';
+import { createAllows, instructionsIn, type Counters } from '../../plan/exchange.ts';
 
 /** The result of a map attempt. */
 export interface MapOutput {
@@ -143,6 +143,7 @@ export function beginMapTask(
       decode,
       isRewrite: rewrittenInputs.includes(job.selectedInput ?? 0),
       headersDiffer,
+      allows: createAllows(config.parameters),
       count(counter, n) {
         suspects?.noteCount(counter, n);
         counters.add(counter, n);
