@@ -3,7 +3,7 @@
 // module.
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseJson, type Warning } from '@lisping/core';
+import { parseJson, type PassOutline, type Warning } from '@lisping/core';
 import {
   decodeSourceName,
   INLINE_MAP_PREFIX,
@@ -12,6 +12,7 @@ import {
   LISPING_PREFIX,
 } from '@lisping/host';
 import { buildModule, sourcesOf, virtualModule, type ModuleOptions } from './build-module.ts';
+import { listMultiByteEncodings } from './encoding-tables.ts';
 import { toAsyncFactory } from './evaluate/job-module.ts';
 import { sourceWarnings } from './invalid-sources.ts';
 import { declareLeftBehind } from './left-behind.ts';
@@ -23,6 +24,8 @@ export interface PortableBundleOptions {
   readonly file: string;
   /** File URL of `lisping/job`. The job's imports of `lisping` resolve to it. */
   readonly jobApi: string;
+  /** The program's passes. The bundle can decode only the multi-byte encodings of their inputs. */
+  readonly passes?: readonly PassOutline[] | undefined;
 }
 
 /** A self-contained ES module that needs nothing but Node to run. */
@@ -41,16 +44,18 @@ export interface PortableBundle {
 
 /**
  * Bundles Lisping's own code. `entry` is the source text of the entry module, whose imports start
- * at the directory of `file`. The build takes seconds, so it depends on nothing of a job, and all
- * jobs share its cache entry.
+ * at the directory of `file`. The build takes seconds, so it depends on nothing of a job but its
+ * multi-byte encodings, and nearly all jobs share its cache entry.
  */
 export function buildHostBundle({
   file,
   jobApi,
   entry,
+  passes = [],
 }: PortableBundleOptions & { readonly entry: string }): Promise<PortableBundle> {
   return build(dirname(file), entry, {
     isOwnCode: true,
+    encodings: listMultiByteEncodings(passes),
     lisping: () => ({ path: fileURLToPath(jobApi) }),
   });
 }
@@ -81,7 +86,7 @@ export async function buildJobBundle(
 async function build(
   directory: string,
   entry: string,
-  options: Pick<ModuleOptions, 'lisping' | 'isOwnCode'>,
+  options: Pick<ModuleOptions, 'lisping' | 'isOwnCode' | 'encodings'>,
 ): Promise<PortableBundle> {
   const built = await buildModule({
     ...options,

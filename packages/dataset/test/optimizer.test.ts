@@ -14,15 +14,21 @@ const counted = <T>(rows: Dataset<T>) => rows.aggregate((a) => ({ rows: a.count(
 describe('unused columns', () => {
   const inputs = { t: [file('1,x\n2,2\n')] };
 
+  // The first and the last record of a file are checked in all columns.
+  const inner = 'k,n\n1,1\n2,x\n3,3\n';
+
   test('are not parsed', async () => {
     const keys = table('t').map(({ k }) => k);
-    expect((await runInMemory(keys, inputs, OPTIMIZED)).parts).toEqual({ 'part-00000': '1\n2\n' });
-    await expect(runInMemory(keys, inputs)).rejects.toMatchObject({ code: 'LISPING_E_RECORD' });
+    const { parts } = await runInMemory(keys, { t: [inner] }, OPTIMIZED);
+    expect(parts).toEqual({ 'part-00000': '1\n2\n3\n' });
+    await expect(runInMemory(keys, { t: [inner] })).rejects.toMatchObject({
+      code: 'LISPING_E_RECORD',
+    });
   });
 
   test('are all but the first for a count, which still rejects a file without a header', async () => {
     const count = (text: string) => runInMemory(counted(table('t')), { t: [text] }, OPTIMIZED);
-    expect((await count(file('1,x\n', 2))).parts).toEqual({ 'part-00000': '{"rows":2}\n' });
+    expect((await count(inner)).parts).toEqual({ 'part-00000': '{"rows":3}\n' });
     await expect(count('1,1\n2,2\n')).rejects.toThrow('"k"');
   });
 

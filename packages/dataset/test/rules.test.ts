@@ -2,8 +2,8 @@
 // The random programs show that a rewrite keeps the rows, but seldom reach the edge of a condition,
 // and do not notice a missing rewrite.
 import { WHOLE, type Projection } from '@lisping/core';
-import { csv, jsonLines, lines, parquet } from '@lisping/formats';
-import { describe, expect, test } from 'vitest';
+import { csv, jsonLines, lines, parquet, type Table } from '@lisping/formats';
+import { describe, expect, test, vi } from 'vitest';
 import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
 import type { Node } from '../src/logical/nodes.ts';
 import { parentsOf } from '../src/logical/traverse.ts';
@@ -367,15 +367,15 @@ describe('pruning', () => {
 
   test('narrows a struct only in a columnar format, and only if a field is unused', () => {
     const nested = { user: { id: 'int', age: 'int' } } as const;
-    const isNarrowed = (program: Program): boolean =>
-      nodesOfKind(rewrite(program), 'read')[0]?.format !==
-      nodesOfKind(planOf(program), 'read')[0]?.format;
-    const users = read('t', parquet({ schema: nested }));
-    expect(isNarrowed(users.map(({ user }) => user.id))).toBe(true);
-    expect(isNarrowed(users.map(({ user }) => user))).toBe(false);
-    expect(isNarrowed(read('t', jsonLines({ schema: nested })).map(({ user }) => user.id))).toBe(
-      false,
-    );
+    const isNarrowed = (format: Table<typeof nested>, usesAll: boolean): boolean => {
+      const select = vi.spyOn(format.table as { select(...args: unknown[]): unknown }, 'select');
+      const users = read('t', format);
+      rewrite(usesAll ? users.map(({ user }) => user) : users.map(({ user }) => user.id));
+      return select.mock.calls.some(([, observed]) => observed !== WHOLE);
+    };
+    expect(isNarrowed(parquet({ schema: nested }), false)).toBe(true);
+    expect(isNarrowed(parquet({ schema: nested }), true)).toBe(false);
+    expect(isNarrowed(jsonLines({ schema: nested }), false)).toBe(false);
   });
 
   test('needs the optimizer', () => {

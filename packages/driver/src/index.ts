@@ -21,7 +21,6 @@ export {
   type CountRequest,
   type FilesRequest,
   type Header,
-  type HeaderLengthRequest,
   type InvalidFile,
   type PartitionRequest,
   type PartitionVerdicts,

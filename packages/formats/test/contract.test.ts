@@ -74,7 +74,7 @@ function parse(
   return { ...whole, rows: whole?.records.map(([row]) => row) ?? [] };
 }
 
-describe.each(Object.entries(SCHEMA_FORMATS))('%s', (_, { create, write, isPositional }) => {
+describe.each(Object.entries(SCHEMA_FORMATS))('%s', (name, { create, write, isPositional }) => {
   const createFormat = (options: Options) => create(options, Object.keys(SALES.columns));
 
   // If only the reader refused the type, a program would fail or not depending on whether the
@@ -267,8 +267,11 @@ describe.each(Object.entries(SCHEMA_FORMATS))('%s', (_, { create, write, isPosit
     expect(parse(format, file(), 'shop=a/f', { directory: 'shop=a/' }).rows).toEqual(ROWS);
   });
 
+  const isJson = name.startsWith('json');
+  const missingKind = `LISPING_W_MISSING_COLUMN.${isJson ? 'records' : 'schema'}`;
+
   test.each([
-    [[], ['LISPING_W_MISSING_COLUMN.schema: f has no column "day", so it is null there']],
+    [[], [`${missingKind}: f has no column "day", so it is null there`]],
     [['day'], []],
   ])('a missing ? column is null, with optional: %j', (optional, warnings) => {
     expect(parse(input({ schema: PARTITIONED, optional }), file())).toMatchObject({
@@ -280,5 +283,49 @@ describe.each(Object.entries(SCHEMA_FORMATS))('%s', (_, { create, write, isPosit
   test('any other missing column fails the task, even if malformed records are skipped', () => {
     const format = input({ schema: { ...schema, day: 'int' }, malformed: 'skip' });
     expect(() => parse(format, file())).toThrow(recordError('f has no column "day"'));
+  });
+
+  test.each(['fail', 'skip'] as const)(
+    'only an unused ? column may be missing, with %s',
+    async (malformed) => {
+      const rows = read('t', input({ schema: PARTITIONED, malformed }));
+      const countWarnings = async (program: unknown): Promise<number> => {
+        const { summary } = await runInMemory(
+          program,
+          { t: [{ path: 'f', bytes: file() }] },
+          { optimize: true },
+        );
+        return summary.warnings.length;
+      };
+      expect(await countWarnings(rows.map((row) => row.id))).toBe(0);
+      expect(await countWarnings(rows.aggregate((a) => ({ n: a.count() })))).toBe(0);
+      expect(await countWarnings(rows.map((row) => row['day']))).toBe(1);
+    },
+  );
+
+  const withNames = (id: string, shop: string): Buffer =>
+    file({ ...SALES, columns: { [id]: 'int', [shop]: 'string' } });
+
+  if (!name.startsWith('hive'))
+    test('a name in another case is not a column that the path or another name supplies', () => {
+      const fromPath = parse(input({ schema }), withNames('id', 'Shop'), 'shop=a/f', {
+        directory: 'shop=a/',
+      });
+      expect(fromPath.rows).toEqual(rowsWith({ shop: 'a' }));
+      const both = input({ schema: { ...schema, Shop: 'string?' }, optional: ['Shop'] });
+      expect(parse(select(both, ['Shop']), file()).rows).toEqual(ROWS.map(() => ({ Shop: null })));
+    });
+
+  if (isJson) return;
+
+  test('matches names across case and surrounding spaces', () => {
+    const format = input({ schema, optional: ['shop'] });
+    expect(parse(format, withNames('ID', ' Shop'))).toMatchObject({ rows: ROWS, warnings: [] });
+  });
+
+  test('two names that could be one column are an error', () => {
+    expect(() => parse(input({ schema: { id: 'int' } }), withNames('ID', 'Id'))).toThrow(
+      recordError('f has both "ID" and "Id"'),
+    );
   });
 });

@@ -16,9 +16,15 @@ function follow(type: string, fields: string[], options: CsvOptions, hintsLeft: 
     return allRecords(readSplits(format, bytes, 1000, 1000)).map(([row]) => row['v']);
   } catch (error) {
     if (!isLispingError(error) || hintsLeft === 0) throw error;
-    const declared = /declare the column as '(.+?)'/.exec(error.hint)?.[1] ?? type;
-    const [, name, value] = /`(nulls|trim|header): (.+?)`/.exec(error.hint) ?? [];
-    const changed = name === undefined ? {} : { [name]: JSON.parse(value!) as unknown };
+    // What follows "Otherwise" is an alternative.
+    const [hint = ''] = error.hint.split('Otherwise');
+    const declared = /declare the column as '(.+?)'/.exec(hint)?.[1] ?? type;
+    const changed = Object.fromEntries(
+      [...hint.matchAll(/`(\w+): (.+?)`/g)].map(([, name, value]): [string, unknown] => [
+        name!,
+        JSON.parse(value!.replaceAll("'", '"')),
+      ]),
+    );
     return follow(declared, fields, { ...options, ...changed }, hintsLeft - 1);
   }
 }
@@ -26,14 +32,25 @@ function follow(type: string, fields: string[], options: CsvOptions, hintsLeft: 
 const LONG = '0.12345678901234567890123';
 
 test.each<[type: string, fields: string[], values: unknown[], options?: CsvOptions]>([
-  ['boolean?', ['yes', 'no', ''], ['yes', 'no', null]],
+  ['boolean?', ['on', 'off', ''], ['on', 'off', null]],
   ['boolean', ['t', ''], [true, null]],
   ['int?', ['', 'NA', '1'], [null, null, 1]],
   ['int', ['\\N'], [null]],
   ['int', ['v', '1'], [1]],
   ['int', [' 1'], [1]],
   ['int', ['" 1"'], [' 1']],
-  ['int', ['1,234', 'many'], ['1,234', 'many']],
+  ['int', ['1,2,3', 'many'], ['1,2,3', 'many']],
+  ['int', ['1,234,567', '1,200'], [1_234_567, 1200]],
+  ['int', ['19,99', '1.200'], [19.99, 1200]],
+  ['int', [' 1.234.567'], [1_234_567]],
+  ['int', ['1,5'], [1.5], { decimalMark: ',' }],
+  ['int', ['1.200'], [1.2], { decimalMark: '.' }],
+  ['int32', ['3.000.000.000'], [3_000_000_000], { decimalMark: ',' }],
+  ['number', ['19.99'], [19.99], { decimalMark: ',' }],
+  ['decimal(4,2)', ['1.299,505'], [decimal('1299.505')]],
+  ['day', ['15/02/2026', '03/04/2026'], ['2026-02-15', '2026-04-03']],
+  ['datetime', ['2/15/2026 2:05 PM'], ['2026-02-15T14:05:00.000000'], { dateOrder: 'dmy' }],
+  ['day?', ['24-Apr-16', ''], ['24-Apr-16', null]],
   ['int', ['1', '1.5'], [1, 1.5]],
   ['int', ['1e3'], [1000]],
   ['int', [LONG], [decimal(LONG)]],

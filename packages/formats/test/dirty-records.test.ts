@@ -1,7 +1,7 @@
 // Tests malformed records, relaxed CSV, big integers in JSON, and record delimiters.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { HEADER_BYTES_MAX, headerOf, type InputFormat } from '@lisping/core';
+import { HEADER_BYTES_MAX, type InputFormat } from '@lisping/core';
 import { allRecords, readSplits } from './support/read-splits.ts';
 import { csv, jsonLines, lines } from '../src/index.ts';
 
@@ -59,6 +59,24 @@ describe.each([true, false])('csv with quotedNewlines: %s', (quotedNewlines) => 
     expect(read(csv({ escape: '\\', quotedNewlines }), '"a\\"b","c\\\\"\n').records).toEqual([
       ['a"b', 'c\\'],
     ]);
+  });
+
+  test('keeps an escape that precedes neither a quote nor an escape', () => {
+    expect(
+      read(csv({ escape: '\\', quotedNewlines }), '"C:\\temp, \\"old\\"",\\n\n').records,
+    ).toEqual([['C:\\temp, "old"', '\\n']]);
+  });
+
+  test.each(['"Item "#1\n', '""#1,2\n'])('refuses the comment prefix after a quote: %j', (text) => {
+    expect(() => read(csv({ comment: '#', quotedNewlines }), text)).toThrow(
+      'Invalid Closing Quote',
+    );
+  });
+
+  test('trims a no-break space after a quote, but no other character', () => {
+    const format = csv({ trim: true, quotedNewlines });
+    expect(read(format, '"a"\u00a0,"b" \u3000\n').records).toEqual([['a', 'b']]);
+    expect(() => read(format, '"a" é\n')).toThrow('Invalid Closing Quote');
   });
 
   test('supports trim', () => {
@@ -149,8 +167,10 @@ describe('the length of a CSV record', () => {
     expect(() => read(csv({ maxRecordBytes: 100 }), text)).toThrow(
       'at byte 0: the record has more than 100 bytes, perhaps because a quote is not closed',
     );
-    const { records, skipped } = read(csv({ maxRecordBytes: 100, malformed: 'skip' }), text);
-    expect([records.length, skipped]).toEqual([200, 2]);
+    const skipping = csv({ maxRecordBytes: 100, malformed: 'skip' });
+    expect(() => read(skipping, text)).toThrow('Cannot tell a row from a line of a field');
+    const { records, skipped } = read(skipping, text.replace('f"', 'f'));
+    expect([records.length, skipped]).toEqual([201, 1]);
   });
 });
 
@@ -168,28 +188,63 @@ describe('a split of CSV with a header', () => {
   });
 
   test('fails rather than use a truncated header', () => {
-    expect(() => headerOf(format, 'f', Buffer.alloc(HEADER_BYTES_MAX, 'a'))).toThrow(
+    const file = Buffer.from(`${'a'.repeat(HEADER_BYTES_MAX)}\n1\n`);
+    expect(readSplits(format, file, file.length, 65_536)[0]!.records).toHaveLength(1);
+    expect(() => readSplits(format, file, HEADER_BYTES_MAX / 2, 65_536)).toThrow(
       'does not end within its first MiB',
     );
   });
 });
 
-test('csv warns when a tab-separated record spans lines, unless the job expects that', () => {
-  const text = 'a\t1\n"b\t2\nc"\t3\n';
-  expect(read(csv({ delimiter: '\t' }), text).warnings).toEqual([
-    'LISPING_W_MULTILINE_RECORD: A quote makes the record in f at byte 4 span several lines',
-  ]);
-  expect(read(csv({ delimiter: '\t', quotedNewlines: true }), text).warnings).toEqual([]);
-  expect(read(csv(), text.replaceAll('\t', ',')).warnings).toEqual([]);
+describe.each([
+  ['a tab', { delimiter: '\t' }, '\t'],
+  ['relaxQuotes', { relaxQuotes: true }, ','],
+])('a record that spans lines, with %s', (_, options, delimiter) => {
+  const merged = 'a,1\n"b,2\nc,3\nd",4\n'.replaceAll(',', delimiter);
+  const note = 'a,1\n"b\nc",3\n'.replaceAll(',', delimiter);
+
+  test('is malformed if each line has the fields of a row, and otherwise a warning', () => {
+    expect(() => read(csv(options), merged)).toThrow('each look like a row in f at byte 4');
+    expect(read(csv(options), note).warnings).toEqual([
+      'LISPING_W_MULTILINE_RECORD: A quote makes the record in f at byte 4 span several lines',
+    ]);
+  });
+
+  test('is read if the job expects line breaks', () => {
+    const { records, warnings } = read(csv({ ...options, quotedNewlines: true }), merged);
+    expect([records.length, warnings]).toEqual([2, []]);
+  });
 });
 
-test('csv warns when relaxQuotes merges rows, unless the job expects line breaks', () => {
-  const text = '"19 rack,2\ncable,3\n12" rack,4\n';
-  expect(read(csv({ relaxQuotes: true }), text).warnings).toEqual([
-    'LISPING_W_MULTILINE_RECORD: A quote makes the record in f at byte 0 span several lines',
-  ]);
-  expect(read(csv({ relaxQuotes: true, quotedNewlines: true }), text).warnings).toEqual([]);
-  expect(read(csv({ relaxQuotes: true }), '19" rack,2\n12" rack,4\n').warnings).toEqual([]);
+test('in plain CSV, a record that spans lines is always read', () => {
+  expect(read(csv(), 'a,1\n"b,2\nc",3\n')).toMatchObject({ offsets: [0, 4], warnings: [] });
+});
+
+describe('after an invalid record', () => {
+  const schema = { id: 'int', note: 'string' } as const;
+  const ids = (text: string, options = {}) =>
+    read(
+      csv({ header: true, schema, malformed: 'skip', ...options }),
+      `id,note\n${text}`,
+    ).records.map(({ id }) => id);
+
+  test.each([
+    '1,"5" nails:\n7,boxes\nthanks"\n2,ok\n',
+    '1,"list:\n7,boxes\n5" nails"\n2,ok\n',
+    '1,"5" nails:\r\n7,boxes\r\nsay ""hi""\r\n"\r\n2,ok',
+  ])('a line that may belong to its quoted field is never a row: %j', (text) => {
+    expect(() => ids(text)).toThrow('Cannot tell a row from a line of a field');
+    expect(ids(text, { quotedNewlines: false })).toEqual([7, 2]);
+  });
+
+  test.each([
+    ['1,"5" nails\n7,boxes\n2,"ok"\n', [7, 2]],
+    ['1,"cut\n7,boxes\n2,"two\nlines"\n', [7, 2]],
+    ['1,5" nails\n7,boxes\n2,pipe 5"\n', [7]],
+    ['1,"5" nails:\nmany, boxes\nthanks"\n2,ok\n', [2]],
+  ])('the other rows are read: %j', (text, expected) => {
+    expect(ids(text)).toEqual(expected);
+  });
 });
 
 describe('jsonLines', () => {

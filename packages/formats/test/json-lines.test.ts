@@ -56,18 +56,48 @@ test.each<[Declaration, value: unknown, json: string]>([
 
 // prettier-ignore
 test.each<[Declaration, values: string[], missing: `v${'.' | '[]'}${string}` | null]>([
-  [{ lat: 'number?' }, ['{"Lat":1}', '{}'], 'v.lat'],
-  [[{ lat: 'number?' }], ['[]', '[{"Lat":1}]'], 'v[].lat'],
+  [{ lat: 'number?' }, ['{"lan":1}', '{}'], 'v.lat'],
+  [[{ lat: 'number?' }], ['[]', '[{"lan":1}]'], 'v[].lat'],
   [mapOf('string', { lat: 'number?' }), ['{"a":{}}', '[["a",{}]]'], 'v.value.lat'],
   [{ geo: nullable({ lat: 'number?' }) }, ['{}'], 'v.geo'],
   [[{ lat: 'number?' }], ['[{}]', '[{},{"lat":null}]'], null],
   [nullable({ lat: 'number?' }), ['null'], null],
 ])('%j with the values %j lacks the field %s', (v, values, missing) => {
   const text = values.map((value) => `{"v":${value}}\n`).join('');
-  const warning = `LISPING_W_MISSING_COLUMN.schema: f has no column "${missing}", so it is null there`;
+  const warning = `LISPING_W_MISSING_COLUMN.records: f has no column "${missing}", so it is null there`;
   expect(read(columnOf(v), text).warnings).toEqual(missing === null ? [] : [warning]);
   const optional = missing === null ? [] : [missing];
   expect(read(jsonLines({ schema: { v }, optional }), text).warnings).toEqual([]);
+});
+
+describe('a key in another case', () => {
+  const schema = { id: 'int', tip: 'int?', stops: nullable([{ fare: 'int?' }]) } as const;
+  const format = jsonLines({ schema, optional: ['tip', 'stops'] });
+  const manyKeys = Array.from({ length: 1100 }, (_, at) => `{"id":1,"k${at}":0}\n`).join('');
+
+  test.each([
+    ['{"id":1,"tip":2}\n{"id":1,"Tip":2}', '"tip" is spelled "Tip" in f at byte 17'],
+    ['{"id":1,"tip ":2}', '"tip" is spelled "tip "'],
+    ['{"id":1,"stops":[{"fare":1},{"FARE":1}]}', '"stops[].fare" is spelled "FARE"'],
+    [`${manyKeys}{"id":1,"TIP":2}`, '"tip" is spelled "TIP"'],
+  ])('is an error (%#)', (text, message) => {
+    expect(errorOf(format, text).message).toContain(message);
+  });
+
+  test('is not skipped as malformed', () => {
+    const skipping = jsonLines({ schema, malformed: 'skip' });
+    expect(errorOf(skipping, '{"id":1,"Tip":2}').message).toContain('is spelled "Tip"');
+  });
+
+  test('is another key if the record has the exact one too', () => {
+    const { rows } = read(format, '{"Tip":1,"id":1,"tip":2}\n{"id":1,"tip":null,"Tip":1}');
+    expect(rows).toMatchObject([{ tip: 2 }, { tip: null }]);
+  });
+
+  test('is another key if the schema declares it, even without reading it', () => {
+    const selected = jsonLines({ schema: { t: 'int', T: 'int?' } }).table!.select!(['T']);
+    expect(read(selected, '{"t":1,"T":2}\n{"t":3}').rows).toEqual([{ T: 2 }, { T: null }]);
+  });
 });
 
 describe('several values on one line', () => {
@@ -101,7 +131,7 @@ test.each<[Declaration, json: string, advised: Declaration, value: unknown]>([
   ['float32', '16777217', 'number', 16_777_217],
   ['decimal(5,2)', '1000.5', 'decimal(38,2)', decimal('1000.5')],
   ['decimal(5,2)', '1e300', 'number', 1e300],
-  ['decimal(5,2)', '"1,50"', 'string', '1,50'],
+  ['decimal(5,2)', '"$1.50"', 'string', '$1.50'],
   ['number', '"NaN"', 'string', 'NaN'],
   ['int?', '""', 'string?', ''],
   ['int', 'true', 'boolean', true],
@@ -124,7 +154,7 @@ test.each<[Declaration, line: string, hint: string]>([
   [mapOf('int', 'int'), '{"v":[[null,1]]}', 'without a schema'],
   ['timestamp?', '{"v":1772440200000}', "declare it as 'int?'"],
   ['number', '{"v":1e999}', "declare it as 'json'"],
-  ['int', '{"V":1}', 'Check its name'],
+  ['int', '{"w":1}', 'Check its name'],
   ['int', '[{"v":1},{"v":2}]', 'with json()'],
 ])('the hint for %j with %s says: %s', (type, line, hint) => {
   expect(errorOf(columnOf(type), line).hint).toContain(hint);

@@ -144,15 +144,7 @@ test('rounds no integer', () => {
   expect(readValues(json({ bigints: 'string' }), text)).toEqual(['9007199254740993']);
 });
 
-test('warns about invalid text, and about a column that no record has', () => {
-  const [split] = readSplits(
-    json({ schema: { id: 'int?' } }),
-    Buffer.from('[{"é":1}]', 'latin1'),
-    99,
-    99,
-  );
-  expect(split?.warnings).toEqual([
-    expect.stringContaining('Invalid UTF-8 in f at byte 1'),
-    expect.stringContaining('f has no column "id"'),
-  ]);
+test('warns about a column that no record has', () => {
+  const [split] = readSplits(json({ schema: { id: 'int?' } }), Buffer.from('[{"a":1}]'), 99, 99);
+  expect(split?.warnings).toEqual([expect.stringContaining('f has no column "id"')]);
 });

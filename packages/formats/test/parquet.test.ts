@@ -152,7 +152,7 @@ describe('input', () => {
     expect(parse(untyped, file).rows).toEqual([{ shop: 'a/b', n: '2.00' }]);
     const late = parquet({ columns: ['late'], optional: ['late'] });
     expect(parse(late, file).rows).toEqual([{ late: null }]);
-    expect(() => parse(parquet({ columns: ['N'] }), file)).toThrow('has no column "N"');
+    expect(() => parse(parquet({ columns: ['m'] }), file)).toThrow('has no column "m"');
   });
 
   test.each([
@@ -168,6 +168,21 @@ describe('input', () => {
     expect(parse(parquet({ schema, malformed: 'skip' }), file)).toMatchObject({
       rows: [],
       warnings: ['LISPING_W_MALFORMED_RECORD'],
+    });
+  });
+
+  test('matches `columns` and the fields of a struct across case, but not a field that is pruned', async () => {
+    const file = await written("SELECT 7 AS ID, [{'Lat': 1}] AS stops, {'t': 2} AS tick");
+    expect(parse(parquet({ columns: ['id'] }), file).rows).toEqual([{ id: 7 }]);
+    const schema = { stops: [{ lat: 'int?' }], tick: { t: 'int', T: 'int?' } } as const;
+    const { table } = parquet({ schema, optional: ['tick.T'] });
+    const observed = new Map([
+      ['stops', null],
+      ['tick', new Map([['T', null]])],
+    ]);
+    expect(parse(table!.select!(['stops', 'tick'], observed), file)).toMatchObject({
+      rows: [{ stops: [{ lat: 1 }], tick: { T: null } }],
+      warnings: [],
     });
   });
 

@@ -20,7 +20,7 @@ const at = (time: string): Date => new Date(`2026-03-02T${time}Z`);
 
 // prettier-ignore
 describe.each<[Schema[string] & string, valid: Record<string, unknown>, invalid: string[]]>([
-  ['int', { '-7': -7, '+007': 7, '-0': 0, '9007199254740991': 2 ** 53 - 1 }, ['', ' ', '1.0', '1e3', '0x1', '9007199254740992']],
+  ['int', { '-7': -7, '+007': 7, '-0': 0, '9007199254740991': 2 ** 53 - 1 }, ['', ' ', '1.000', '1e3', '0x1', '9007199254740992']],
   ['number', { '0.3': 0.3, '-.5e1': -5, '5.': 5, '0.1234567890123456789': 0.123_456_789_012_345_68 }, ['', '.', '1.2.3', ' 1', 'NaN', 'Infinity', '1e999', '9007199254740993', '9007199254740993.0']],
   ['int32', { '-2147483648': -(2 ** 31) }, ['2147483648', '1.5']],
   ['float32', { '0.1': Math.fround(0.1), '16777216': 2 ** 24 }, ['16777217', '9007199254740994', '1e39']],
@@ -29,9 +29,9 @@ describe.each<[Schema[string] & string, valid: Record<string, unknown>, invalid:
   ['timestamp', { '2026-03-02 09:30:00.000001000+01': '2026-03-02T08:30:00.000001Z', '2026-03-02': '2026-03-02T00:00:00.000000Z' }, ['2026-03-02T08:30:00.0000001Z', '9999-12-31T23:30-01']],
   ['datetime', { '2026-03-02 08:30:00.5': '2026-03-02T08:30:00.500000' }, ['2026-03-02T08:30Z', '2026-03-02T08:30+01']],
   ['bytes', { '/wA=': Uint8Array.of(255, 0), '': Uint8Array.of() }, ['*', '/wA=x']],
-  ['bigint', { '-18446744073709551617': -(2n ** 64n) - 1n }, ['', '1n', '1.0']],
-  ['boolean', { TRUE: true, false: false, t: true, F: false, 1: true, 0: false }, ['', '2', 'tr', 'yes']],
-  ['date', { '2026-03-02': at('00:00'), '2026-03-02 08:30': at('08:30'), '2026-03-02T08:30:01.5-0130': at('10:00:01.500') }, ['', '2026-02-30', '2026-3-2', '03/02/2026', '2026-03-02T25:00']],
+  ['bigint', { '-18446744073709551617': -(2n ** 64n) - 1n }, ['', '1n', '1.000']],
+  ['boolean', { TRUE: true, false: false, t: true, F: false, 1: true, 0: false }, ['', '2', 'tr', 'on']],
+  ['date', { '2026-03-02': at('00:00'), '2026-03-02 08:30': at('08:30'), '2026-03-02T08:30:01.5-0130': at('10:00:01.500') }, ['', '2026-02-30', '2026-3', '03/02/2026', '2026-03-02T25:00']],
   ['string', { '': '', ' NA': ' NA' }, []],
   ['int?', { '': null, '1': 1 }, ['NA', ' ']],
 ])('a CSV column of type %s', (type, valid, invalid) => {
@@ -50,7 +50,7 @@ describe.each<[Schema[string] & string, valid: Record<string, unknown>, invalid:
 const schema = { id: 'int', day: 'date?' } as const;
 const [table, objects] = [csv({ schema, header: true }), jsonLines({ schema })];
 const [ONE, DATED] = [[{ id: 1, day: null }], [{ id: 1, day: at('00:00') }]];
-const MISSING = 'LISPING_W_MISSING_COLUMN.schema: f has no column "day", so it is null there';
+const MISSING = 'LISPING_W_MISSING_COLUMN.records: f has no column "day", so it is null there';
 
 // prettier-ignore
 test.each<[string, InputFormat<unknown>, text: string, rows: unknown[], { warnings?: string[] }?]>([
@@ -77,15 +77,15 @@ const [skippingTable, skippingObjects] = [
 
 // prettier-ignore
 test.each<[InputFormat<unknown>, text: string, message: string]>([
-  [skippingTable, 'ID,day\n', 'f has no column "id"'],
+  [skippingTable, 'key,day\n', 'f has no column "id"'],
   [skippingObjects, `{"a":"${'.'.repeat(2 ** 20)}"}\n{"id":1}\n`, 'The first MiB of f has no column "id"'],
-  [skippingObjects, 'title\n{"ID":1}\n', 'f has no column "id"'],
+  [skippingObjects, 'title\n{"key":1}\n', 'f has no column "id"'],
   [table, 'id,id\n', 'Duplicate column "id" in f at byte 0'],
   [objects, '{"id":1}\n{"id":"1.5"}\n', 'Column "id" must be an int, but is "1.5" in f at byte 9'],
   [objects, '{"id":9007199254740993}\n', 'Column "id" must be an int, but is 9007199254740993 in f at byte 0'],
   [objects, '{"id":1.0000000000000000001}\n', 'Column "id" must be an int, but is "1.0000000000000000001" in f at byte 0'],
   [objects, '{"id":null}\n', 'Column "id" must be an int, but is null in f at byte 0'],
-  [objects, '{"ID":1}\n', 'Column "id" must be an int, but is missing in f at byte 0'],
+  [objects, '{"key":1}\n', 'Column "id" must be an int, but is missing in f at byte 0'],
   [objects, '{"id":1,"day":0}\n', 'Column "day" must be a date, but is 0 in f at byte 0'],
   [jsonLines({ schema: { geo: { lat: 'number' } } }), '{"geo":{"lat":9007199254740993}}\n', 'Column "geo.lat" must be a number, but is 9007199254740993 in f at byte 0'],
   [objects, '[1]\n', 'Expected a JSON object in f at byte 0'],

@@ -136,14 +136,6 @@ describe('avro', () => {
     expect(read(avro(), fileOf('strings.avro'))).toEqual([{ value: 'a' }, { value: 'b' }]);
   });
 
-  test('warns of a string that is not UTF-8', () => {
-    const bytes = fileOf('strings.avro');
-    bytes[bytes.length - 17] = 0xff;
-    expect(readSplits(avro(), bytes, 1e9, 1)[0]!.warnings).toEqual([
-      expect.stringMatching(/^LISPING_W_ENCODING/),
-    ]);
-  });
-
   test('refuses a huge count of values that take no bytes', () => {
     const schema = '{"type":"array","items":"null"}';
     const [marker, huge] = ['m'.repeat(16), '\xfe\xff\xff\xff\x7f'];

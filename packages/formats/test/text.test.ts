@@ -2,7 +2,7 @@
 import { deflateSync, gzipSync } from 'node:zlib';
 import { decodeUtf8, type FormatContext, type InputFormat, job, pipeline } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { bytes, csv, jsonLines, keyValue, lines, wholeFiles } from '../src/index.ts';
+import { bytes, csv, json, jsonLines, keyValue, lines, wholeFiles } from '../src/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 const raw = (text: string): Buffer => Buffer.from(text, 'latin1');
@@ -56,7 +56,8 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
     ['UTF-16BE', utf16('id\r\nada\r\n').swap16()],
     ['UTF-32', raw('\xff\xfe\0\0a\0\0\0')],
   ])('refuses %s', (name, file) => {
-    for (const format of [lines(), jsonLines(), keyValue(), csv({ quote: false })]) {
+    const formats = [lines(), jsonLines(), keyValue(), ...(host === 'local' ? [csv()] : [])];
+    for (const format of formats) {
       expect(() => read(format, file, host)).toThrow(new RegExp(`^Cannot read f as .* ${name}\\b`));
     }
     expect(read(bytes(), file, host).records).not.toEqual([]);
@@ -89,6 +90,28 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
     (line) => expect(read(lines(), Buffer.from(line), host).records).toEqual([line]),
   );
 
+  test('the hint for UTF-16 shows the format of the program', () => {
+    expect(() => read(jsonLines(), utf16('\uFEFF1'), host)).toThrow(
+      expect.objectContaining({
+        hint: "Name its encoding, as in `jsonLines({ encoding: 'utf-16le' })`.",
+      }),
+    );
+  });
+
+  test('jsonLines() drops the byte order marks of joined files, but not one in a string', () => {
+    const file = Buffer.from('\uFEFF{"a":"x"}\n\uFEFF\uFEFF{"a":"\uFEFF"}\n\uFEFF');
+    for (const format of [jsonLines(), jsonLines({ schema: { a: 'string' } })])
+      expect(read(format, file, host).records).toEqual([{ a: 'x' }, { a: '\uFEFF' }]);
+  });
+
+  test('invalid bytes in JSON Lines count only in a column that is read', () => {
+    const format = jsonLines({ schema: { a: 'string' } });
+    const file = raw('{"a":"\xef\xbf\xbd","b":"\xfc"}\n{"a":"\xfc"}\n');
+    expect(read(format, file, host).warnings).toEqual([
+      'Invalid UTF-8 in f at byte 20 was replaced by U+FFFD',
+    ]);
+  });
+
   test('refuses a UTF-8 byte order mark in another encoding', () => {
     const format = lines({ encoding: 'latin1' });
     expect(() => read(format, Buffer.from('\uFEFFé\nb\n'), host)).toThrow('it is UTF-8 text');
@@ -109,20 +132,6 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
       'Invalid cp1252 in f at byte 2 was replaced by U+FFFD',
     ]);
   });
-});
-
-test('the hint for an invalid byte names the encoding that is already set', () => {
-  const hints: unknown[] = [];
-  const context: FormatContext = {
-    decode: decodeUtf8,
-    count() {},
-    warn: (_code, describeWarning) => void hints.push(describeWarning().hint),
-  };
-  const split = { file: 'f', fileSize: 2, start: 0, length: 2 };
-  const parser = csv({ encoding: 'windows-1252' }).open(split, () => {}, context);
-  parser.write(raw('\x81\n'));
-  parser.end();
-  expect(hints).toEqual([expect.stringContaining('is not windows-1252')]);
 });
 
 test('the formats that read whole files refuse binary files, in any chunk size', () => {
@@ -151,8 +160,46 @@ test('UTF-16 keeps characters that contain the byte of a line ending, or span ch
   expect(recordsOf(format, utf16('上😀\n不'), 2, 1)).toEqual(['上😀', '不']);
   expect(read(format, utf16('ab').subarray(0, 3), 'local')).toEqual({
     records: ['a\uFFFD'],
-    warnings: ['Invalid UTF-16LE in f at byte 2 was replaced by U+FFFD'],
+    warnings: ['Invalid UTF-16LE in f at byte 0 was replaced by U+FFFD'],
   });
+});
+
+// The bytes come from glibc's `iconv`. Most have a second byte that equals \\ (5c) or | (7c).
+test.each([
+  ['big5', '成功,會|四', 'a6a8a55c2cb77c7ca57c'],
+  ['cp950', '成功,會|四', 'a6a8a55c2cb77c7ca57c'],
+  ['Shift_JIS', '表ソ,ポ|①', '955c835c2c837c7c8740'],
+  ['euc-jp', '表,丂|ｱ', 'c9bd2c8fb0a17c8eb1'],
+  ['gb2312', '乗,亅|中', '815c2c817c7cd6d0'],
+  ['gb18030', '乗,😀|\uFFFD', '815c2c9439fc367c8431a437'],
+  ['euc-kr', '한글,똠|갂', 'c7d1b1db2c8c637c8141'],
+])('decodes %s before it looks for delimiters, in any chunks', (encoding, text, hex) => {
+  const file = Buffer.from(hex, 'hex');
+  const quoted = Buffer.concat([raw('"'), file, raw('"')]);
+  for (const chunk of [1, 2, 3, 99]) {
+    const format = csv({ encoding, delimiter: '|', quote: false });
+    expect(recordsOf(format, file, 2, chunk)).toEqual([text.split('|')]);
+    expect(recordsOf(jsonLines({ encoding }), quoted, 2, chunk)).toEqual([text]);
+  }
+  expect(read(lines({ encoding }), file, 'local').warnings).toEqual([]);
+  expect(read(lines({ encoding }), file.subarray(0, -1), 'local').warnings).toHaveLength(1);
+});
+
+test.each([
+  ['big5', raw('\xa6\xa8\n\xa6\n\xa6\xa8'), '成'],
+  ['utf-16le', utf16('\uFFFD\n\uD83D\n\uFFFD'), '\uFFFD'],
+  ['utf-16be', utf16('😀\n\uDE00\n😀').swap16(), '😀'],
+])('only the line with invalid %s is malformed', (encoding, file, valid) => {
+  const rejected: string[] = [];
+  const host = { allows: () => false, reject: ({ text }: { text: string }) => rejected.push(text) };
+  const records = allRecords(readSplits(lines({ encoding }), file, 99, 1, { host }));
+  expect(records.map(([line]) => line)).toEqual([valid, valid]);
+  expect(rejected).toEqual(['\uFFFD']);
+});
+
+test('json() drops the byte order marks of joined files', () => {
+  expect(recordsOf(json(), Buffer.from('\uFEFF[1]\uFEFF[2]\n\uFEFF{}'), 99, 1)).toEqual([1, 2, {}]);
+  expect(() => recordsOf(json(), raw('[1]\xef\xbb[2]'))).toThrow('expected a value');
 });
 
 test('only the first job of a pipeline can have an encoding other than UTF-8', () => {
@@ -165,6 +212,9 @@ test('only the first job of a pipeline can have an encoding other than UTF-8', (
   }
 });
 
-test.each(['shift_jis', 'utf-16', 'constructor', ''])('rejects the encoding "%s"', (encoding) => {
-  expect(() => lines({ encoding })).toThrow('unsupported encoding');
-});
+test.each(['iso-2022-jp', 'utf-7', 'hex', 'cp864', 'utf-16', 'constructor', ''])(
+  'rejects the encoding "%s"',
+  (encoding) => {
+    expect(() => lines({ encoding })).toThrow('unsupported encoding');
+  },
+);

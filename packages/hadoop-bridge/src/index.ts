@@ -12,7 +12,6 @@ export type { Check } from './doctor/check.ts';
 export { planStreaming, PROGRAM_NAME } from './streaming/plan.ts';
 export { encodeManifest } from './streaming/manifest.ts';
 export { inputModeOf } from './streaming/wire-format.ts';
-export { readHeaders } from './submit/headers.ts';
 export { buildProgram } from './streaming/program.ts';
 export { runDelegatedTask, type DelegatedTask } from './streaming/task.ts';
 export { jobCounters } from './submit/output/counters.ts';

@@ -153,12 +153,12 @@ const RECORDS_SHOWN = 5;
 
 function inputOf(
   { inputs }: ShrinkResult,
-  { job, inputs: original }: SimulationOptions,
+  { job, inputs: original, parameters }: SimulationOptions,
 ): NonNullable<ShrunkReply['input']> {
-  const records = readRecords(job, inputs);
+  const records = readRecords(job, inputs, parameters);
   return {
     lines: records.length,
-    linesBefore: original.reduce((sum, file) => sum + countRecords(job, file), 0),
+    linesBefore: original.reduce((sum, file) => sum + countRecords(job, file, parameters), 0),
     bytes: inputs.reduce((sum, { bytes }) => sum + bytes.length, 0),
     shown: records
       .slice(0, RECORDS_SHOWN)
@@ -169,8 +169,12 @@ function inputOf(
 /** Every intermediate result needs the size of the original input, which is slow to parse. */
 const recordCounts = new WeakMap<InputBytes, number>();
 
-function countRecords(job: AnyJob, file: InputBytes): number {
-  const count = recordCounts.get(file) ?? readRecords(job, [file]).length;
+function countRecords(
+  job: AnyJob,
+  file: InputBytes,
+  parameters: SimulationOptions['parameters'],
+): number {
+  const count = recordCounts.get(file) ?? readRecords(job, [file], parameters).length;
   recordCounts.set(file, count);
   return count;
 }

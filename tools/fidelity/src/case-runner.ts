@@ -1,15 +1,7 @@
 // Runs one job and input three ways, and collects the parts and counters of each: on the local
 // engine, in a simulated cluster with faults, and on Hadoop Streaming.
 import { createHash } from 'node:crypto';
-import {
-  createReadStream,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -23,6 +15,7 @@ import {
   publicCounters,
   slicesOf,
   warningsIn,
+  withInstructions,
   type AnyJob,
   type Counters,
   type PassOutline,
@@ -36,7 +29,6 @@ import {
   planStreaming,
   PROGRAM_NAME,
   buildProgram,
-  readHeaders,
 } from '@lisping/hadoop-bridge';
 import { run } from '@lisping/runtime';
 import { readWhole } from '@lisping/sim-engine';
@@ -95,6 +87,10 @@ const RUNNING = {
 };
 /** The parameters passed to every job. */
 export const PARAMETERS = { greeting: 'grüß "dich"' };
+/** The hosts must also agree on escapes, and on the replacement of invalid bytes. */
+export const ALLOWED = ['LISPING_W_OUTPUT_ESCAPED', 'LISPING_W_ENCODING'] as const;
+/** The parameters of the tasks that start without the driver. */
+const TASK_PARAMETERS = withInstructions(PARAMETERS, { allowedWarnings: ALLOWED });
 
 /** Runs cases. Each job is loaded and bundled only once. */
 export class CaseRunner {
@@ -141,16 +137,12 @@ export class CaseRunner {
   ): Promise<Outcome> {
     const reduces = job.reduce === null ? 0 : testCase.reduces;
     const { combineBytes } = testCase;
-    const inputs = filesIn(input).map((path) => ({ path, size: statSync(path).size }));
     const program = programOf(compileJobs(job), localFileSystem);
     const outline = program.passes[0]!;
     const plan = planStreaming({
       outline,
-      headers: await readHeaders(program, program.passes[0]!, inputs, (path, length) =>
-        createReadStream(path, { end: length - 1 }),
-      ),
       reduces,
-      parameters: PARAMETERS,
+      parameters: TASK_PARAMETERS,
       ...(combineBytes === undefined ? {} : { combineBytes }),
     });
     // A real child reads the files of a manifest from HDFS, which this Hadoop does not have.
@@ -234,7 +226,7 @@ export async function runLocally(
       output,
       splitBytes: testCase.splitBytes,
       parameters: PARAMETERS,
-      allow: ['LISPING_W_OUTPUT_ESCAPED'], // the hosts must agree on escapes too
+      allow: ALLOWED,
       ...(job.reduce === null ? {} : { reduces: testCase.reduces }),
     }),
   );
@@ -275,7 +267,7 @@ function runSimulated(job: AnyJob, testCase: Case, input: string): Outcome {
     seed: testCase.job,
     keepGoing: false,
     faults: null,
-    parameters: PARAMETERS,
+    parameters: TASK_PARAMETERS,
     memo: true,
   });
   if (verdict !== 'passed') {

@@ -13,6 +13,7 @@ import { startCluster, stopCluster, type HadoopCluster } from '@lisping/test-sup
 import {
   filesIn,
   loadCase,
+  ALLOWED,
   PARAMETERS,
   partsIn,
   runLocally,
@@ -77,7 +78,7 @@ async function submitted(
       ...job,
       ...site,
       ...parameters,
-      '--allow=LISPING_W_OUTPUT_ESCAPED', // as in `runLocally`
+      ...ALLOWED.map((code) => `--allow=${code}`),
       '--output',
       output,
       '--fetch',

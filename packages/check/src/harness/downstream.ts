@@ -38,7 +38,8 @@ export function finalOutcome(subject: Subject, outcome: Outcome): Outcome {
   const memory = new MemoryFileSystem();
   const files = outcome.parts.map((bytes, task) => memory.add(partName(task), bytes));
   try {
-    const { records } = readRecords({ job, open: memory.open }, files, UNLIMITED, () => {});
+    const reader = { job, open: memory.open, parameters: subject.parameters };
+    const { records } = readRecords(reader, files, UNLIMITED, () => {});
     const reduces = job.reduces ?? 1;
     const history = { firstPairs: new Map() };
     const next = createSubject({ ...subject, job, later, records, reduces, history });

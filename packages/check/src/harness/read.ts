@@ -18,6 +18,8 @@ import {
   type AnyJob,
   type Counters,
   type MapInput,
+  createAllows,
+  type TaskConfig,
 } from '@lisping/core';
 import { createDecoder, inputFormatOf } from '@lisping/formats';
 import { readRange, readSplit, type FileRef, type OpenFile } from '@lisping/io';
@@ -25,8 +27,8 @@ import { findObjects } from '../circular.ts';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
 import { CIRCULAR_OBJECTS_MAX, snapshot, type InputRecord } from '../records.ts';
 
-/** A job, and the way to open its files. */
-interface Reader {
+/** A job, the parameters of its pass, and the way to open its files. */
+interface Reader extends Partial<Pick<TaskConfig, 'parameters'>> {
   readonly job: AnyJob;
   readonly open: OpenFile;
 }
@@ -209,7 +211,7 @@ function plannedStarts({ job, open }: Reader, file: FileRef, count: number): num
 }
 
 function sampleRange(
-  { job, open }: Reader,
+  { job, open, parameters = {} }: Reader,
   file: FileRef,
   start: number,
   end: number,
@@ -227,6 +229,7 @@ function sampleRange(
     const parse = (input: MapInput): void =>
       feedParser(path, input, onRecord, {
         decode: createDecoder(),
+        allows: createAllows(parameters),
         count: (counter, n) => counters.add(counter, n),
         warn: (kind, describe) => counters.warn(kind, describe),
       });

@@ -11,7 +11,7 @@ import type { Outcome } from '../outcome.ts';
 export class HeadCommand extends BaseCommand {
   static override summary = 'Show the first rows of a data file or of a program';
   static override usage = 'head PATH|PROGRAM [-n N] [FLAGS]';
-  static override description = `For a data file, it also prints the call that reads it. It recognizes Parquet, ORC, Avro, SequenceFiles, CSV, JSON and JSON Lines by their content, also if the text is compressed. It reads only the start of the file, which for Parquet means the footer and at least one whole row group. For CSV and JSON, the call is a guess, which is checked on up to 4 MiB of text from up to 64 files.
+  static override description = `For a data file, it also prints the call that reads it. It recognizes Parquet, ORC, Avro, SequenceFiles, CSV, JSON and JSON Lines by their content, also if the text is compressed. It reads only the start of the file, which for Parquet means the footer and at least one whole row group. For CSV and JSON, the call is a guess, which is checked on up to 4 MiB of text from up to 64 files. It also looks for a row of totals at the end of a CSV file. For prose and logs, it suggests lines().
 
 The argument is a program if it ends in .ts, .mts, .js or .mjs, or with --input, --export, --param, --file or --env. The program runs on this machine, and stops once it has enough rows. The passes before a shuffle run completely. Nothing is written, and a job() shows its keys and values.
 

@@ -23,6 +23,7 @@ const sandbox = useSandbox({
   'hash.csv': '# of items,name\n1,axe\n',
   'trailing.csv': 'id,name\n1,axe,\n2,saw,\n',
   'title.csv': '----\nVisits\n----\nid,n\n1,35\n',
+  'uneven.csv': 'id\n1,35\n2,36\n',
   'array.json': '[\n{"a":1},\n{"a":2}\n]\n',
   'csv/year=2026/a.csv.gz': gzipSync(
     `zip;it's\\;__proto__;n;day\n007;1.5;true;;2026-03-02\n8;2;false;9007199254740993;2026-03-03\n`,
@@ -122,7 +123,8 @@ test.for([
   ],
   ['dirty.jsonl', { n: 'int' }, /rejects 2 of 22 records/, '{"n":1}'],
   ['array.json', { a: 'int' }, /2 records/, '{"a":1}'],
-  ['report.csv', { color: 'string', n: 'int' }, /skipLines/, '{"color":"#f00","n":35}'],
+  ['report.csv', { color: 'string', n: 'int' }, /a guess/, '{"color":"#f00","n":35}'],
+  ['title.csv', { id: 'int', n: 'int' }, /3 lines above the header/, '{"id":1,"n":35}'],
   ['comments.csv', { id: 'int', n: 'int' }, /a guess/, '{"id":1,"n":35}'],
   ['hash.csv', { '# of items': 'int', name: 'string' }, /a guess/, '{"# of items":1,"name":"axe"}'],
   [
@@ -190,8 +192,8 @@ test('shows a datetime without a zone, as a program reads it', async () => {
   expect(rows).toEqual([{ t: '2001-01-01T00:01:00.000000' }]);
 });
 
-test('names skipLines for a title, and has no warnings about CSV for lines', async () => {
-  expect((await show('title.csv')).fields).toMatchObject({
+test('names the options for uneven rows, and has no warnings about CSV for lines', async () => {
+  expect((await show('uneven.csv')).fields).toMatchObject({
     format: 'lines',
     notes: [expect.stringContaining('`skipLines`')],
     warnings: [],

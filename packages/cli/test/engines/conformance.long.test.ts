@@ -137,6 +137,17 @@ test('the local engine divides a CSV file at the first record after each multipl
   ]);
 });
 
+test('the local engine reads a saved CSV file as a clean one, in several splits', () => {
+  const { files = {} } = local.get('converted.mjs') ?? {};
+  const parts = Object.entries(files).filter(([name]) => name.startsWith('saved/part-'));
+  expect(
+    parts
+      .map(([, text]) => text)
+      .join('')
+      .replaceAll(/\.{2,}/g, ''),
+  ).toBe('1,a,2026-02-15,1299.5\n2,b,2026-03-04,19.99\n');
+});
+
 test('the local engine reads a table with its current columns, and without its deleted rows', async () => {
   expect(
     await duckdb(

@@ -199,12 +199,15 @@ export default ({ parameter }) => parameter('throws', 'yes') && users
   .leftJoin(notes, 'id', 'user')
   .map(([{ id }, match]) => ({ id, note: match?.note ?? null }));`,
 
-  // Maps write the output, so the parts show where each host has divided the files. See `EDGES` and
-  // `INNER`.
+  // Maps write the output, so the parts show where each host has divided the files. See `EDGES`,
+  // `INNER` and `SAVED`.
   'converted.mjs': `import { csv, outputs, parquet, read } from 'lisping';
 const schema = { id: 'int', note: 'string' };
 const convert = (name) => read(name, csv({ header: true, schema })).write(parquet({ schema }));
-export default ({ parameter }) => parameter('throws', 'yes') && outputs({ inner: convert('inner'), edges: convert('edges') });`,
+const days = { ...schema, day: 'day', price: 'number' };
+const saved = read('saved', csv({ header: true, schema: days, footerLines: 2, decimalMark: ',', dateOrder: 'dmy' }))
+  .write(csv({ schema: days }));
+export default ({ parameter }) => parameter('throws', 'yes') && outputs({ inner: convert('inner'), edges: convert('edges'), saved });`,
 
   // It reads one partition of `visits`, and none of `archive`. The others would fail. One task
   // reads its files.
@@ -342,7 +345,8 @@ export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
   if (plan === 'types.mjs') return { trips: 'trips.parquet' };
   if (plan === 'table.mjs') return { trips: 'table' };
   if (plan === 'filtered.mjs') return { users: 'users.jsonl', notes: 'notes.csv' };
-  if (plan === 'converted.mjs') return { inner: 'inner.csv', edges: 'edges.csv' };
+  if (plan === 'converted.mjs')
+    return { inner: 'inner.csv', edges: 'edges.csv', saved: 'saved.csv' };
   if (plan === 'rejected.mjs') return { orders: 'orders.csv', events: 'events' };
   if (plan === 'empty.mjs') return { sales: 'shop=path/batch=path' };
   if (plan === 'partitions.mjs') return { visits: 'visits', archive: 'visits/day=*' };
@@ -380,8 +384,16 @@ const EDGES = inSplits('id,note\n1,"~', '\n9,"\n2,b\n3,"~\n', '\r\n9,""c"" "\r\n
  * tentative pass succeeds.
  */
 const INNER = inSplits('id,note\n1,"~\n', '~', '"\n2,"b\n9,"\n3,c\n');
+/** The header is in the second split, and the footer starts in the third and ends in the fourth. */
+const SAVED = inSplits(
+  '\uFEFF"Orders\r\n~',
+  '";;;\r\n;;;\r\nID;Note;Day;Price\r\n1;a~;15.02.2026;1.299,5\r\n;;;\r\n',
+  'ID;Note;Day;Price\r\n2,0;b~;4 Mar 2026;19,99\r\nTotal;;;1.319,49\r\nPri',
+  'nted on Friday\r\n\r\n',
+);
 
 export const INPUTS = {
+  'in/saved.csv': SAVED,
   'in/edges.csv': EDGES,
   'in/inner.csv': INNER,
   'in/notes.csv': NOTES,

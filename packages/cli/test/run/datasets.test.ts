@@ -47,10 +47,10 @@ test.each([
 });
 
 test('run() analyzes a program that is an object, unless `optimize` is false', async () => {
-  writeFileSync(sandbox.file('bad.csv'), 'id,n\n1,x\n');
+  writeFileSync(sandbox.file('bad.csv'), 'id,n\n1,1\n2,x\n3,3\n');
   const table = read('t', csv({ header: true, schema: { id: 'int', n: 'int' } }));
   const [ids, input] = [table.map((row) => row.id), sandbox.file('bad.csv')];
-  expect(await run(ids, { input })).toMatchObject({ inputRecords: 1 });
+  expect(await run(ids, { input })).toMatchObject({ inputRecords: 3 });
   await expect(run(ids, { input, optimize: false })).rejects.toThrow('must be an int');
 });
 

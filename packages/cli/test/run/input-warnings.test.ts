@@ -24,30 +24,24 @@ const table = (use: (row: Row, file: () => string) => unknown, options = {}) =>
   });
 const whole = table((row) => row);
 const stops = table((row) => row['stop']);
-const joined = table((row, file) => [row['name'], row['item'], file()]);
+const joined = table((row, file) => row[file().endsWith('a') ? 'name' : 'item']);
 const arrays = job({ input: csv(), map: (row, emit) => emit(row.join()) });
 const dataset = read('in', csv({ header: true })).map((row) => row['stop'] ?? '');
-const typed = read('in', csv({ header: true, schema: { stop: 'string' } }));
 const byLine = { quotedNewlines: false };
 const [JAN, SHOP] = ['stop,n\nQuay,1\n', { a: 'id,name\n1,Ada\n', b: 'id,item\n1,axe\n' }];
 
 // prettier-ignore
 test.each<[string, Parameters<typeof run>[0], Files, RegExp[]]>([
-  ['a renamed column', stops, { a: JAN, b: 'Stop,n\nMill,2\n' }, [/^MISSING_COLUMN: in.b has no column "stop"/, /^HEADER_MISMATCH: .*in.b lacks "stop", .*in.a/]],
   ['an added column, compressed', whole, { a: JAN, 'b.gz': gzipSync('stop,n,x\nMill,2,3\n') }, [/^HEADER_MISMATCH: .*in.a lacks "x"/]],
   ['a renamed column, in a job that labels rows', table((_, file) => file()), { a: JAN, b: 'stop,N\nMill,2\n' }, [/^HEADER_MISMATCH/]],
   ['reordered columns', stops, { a: JAN, b: 'n,stop\n2,Mill\n', empty: '' }, []],
   ['an optional column', table((row) => row['x'], { optional: ['x'] }), { a: JAN, b: 'stop,n,x\nMill,2,3\n' }, []],
   ['a join', joined, SHOP, []],
-  ['a misspelled column', joined, { a: SHOP.a, b: SHOP.a }, [/^MISSING_COLUMN: in.a has no column "item"/]],
-  ['a column that a dataset lacks', dataset, { a: 'halt,n\nQuay,1\n' }, [/^MISSING_COLUMN/]],
-  ['a numbered column', table((row) => row['item2'] ?? ''), { a: 'id,item1\n1,axe\n' }, [/^MISSING_COLUMN/]],
+  ['a column that is tested first', table((row) => ['x' in row, row['x'] ?? 1]), { a: JAN }, []],
   ['a short row', table((row) => row['n'], { relaxColumnCount: true }), { a: 'stop,n\nQuay\n' }, []],
   ['a row that is cloned and tested', table((row) => [structuredClone(row), 'x' in row]), { a: JAN }, []],
   ['a dataset that shuffles its rows', read('in', csv({ header: true })).distinct(), { a: JAN }, []],
-  ['a repeated header', stops, { a: JAN + JAN }, [/^HEADER_ROW: .*in.a at byte 14/]],
-  ['a repeated header with a BOM', table((row) => row, byLine), { a: `${JAN}\uFEFF${JAN}` }, [/^HEADER_ROW/]],
-  ['a repeated header with a schema', typed, { a: JAN + JAN }, [/^HEADER_ROW/]],
+  ['a header that is read by position', table((row) => row, { header: false, columns: ['stop', 'n'] }), { a: JAN }, [/^HEADER_ROW: .*in.a at byte 0/]],
   ['a field that equals its name', stops, { a: `${JAN}stop,2\nMill,n\n` }, []],
   ['semicolons', whole, { a: 'stop;n\nQuay;1\n' }, [/^DELIMITER: in.a .*";"/]],
   ['tabs without a header', arrays, { a: 'Quay\t1\nMill\t2\n' }, [/^DELIMITER: .*"\\t"/]],
@@ -67,7 +61,6 @@ test.each<[string, Parameters<typeof run>[0], Files, RegExp[]]>([
 test.each([
   [`Boardings\n${JAN}`, stops, 'skipLines'],
   [`Boardings,,\n${JAN}`, stops, 'skipLines'],
-  [`Boardings\n${JAN}`, typed, 'skipLines'],
   ['stop;fare\nQuay;1,5\n', stops, 'delimiter: ";"'],
   ['"stop";"n"\n"Quay";"1"\n', stops, 'delimiter: ";"'],
 ])('the error for %j names the remedy', async (a, program, remedy) => {
@@ -127,14 +120,23 @@ test.each([
   expect(warnings).toEqual(warns ? [expect.stringMatching(/^OUTPUT_IN_INPUT/)] : []);
 });
 
-test.each(['Stop', 'stops', 'sotp'])(
-  'CSV: the header %s stops a job that reads "stop"',
-  async (name) => {
-    createInput({ a: `${name},n\nQuay,1\n` });
-    await expect(outcome(stops)).rejects.toMatchObject({
-      code: 'LISPING_E_STOPPED',
-      message: 'in/a has no column "stop", which the job reads (LISPING_W_MISSING_COLUMN)',
-      hint: expect.stringContaining(`Did you mean "${name}"?`),
-    });
-  },
-);
+const rare = table((row) => (row['n'] === '2' ? row['item2'] : null));
+const sales = { id: 'int', coupon: 'string?' } as const;
+const coupons = read('in', csv({ header: true, schema: sales }));
+
+// prettier-ignore
+test.each<[string, Parameters<typeof run>[0], Files, hint: string]>([
+  ['a misspelled column', stops, { a: 'sotp,n\nQuay,1\n' }, 'Did you mean "sotp"?'],
+  ['a renamed column, with a fallback', dataset, { a: JAN, b: 'halt,n\nMill,2\n' }, "optional: ['stop']"],
+  ['an optional column in another case', table((row) => row['stop'], { optional: ['stop'] }), { a: 'Stop,n\nQuay,1\n' }, 'Did you mean "Stop"?'],
+  ['a read in a rare row', rare, { a: `item1,n\n${'a,1\n'.repeat(1500)}a,2\n` }, "optional: ['item2']"],
+  ['a misspelled ? column', coupons, { a: 'id,cupon\n1,A\n' }, 'Did you mean "cupon"?'],
+  ['a renamed ? column', coupons, { a: 'id,voucher\n1,A\n' }, "optional: ['coupon']"],
+])('CSV: %s stops the run', async (_, program, files, hint) => {
+  createInput(files);
+  await expect(outcome(program)).rejects.toMatchObject({
+    code: 'LISPING_E_STOPPED',
+    message: expect.stringContaining('LISPING_W_MISSING_COLUMN'),
+    hint: expect.stringContaining(hint),
+  });
+});

@@ -40,7 +40,8 @@ test('replaces and reports invalid UTF-8 in the input and in an imported file', 
     'names.txt': Buffer.from('Müller', 'latin1'),
     'in.txt': Buffer.from('a\nö\nä\n', 'latin1'),
   });
-  const json = await run('job.ts', '--input', 'in.txt', '--allow', 'LISPING_W_IMPORT_ENCODING');
+  const allowed = ['--allow=LISPING_W_IMPORT_ENCODING', '--allow=LISPING_W_ENCODING'];
+  const json = await run('job.ts', '--input', 'in.txt', ...allowed);
   expect(part(0)).toBe('a\tM\uFFFDller\n' + '\uFFFD\tM\uFFFDller\n'.repeat(2));
   expect(json['counters']).toMatchObject({ 'lisping.invalid_utf8_lines': 2 });
   expect(json['warnings']).toMatchObject([

@@ -30,7 +30,7 @@ test('does not bundle the job during the handshake, which would then time out on
     fileSystems: {},
     jobApi: 'file:///job.js',
   });
-  const connecting = session.connect({ jobFile: 'job.ts' } as never); // the rest serves the passes
+  const connecting = session.connect({ jobFile: 'job.ts' } as never, []); // the rest serves the passes
   await expect(connecting).rejects.toThrow('No handshake');
   expect(readdirSync(cache)).toEqual([]);
 });

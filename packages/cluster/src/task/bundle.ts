@@ -31,7 +31,7 @@ export async function bundleForCluster(
   options: PortableBundleOptions,
 ): Promise<{ readonly code: Uint8Array }> {
   const name = basename(options.file);
-  const host = await bundleHost(options.jobApi);
+  const host = await bundleHost(options);
   const job = await buildJobBundle(options.file, host);
   // The declaration shares the first line with esbuild's banner, so the source map stays right.
   const declaration = Buffer.from(`const ${JOB_NAME} = ${JSON.stringify(name)};`);
@@ -39,13 +39,13 @@ export async function bundleForCluster(
   return { code: Buffer.concat(pieces) };
 }
 
-function bundleHost(jobApi: string): Promise<PortableBundle> {
+function bundleHost(options: PortableBundleOptions): Promise<PortableBundle> {
   const file = fileURLToPath(new URL(MAIN, import.meta.url));
   const entry = `import { main } from ${JSON.stringify(file)};
 import * as api from 'lisping';
 export * from 'lisping';
 await main(${JOB_NAME}, api);`;
-  return buildHostBundle({ file, jobApi, entry });
+  return buildHostBundle({ ...options, file, entry });
 }
 
 /** Splits a bundle into the files of a task process. */

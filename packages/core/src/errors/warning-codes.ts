@@ -402,18 +402,18 @@ export const VARIANTS = {
     summary: 'A function reads a column that its rows lack, and has a fallback for it',
     hint: 'The fallback always applies. Correct the name, or add the column to the schema. If the column is optional, first test `"name" in row`.',
   },
-  'LISPING_W_MISSING_COLUMN.misspelled': {
-    code: 'LISPING_W_MISSING_COLUMN',
-    severity: 'stop',
-    summary:
-      'The job read a column that no CSV file of its input has, and the header has almost that name',
-    hint: "Check the column's name. If files may lack it, list it in `optional` of csv().",
-  },
   'LISPING_W_MISSING_COLUMN.read': {
     code: 'LISPING_W_MISSING_COLUMN',
-    severity: 'doubt',
+    severity: 'stop',
     summary: 'The job read a column that the header of a CSV file lacks',
-    hint: "Check the column's name. If files may lack it, list it in `optional` of csv().",
+    hint: 'Check the column\'s name. If files may lack it, list it in `optional` of csv(), or first test `"name" in row`.',
+  },
+  'LISPING_W_MISSING_COLUMN.records': {
+    code: 'LISPING_W_MISSING_COLUMN',
+    severity: 'doubt',
+    summary:
+      "No record of a JSON file has a column that allows null, or a line of Hive's text ends before it",
+    hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
   },
   'LISPING_W_MISSING_COLUMN.row': {
     code: 'LISPING_W_MISSING_COLUMN',
@@ -424,8 +424,8 @@ export const VARIANTS = {
   },
   'LISPING_W_MISSING_COLUMN.schema': {
     code: 'LISPING_W_MISSING_COLUMN',
-    severity: 'doubt',
-    summary: 'A file lacks a column that allows null',
+    severity: 'stop',
+    summary: 'The header or the schema of a file lacks a column that allows null',
     hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
   },
   'LISPING_W_MISSING_DIRECTORY.table': {

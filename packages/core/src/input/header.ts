@@ -19,11 +19,14 @@ export function headerOf(
 ): Uint8Array | undefined {
   const length = format.headerLength?.(head);
   if (length === undefined) return undefined;
-  if (length === null && head.length >= HEADER_BYTES_MAX) {
-    const message = `The header of ${file} does not end within its first MiB, so the file cannot be split`;
-    throw new LispingError('LISPING_E_RECORD', message, {
-      hint: 'With csv(), set `quotedNewlines: true` to read each file in one task.',
-    });
-  }
+  if (length === null && head.length >= HEADER_BYTES_MAX) throw longHeaderError(file);
   return copyOf(head, 0, length ?? head.length);
+}
+
+/** The error for a header that does not end within `HEADER_BYTES_MAX`. */
+export function longHeaderError(file: string): LispingError {
+  const message = `The header of ${file} does not end within its first MiB, so the file cannot be split`;
+  return new LispingError('LISPING_E_RECORD', message, {
+    hint: 'With csv(), set `quotedNewlines: true` to read each file in one task.',
+  });
 }

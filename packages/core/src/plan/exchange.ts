@@ -68,8 +68,6 @@ export interface TaskInstructions {
   readonly allowedStops?: readonly string[] | undefined;
   /** The codes of the run's option `allow`, in every kind of run. See `FormatContext.allows`. */
   readonly allowedWarnings?: readonly string[] | undefined;
-  /** See `FormatContext.headersDiffer`. */
-  readonly headersDiffer?: boolean | undefined;
   /** True if the caller of `run()` gets the pairs of the pass, and nobody reads its parts. */
   readonly returnsPairs?: boolean | undefined;
   /** True if a map task may fold a value long after it was emitted. See `waiting-folds.ts`. */
@@ -102,7 +100,6 @@ const UPDATE = 'lisping.update';
 const LACKS_ROWS = 'lisping.lacks_rows';
 const ALLOWED_STOPS = 'lisping.allowed_stops';
 const ALLOWED_WARNINGS = 'lisping.allowed_warnings';
-const HEADERS_DIFFER = 'lisping.headers_differ';
 const RETURNS_PAIRS = 'lisping.returns_pairs';
 const VALUES_WAIT = 'lisping.values_wait';
 const CHANGE_COLUMNS = 'lisping.change_columns';
@@ -121,7 +118,6 @@ export function withInstructions(
     lacksRows,
     allowedStops,
     allowedWarnings = [],
-    headersDiffer,
     returnsPairs,
     mayValuesWait,
     changeColumns = [],
@@ -139,7 +135,6 @@ export function withInstructions(
     ...(lacksRows === true && { [LACKS_ROWS]: 'true' }),
     ...(allowedStops !== undefined && { [ALLOWED_STOPS]: JSON.stringify(allowedStops) }),
     ...(allowedWarnings.length > 0 && { [ALLOWED_WARNINGS]: allowedWarnings.join() }),
-    ...(headersDiffer === true && { [HEADERS_DIFFER]: 'true' }),
     ...(returnsPairs === true && { [RETURNS_PAIRS]: 'true' }),
     ...(mayValuesWait === true && { [VALUES_WAIT]: 'true' }),
     ...(changeColumns.length > 0 && { [CHANGE_COLUMNS]: JSON.stringify(changeColumns) }),
@@ -177,7 +172,6 @@ export function instructionsOf(context: {
     lacksRows: decode(LACKS_ROWS, Boolean),
     allowedStops: decode(ALLOWED_STOPS, (text) => JSON.parse(text) as string[]),
     allowedWarnings: decode(ALLOWED_WARNINGS, (text) => text.split(',')),
-    headersDiffer: decode(HEADERS_DIFFER, Boolean),
     returnsPairs: decode(RETURNS_PAIRS, Boolean),
     mayValuesWait: decode(VALUES_WAIT, Boolean),
     changeColumns: decode(CHANGE_COLUMNS, (text) => JSON.parse(text) as ColumnSet[]),
@@ -199,6 +193,12 @@ const PUBLIC_COUNTERS = {
   rejectedRecords: 'lisping.rejected_records',
   /** The records that `malformed: 'skip'` has skipped. */
   malformedRecords: 'lisping.malformed_records',
+  /** The CSV records that were skipped because all their fields are blank. */
+  blankRecords: 'lisping.blank_records',
+  /** The CSV records that were skipped because they repeat the header. */
+  repeatedHeaders: 'lisping.repeated_headers',
+  /** The CSV records that were skipped because they lie above the header. */
+  titleRecords: 'lisping.title_records',
   invalidTextLines: 'lisping.invalid_utf8_lines',
   invalidTextFiles: 'lisping.invalid_utf8_files',
 } as const;

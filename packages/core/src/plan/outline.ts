@@ -76,6 +76,8 @@ export interface InputOutline {
    * The reasons why a CSV file cannot be split at an arbitrary offset. Present only for `csv()`.
    */
   readonly csvObstacles?: readonly SplitObstacle[] | undefined;
+  /** See `InputFormat.encoding`. */
+  readonly encoding?: string | undefined;
   /** The options on which the scan of a CSV file depends. */
   readonly csvDialect?: string | undefined;
   /** The estimated ratio of shuffled bytes to file bytes. See `InputFormat.compressionRatio`. */
@@ -92,8 +94,6 @@ export interface InputOutline {
   readonly parsesColumns?: boolean;
   /** Present for `hive()`: the columns of its schema. */
   readonly hiveColumns?: DeclaredColumns | undefined;
-  /** True if the format has a `headerLength` function. */
-  readonly hasHeader?: boolean;
   /** True if the format drops malformed records, and the run must stop if a file has no others. */
   readonly needsValidRecords?: boolean;
 }
@@ -154,13 +154,13 @@ export function outlinePass(
       alternative,
       splitting: splittingOf(input),
       csvObstacles: input?.csv?.splitObstacles,
+      encoding: input?.encoding,
       csvDialect: input?.csv?.dialect,
       compressionRatio: input?.compressionRatio,
       hasPartitions: kind === 'dataset' || Boolean(input?.table?.select),
       partitionFilter: filter && { comparedColumns: filter.comparedColumns },
       // The default formats accept lines.
       acceptsLines: input === null || input.openNumbered !== undefined,
-      hasHeader: input?.headerLength !== undefined,
       needsValidRecords: validRecordsOf(input) !== null,
       hiveColumns: input?.hiveColumns,
       parsesColumns: input !== null && ['csv', 'json', 'jsonLines'].includes(input.name),

@@ -56,8 +56,12 @@ function narrow(read: ReadNode, observed: Projections): ReadNode {
  * narrowed.
  */
 function onlyColumns(read: ReadNode, projection: Projection): ReadNode {
-  const { prunable, select } = read.format.table ?? {};
-  if (prunable === undefined || !select || projection === WHOLE) return read;
+  const { prunable, columnNames, select } = read.format.table ?? {};
+  if (columnNames === undefined || !select || projection === WHOLE) return read;
+  const usesAll = columnNames.every((name) => projection.get(name) === WHOLE);
+  if (usesAll) return read;
+  // Even if all columns must be read, a file may lack those that the program does not use.
+  if (prunable === undefined) return { ...read, format: select(columnNames, WHOLE, projection) };
   const used = prunable.filter((name) => projection.has(name));
   // If the program names only columns that do not exist, keep all columns so that the error can
   // list them.
@@ -66,9 +70,8 @@ function onlyColumns(read: ReadNode, projection: Projection): ReadNode {
   // error.
   const columns = used.length > 0 ? used : prunable.slice(0, 1);
   const fields = hasUnusedFields(read, projection) ? projection : WHOLE;
-  if (columns.length < prunable.length)
-    return { ...read, format: select(columns, fields), columns };
-  return fields === WHOLE ? read : { ...read, format: select(columns, fields) };
+  const format = select(columns, fields, projection);
+  return columns.length < prunable.length ? { ...read, format, columns } : { ...read, format };
 }
 
 /**

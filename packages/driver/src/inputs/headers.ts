@@ -1,11 +1,11 @@
 // Warns if the CSV files of one input have different columns, as when `jan.csv` has `id,price` and
 // `feb.csv` has `id,cost`. A task sees only its own files, so the driver compares the headers
-// (ADR 54).
+// (ADR 54). A task stops if the job reads a missing column from a row of the file. This warning
+// covers the reads that it cannot see: those from a copy of the row, or after a shuffle.
 import {
   createWarning,
   shorten,
   statisticsOf,
-  warningKindOf,
   warningsIn,
   type Counters,
   type Warning,
@@ -30,23 +30,12 @@ export async function sampleHeaders(program: Program, plan: PassPlan): Promise<r
   return files.length === 0 ? [] : await program.readHeaders({ pass: plan.index, files });
 }
 
-/** Returns true if two files of one input have different columns. */
-export function doHeadersDiffer(headers: readonly Header[]): boolean {
-  return headers.some((header) => {
-    const first = headers.find(({ file }) => file.input === header.file.input) ?? header;
-    return (
-      (describeMissingColumns(header, first) ?? describeMissingColumns(first, header)) !== null
-    );
-  });
-}
-
 /**
  * Returns the warnings of a pass's tasks, and one more if the headers of its files differ.
  *
  * A job that reads its file's name from `context.input` may be a hand-written join, whose files
  * differ on purpose. Two of its files are therefore compared only if they share most of their
- * columns. If some files do not, the job counts as a join, and its tasks' warnings about missing
- * columns are removed.
+ * columns.
  */
 export function warningsWithHeaders(counters: Counters, headers: readonly Header[]): Warning[] {
   const taskWarnings = warningsIn(counters);
@@ -61,14 +50,7 @@ export function warningsWithHeaders(counters: Counters, headers: readonly Header
       first && (describeMissingColumns(header, first) ?? describeMissingColumns(first, header));
     if (message) return [...taskWarnings, createWarning('LISPING_W_HEADER_MISMATCH', message)];
   }
-  // A hand-written join reads the columns of all its tables from each row, so missing columns are
-  // expected.
-  const isJoin = new Set(tables.map(({ file }) => file.input)).size < tables.length;
-  if (!isJoin) return taskWarnings;
-  const others = Object.entries(counters).filter(
-    ([name]) => warningKindOf(name) !== 'LISPING_W_MISSING_COLUMN.read',
-  );
-  return warningsIn(Object.fromEntries(others));
+  return taskWarnings;
 }
 
 /**

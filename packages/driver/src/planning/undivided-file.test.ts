@@ -62,7 +62,11 @@ test.each<[string, Case, string]>([
   ['a quoted field', { size: 3 * MIB, splitBytes: MIB }, '`quotedNewlines: false`'],
   ['it is compressed', { input: SPLITTABLE, path: 't.csv.gz' }, 'Decompress it. Or'],
   ['it is compressed, and a quoted', { path: 't.csv.gz' }, 'Decompress it. If no field'],
-  ['it is in UTF-16', { input: csv({ quote: false, encoding: 'utf-16le' }) }, 'to UTF-8. Or'],
+  [
+    'its encoding can be read only from the start',
+    { input: csv({ quote: false, encoding: 'utf-16le' }) },
+    'to UTF-8. Or',
+  ],
   ['it is compressed', { input: lines(), path: 't.gz' }, 'Decompress it. Or'],
   ['its format', { input: json() }, 'one record per line'],
   ['most of it is one row group', { input: inBlocks(1) }, 'smaller ones'],

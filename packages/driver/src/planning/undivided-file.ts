@@ -16,7 +16,10 @@ const BYTES_MIN = 2 * MIB;
 
 const CAUSES = {
   compression: { reason: 'it is compressed', remedy: 'Decompress it.' },
-  encoding: { reason: 'it is in UTF-16', remedy: 'Convert it to UTF-8.' },
+  encoding: {
+    reason: 'its encoding can be read only from the start',
+    remedy: 'Convert it to UTF-8.',
+  },
   quotedNewlines: {
     reason: 'a quoted field may contain a line break',
     remedy:

@@ -27,7 +27,7 @@ import type {
   PassResult,
   RunProgress,
 } from '../engine.ts';
-import { doHeadersDiffer, sampleHeaders } from '../inputs/headers.ts';
+import { sampleHeaders } from '../inputs/headers.ts';
 import { withMixedInputHint } from '../inputs/mixed-input.ts';
 import { skippedInputWarnings } from '../inputs/skipped-input.ts';
 import { CsvScans } from '../planning/csv-scans.ts';
@@ -297,13 +297,7 @@ class Run {
       const readsAll = limited.limit === undefined || limited.hasReduce;
       if (readsAll) this.#warnOfPlan(limited);
       const headers = readsAll ? await sampleHeaders(program, limited) : [];
-      const plan = {
-        ...limited,
-        parameters: withInstructions(limited.parameters, {
-          headersDiffer: doHeadersDiffer(headers),
-        }),
-        tableBytes: this.#chooser.tableBytesOf(outline),
-      };
+      const plan = { ...limited, tableBytes: this.#chooser.tableBytesOf(outline) };
       const span = {
         start: Math.max(this.#fraction, cursor.fractionOfRun(0)),
         end: cursor.fractionOfRun(fractionAfter(plan)),

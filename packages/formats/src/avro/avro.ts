@@ -3,7 +3,10 @@ import type { InputFormat, RangeReader } from '@lisping/core';
 import type { Cursor } from '../binary/cursor.ts';
 import type { Describe } from '../binary/description.ts';
 import { STANDARD_DIALECT, type Dialect } from '../binary/dialect.ts';
+import { StoredText } from '../binary/stored-text.ts';
 import {
+  createReadText,
+  type Block,
   assertMarker,
   decompressed,
   parseStart,
@@ -21,6 +24,7 @@ import {
 import { zlib } from '../libraries.ts';
 import type { MalformedOption } from '../malformed.ts';
 import type { DiagnosedSchema, RowOf, Schema, SchemaOptions } from '../schema/schema.ts';
+import { isScalar } from '../types/column-type.ts';
 import { compileSchema } from './schema.ts';
 import { Decoder, items, readAs, sized, varint, type AvroType } from './types.ts';
 
@@ -89,7 +93,9 @@ export function avroInput(
     parseHeader,
     createBlockParser({ fields, codec, marker, properties }, context) {
       const names = fields.map(([name]) => name);
-      const { columns, toRow } = project(context.file, names, context);
+      const { columns, toRow, skipsMalformed } = project(context.file, names, context);
+      const text = new StoredText({ format: 'avro', file: context.file, context, skipsMalformed });
+      const readText = createReadText(text);
       const times = { file: context.file, calendar: findCalendar(properties), properties, context };
       const mayHaveTimes = /"date"|timestamp-/.test(properties.get('avro.schema') ?? '');
       // Adapting the compiled schema costs more than reading a small file, so it is avoided where
@@ -98,18 +104,17 @@ export function avroInput(
       const readers = fields.map(([name, type]) => {
         const index = columns.findIndex((column) => column.name === name);
         if (index < 0) return { index, read: type.skip ?? type.read };
-        if (isStandard) return { index, read: type.read };
-        return {
-          index,
-          read: readAs(type, columns[index]?.declared?.field, { ...dialect, times }),
-        };
+        const field = columns[index]?.declared?.field;
+        const hasFieldNames = field !== undefined && !isScalar(field);
+        if (isStandard && !hasFieldNames) return { index, read: type.read };
+        return { index, read: readAs(type, field, { ...dialect, times }) };
       });
       const values: unknown[] = columns.map(() => null);
-      return (cursor) => {
+      const parseBlock = (cursor: Cursor): Block<unknown> => {
         const count = varint(cursor);
         const bytes = sized(cursor);
         assertMarker(cursor, marker);
-        const decoder = new Decoder(decompress(codec, bytes), context.readText);
+        const decoder = new Decoder(decompress(codec, bytes), readText);
         decoder.reserve(count);
         const next = (offset: number): unknown => {
           for (const { index, read } of readers) {
@@ -120,6 +125,7 @@ export function avroInput(
         };
         return { count, next, end: () => decoder.assertDone() };
       };
+      return { parseBlock, text };
     },
   });
 }

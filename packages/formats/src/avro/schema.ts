@@ -5,7 +5,7 @@
 // nothing or a string.
 import type { Cursor } from '../binary/cursor.ts';
 import { exactly, structOf, unsupported, widened } from '../binary/description.ts';
-import { declaredParts, matchFields } from '../binary/dialect.ts';
+import { declaredFields, declaredParts, matchFields } from '../binary/dialect.ts';
 import { createToObject } from '../compile.ts';
 import { isRow } from '../types/convert.ts';
 import { mapOf, orNull } from '../types/declaration.ts';
@@ -102,6 +102,9 @@ function define(
   named.set(name, {
     name,
     read: (decoder) => compiled.read(decoder),
+    // The recursion ends where the declared type does.
+    adapt: (declared, reading) =>
+      declared === undefined ? compiled.read : readAs(compiled, declared, reading),
     describe: unsupported('it contains itself'),
   });
   const compiled = create(schema, name, named);
@@ -173,10 +176,11 @@ function record(schema: Schema, name: string, named: Names): AvroType {
       fields.map(([, { read }]) => read),
     ),
     adapt(struct, reading) {
-      const wanted = declaredParts(struct, 'struct');
-      const declared = matchFields(names, wanted, reading);
+      const wanted = declaredFields(struct);
+      const declared = matchFields(names, wanted, { file: reading.times.file });
       // A field that the schema leaves out must not cause a warning about its calendar.
-      const isLeftOut = (at: number): boolean => wanted.length > 0 && declared[at] === undefined;
+      const isLeftOut = (at: number): boolean =>
+        wanted.fields.length > 0 && declared[at] === undefined;
       return readRecord(
         names.map((stored, at) => declared[at]?.name ?? stored),
         fields.map(([, type], at) =>
@@ -210,7 +214,14 @@ function union(branches: readonly AvroType[]): AvroType {
   return {
     name: 'union',
     read: readUnion(({ read }) => read),
-    adapt: (declared, reading) => readUnion((branch) => readAs(branch, declared, reading)),
+    adapt(declared, reading) {
+      if (others.length === 1) return readUnion((branch) => readAs(branch, declared, reading));
+      const { fields } = declaredFields(declared);
+      return readUnion((branch) => {
+        const field = fields.find(({ name }) => name === branch.name);
+        return readAs(branch, field, reading);
+      });
+    },
     skip: (decoder) => choose(decoder, skippers)(decoder),
     describe(path, notes) {
       const [only] = others;

@@ -13,9 +13,9 @@ import {
   type RangeReader,
 } from '@lisping/core';
 import { decompressBlock, type BlockCodec } from '../compression/block.ts';
-import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
 import { binaryFormat, offsetInBlock } from './binary-format.ts';
 import { Cursor, EndOfBytes } from './cursor.ts';
+import type { StoredText } from './stored-text.ts';
 
 /** How much is read at a time from a split. On a remote file system, each piece is one request. */
 const PIECE_BYTES = 1024 * 1024;
@@ -35,12 +35,25 @@ export interface Block<R> {
   end?(): void;
 }
 
-/** Decodes the next `length` bytes as UTF-8, and warns if they are invalid. */
+/** Decodes the next `length` bytes as UTF-8. */
 export type ReadText = (cursor: Cursor, length: number) => string;
+
+export function createReadText({ decode }: StoredText): ReadText {
+  return (cursor, length) => {
+    const start = cursor.skip(length);
+    return decode(cursor.bytes, start, cursor.at);
+  };
+}
+
+/** Reads the blocks of one split. */
+export interface BlockParser<R> {
+  readonly parseBlock: (cursor: Cursor) => Block<R>;
+  /** What decodes the strings of the records. */
+  readonly text: StoredText;
+}
 
 export interface SplitContext extends FormatContext {
   readonly file: string;
-  readonly readText: ReadText;
 }
 
 /**
@@ -53,7 +66,7 @@ export interface SyncedFormat<H, R> {
   readonly parseHeader: (cursor: Cursor, file: string) => H & { readonly marker: Uint8Array };
   /** Whether a marker is the first or the last part of a block. */
   readonly markerAt: 'start' | 'end';
-  readonly createBlockParser: (header: H, context: SplitContext) => (cursor: Cursor) => Block<R>;
+  readonly createBlockParser: (header: H, context: SplitContext) => BlockParser<R>;
 }
 
 export function syncedFormat<H, R>(format: SyncedFormat<H, R>): InputFormat<R> {
@@ -80,29 +93,29 @@ export function syncedFormat<H, R>(format: SyncedFormat<H, R>): InputFormat<R> {
       const header = yield* head.parse((cursor) => parseHeader(cursor, file));
       const window = start === 0 ? head : new Window(start, end, PIECE_BYTES);
       window.pieceBytes = PIECE_BYTES;
-      let blockStart = 0;
-      const readText: ReadText = (cursor, bytes) => {
-        const at = cursor.skip(bytes);
-        const text = context.decode(cursor.bytes, at, cursor.at);
-        if (text.includes('\uFFFD') && isInvalid(context, cursor.bytes, at, cursor.at))
-          reportInvalidText(context, 'lines', file, blockStart);
-        return text;
-      };
-      const parseBlock = format.createBlockParser(header, { ...context, file, readText });
-      while ((blockStart = window.position) < end) {
+      const { parseBlock, text } = format.createBlockParser(header, { ...context, file });
+      while (window.position < end) {
+        const blockStart = window.position;
         const block = yield* window.parse(parseBlock);
-        emitBlock(block, { start: blockStart, length: window.position - blockStart }, emit);
+        const range = { start: blockStart, length: window.position - blockStart };
+        emitBlock(block, range, text, emit);
       }
     },
   });
 }
 
-function emitBlock<R>(block: Block<R>, range: ByteRange, emit: OnRecord<R>): void {
+function emitBlock<R>(
+  block: Block<R>,
+  range: ByteRange,
+  text: StoredText,
+  emit: OnRecord<R>,
+): void {
   if (block.count < 0) throw new Error('a count in it is negative');
+  text.beginBlock(range.start);
   for (let index = 0; index < block.count; index++) {
     const offset = offsetInBlock(range, index, block.count);
     const record = block.next(offset);
-    if (record !== undefined) emit(record, offset);
+    if (record !== undefined && text.accepts(record, offset)) emit(record, offset);
   }
   block.end?.();
 }

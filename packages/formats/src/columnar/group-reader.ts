@@ -8,12 +8,14 @@ import {
   isLispingError,
   LispingError,
   type ColumnRange,
+  type Decoder,
   type FormatContext,
   type OnRecord,
   type RangeReader,
   type RangeTest,
 } from '@lisping/core';
 import { offsetInBlock } from '../binary/binary-format.ts';
+import { StoredText } from '../binary/stored-text.ts';
 import type { FileColumns } from '../binary/table-input.ts';
 import type { Field } from '../types/column-type.ts';
 import { convertBounds, type StoredBounds } from './bounds.ts';
@@ -26,6 +28,7 @@ import { RowSelector, type Batch } from './row-selector.ts';
 type OpenColumns<Column> = (columns: readonly Column[]) => RangeReader<ColumnCursor[]>;
 
 interface FileScan<Column> {
+  readonly format: 'parquet' | 'orc';
   readonly file: string;
   readonly projection: FileColumns;
   /** What the format needs to open each of the projection's columns. */
@@ -44,6 +47,7 @@ type BuildRow = (row: number, offset: number) => object | undefined;
 export class GroupReader<Column> {
   readonly #scan: FileScan<Column>;
   readonly #selector: RowSelector;
+  readonly #text: StoredText;
   readonly #rangeTest: RangeTest | undefined;
   /** The columns whose statistics can rule out a group. */
   readonly #ranged: readonly { readonly column: Column; readonly field: Field }[];
@@ -62,12 +66,18 @@ export class GroupReader<Column> {
     // their own receiver.
     const takesTests = projection.mayDropRows === true && columnTests?.emit === emit;
     this.#scan = scan;
+    this.#text = new StoredText({ ...scan, skipsMalformed: projection.skipsMalformed });
     this.#selector = new RowSelector(takesTests ? columnTests : undefined, projection.columns);
     this.#rangeTest = takesTests ? columnTests.rangeTest : undefined;
     this.#ranged = scan.columns.flatMap((column, at) => {
       const field = projection.columns[at]?.declared?.field;
       return field && this.#rangeTest?.columns.includes(field.name) ? { column, field } : [];
     });
+  }
+
+  /** The decoder that the cursors must use for strings. */
+  get decodeText(): Decoder {
+    return this.#text.decode;
   }
 
   /** False if `selectGroups` will ask for no bounds. */
@@ -126,10 +136,13 @@ export class GroupReader<Column> {
   ): RangeReader<void> {
     const { columns } = this.#scan;
     const tested = this.#selector.beginGroup(group.rows, deleted);
+    this.#text.beginBlock(group.start);
     this.#announcer?.beginGroup(group, tested);
     yield* this.#fetch(tested, open);
     for (let first = 0; first < group.rows;) {
       const batch = this.#selector.select((at) => this.#cursorAt(at), first, group.rows);
+      // A test may have dropped a row because of its invalid text.
+      if (tested.length > 0) this.#text.assertValid();
       first = batch.end;
       if (batch.selected?.length === 0) continue;
       this.#announcer?.onRows();
@@ -165,7 +178,7 @@ export class GroupReader<Column> {
       const wanted = selected && rowsBefore(selected, end);
       const rows = cursors.map((cursor) => cursor.read(first, wanted));
       const buildRow = createRowBuilder(file, rows, projection);
-      emitRun(group, { first, end, selected: wanted }, buildRow, emit);
+      emitRun(group, { first, end, selected: wanted }, buildRow, this.#text, emit);
       selected = selected && selected.subarray(wanted?.length);
       first = selected === null ? end : (selected[0] ?? batch.end);
     }
@@ -208,6 +221,7 @@ function emitRun(
   group: RowGroup,
   { first, end, selected }: Batch,
   buildRow: BuildRow,
+  text: StoredText,
   emit: OnRecord<unknown>,
 ): void {
   const count = selected?.length ?? end - first;
@@ -215,6 +229,6 @@ function emitRun(
     const row = selected === null ? first + at : selected[at]!;
     const offset = offsetInBlock(group, row, group.rows);
     const record = buildRow(row - first, offset);
-    if (record !== undefined) emit(record, offset);
+    if (record !== undefined && text.accepts(record, offset)) emit(record, offset);
   }
 }

@@ -1,7 +1,6 @@
 // The layout that Parquet and ORC share. A file is a sequence of row groups, which ORC calls
 // stripes. A group stores each column in separate chunks of bytes.
-import type { ByteRange, Decoder, FormatContext, RangeReader } from '@lisping/core';
-import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
+import type { ByteRange, RangeReader } from '@lisping/core';
 
 /**
  * Whole rows are about ten times as large as their file, but most programs use only some columns.
@@ -68,14 +67,4 @@ export function* readChunks<Chunk extends ByteRange>(
       fetched.set(chunk, bytes.subarray(chunk.start - start, endOf(chunk) - start));
   }
   return fetched;
-}
-
-/** Returns a decoder that reports invalid UTF-8, at the offset of the group. */
-export function textDecoder(file: string, group: RowGroup, context: FormatContext): Decoder {
-  return (bytes, start, end) => {
-    const text = context.decode(bytes, start, end);
-    if (text.includes('\uFFFD') && isInvalid(context, bytes, start, end))
-      reportInvalidText(context, 'lines', file, group.start);
-    return text;
-  };
 }

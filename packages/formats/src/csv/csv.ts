@@ -1,15 +1,6 @@
 // The CSV format. A quoted field can contain a line break, so a file is not splittable unless
 // the job rules that out.
-import type {
-  DeclaredColumns,
-  FileSchema,
-  FormatContext,
-  InputFormat,
-  OutputFormat,
-} from '@lisping/core';
-import { afterHeader, csvHeaderLength } from './header.ts';
-import { readCsvLines, type CsvLineReader } from './line-reader.ts';
-import { openCsvLines } from './line-split.ts';
+import type { DeclaredColumns, FileSchema, InputFormat, OutputFormat } from '@lisping/core';
 import {
   checkCsvOptions,
   type CheckedCsvOptions,
@@ -17,8 +8,8 @@ import {
   type CsvOptions,
   type CsvTableOptions,
 } from './options.ts';
-import type { CsvRecord, EmitRecord } from './record.ts';
-import { openCsvFile } from './file-reader.ts';
+import type { CsvRecord } from './record.ts';
+import { needsFileStart, openCsvSplit } from './split.ts';
 import { hasPairedQuotes, scanSplits } from './scan-splits.ts';
 import { optionError } from '../options.ts';
 import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
@@ -31,20 +22,20 @@ import {
 } from '../schema/schema.ts';
 import { declareColumns } from '../types/declaration.ts';
 import { openCsvOutput } from './writer.ts';
-import { lineFormat } from '../lines/line-format.ts';
+import { findEncoding, isMultiByte } from '../text/encodings.ts';
 import { textFormat } from '../text/text-format.ts';
 
 /**
  * Reads CSV (RFC 4180). A record is an array of strings, or an object keyed by column name if
- * `header` or `columns` is set. Blank lines are skipped.
+ * `header` or `columns` is set. Empty lines are skipped, unless a file's only column allows null.
  *
- * With `header` and no `schema`, it is a warning if the job reads a column that a file lacks, or if
- * the files have different columns. List the columns that files may lack in `optional`.
+ * With `header` and no `schema`, the run stops if the job reads a column that a file lacks, and
+ * warns if the files have different columns. List the columns that files may lack in `optional`.
  *
  * With a `schema`, a record has those columns, with their types. A field that does not fit its
- * column is malformed, and a file that lacks a column without `?` is an error. The same format
- * writes such rows. To read with a schema, `header` must be given: it finds the columns by name, or
- * else by position.
+ * column is malformed. The same format writes such rows. To read with a schema, `header` must be
+ * given: it finds the columns by name, or else by position. The schema then also finds the header
+ * below any titles, and its delimiter. Blank records and repeated headers are skipped.
  *
  * A dataset divides a large file among its tasks. In a `job()`, and if malformed records are
  * skipped or rejected, that needs `quotedNewlines: false`, or `quote: false` without `escape`.
@@ -179,7 +170,9 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
   const rows = (): InputFormat<unknown> => csvInput({ ...checked, header: false }, options);
   return {
     ...text,
-    ...(scansSplits && { headerLength: (head) => csvHeaderLength(checked, head) }),
+    // Only the parser can tell where the header ends, so it gets all of the file's first bytes.
+    ...((text.splittable || scansSplits) &&
+      needsFileStart(checked) && { headerLength: (head) => head.length }),
     csv: {
       delimiter,
       quote,
@@ -187,7 +180,7 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
       hasHeader: header,
       columns: header && table === null ? { optional, rows } : null,
       splitObstacles: [
-        ...(text.encoding?.startsWith('UTF-16') ? (['encoding'] as const) : []),
+        ...(isMultiByte(findEncoding('csv', options.encoding)) ? (['encoding'] as const) : []),
         ...(checked.quotedNewlines ? (['quotedNewlines'] as const) : []),
       ],
       dialect: JSON.stringify([
@@ -195,10 +188,12 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
         checked.delimiter,
         checked.skipLines,
         checked.header,
+        // The schema decides which record is the header.
+        checked.findsDelimiter,
+        optional,
+        table?.all.map(({ name, isNullable }) => [name, isNullable]),
       ]),
-      scanSplits: scansSplits
-        ? ({ size }, splitBytes) => scanSplits(checked, size, splitBytes)
-        : null,
+      scanSplits: scansSplits ? (file, splitBytes) => scanSplits(checked, file, splitBytes) : null,
       assertReadable() {
         if (table !== null) assertHeaderIsGiven(options);
       },
@@ -208,24 +203,9 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
 
 /** Creates the input format for UTF-8, without the check for binary files. */
 export function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {
-  if (checked.quotedNewlines) {
-    return {
-      name: 'csv',
-      splittable: false,
-      open: (split, emit, context) => openCsvFile(checked, split, emit, context),
-    };
-  }
-  const hasPreamble = checked.header || checked.skipLines > 0;
-  const read = (file: string, emit: EmitRecord, context: FormatContext): CsvLineReader => {
-    const reader = readCsvLines(checked, file, emit, context);
-    return hasPreamble ? afterHeader(reader, file, context) : reader;
+  return {
+    name: 'csv',
+    splittable: !checked.quotedNewlines,
+    open: (split, emit, context) => openCsvSplit(checked, split, emit, context),
   };
-  const format: InputFormat<CsvRecord> = {
-    ...lineFormat('csv', read),
-    ...(checked.isScannable && {
-      open: (split, emit, context) => openCsvLines(split, read(split.file, emit, context), context),
-    }),
-  };
-  if (!hasPreamble) return format;
-  return { ...format, headerLength: (head) => csvHeaderLength(checked, head) };
 }

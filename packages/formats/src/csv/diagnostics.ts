@@ -1,11 +1,19 @@
 // The warnings and errors about the rows of a CSV file, with hints at the option that may be wrong.
-import { formatCount, type FormatContext, LispingError } from '@lisping/core';
-import { malformedError, type MalformedRecord, type OnMalformed } from '../malformed.ts';
+import { formatCount, type FormatContext, type LispingError } from '@lisping/core';
+import {
+  createMalformedHandler,
+  malformedError,
+  type MalformedRecord,
+  type OnMalformed,
+} from '../malformed.ts';
 import { guessDelimiter } from '../preview/csv-dialect.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import { describeUnknown } from '../schema/unknown-fields.ts';
+import type { FileEnd } from './file-end.ts';
+import { isBlankField } from './non-rows.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { textOfRow } from './parser.ts';
+import type { Preamble } from './preamble.ts';
 import type { CsvFields } from './rows.ts';
 
 /** This many rows at the start of a split must be passed to `checkDelimiter`. */
@@ -16,11 +24,18 @@ export const DELIMITER_ROWS = 2;
  * read as the header.
  */
 const TITLE_ROWS_MAX = 20;
-const TITLE_HINT = 'If there is a title above the header, skip its lines with `skipLines`.';
+export const TITLE_HINT = 'If there is a title above the header, skip its lines with `skipLines`.';
 const REFUSED_SURPLUS_HINT =
   "`unknown: 'fail'` refuses a field that the header does not name. Look for an unquoted delimiter in the row.";
 const SURPLUS_HINT =
-  'Check for an unquoted delimiter in a field. tryRead() rejects such rows. If the schema is meant to name only the first columns, set `relaxColumnCount: true`.';
+  'Check `delimiter`, and look for an unquoted delimiter in a field. If only the first fields of a row are wanted, set `relaxColumnCount: true`.';
+const SHORT_ROW_HINT =
+  'Check `delimiter`. If rows may lack their last fields, set `relaxColumnCount: true`.';
+const SPACE_HINT = 'If a space follows each delimiter, set `trim: true`.';
+/** A last record with such a field is probably no row, whatever else its fields suggest. */
+const TOTAL = /^"?(?:(?:grand |sub)?totals?|sum|summe|gesamt|[合總总][計计]|итого):?"?$/i;
+
+type Place = MalformedRecord['record'];
 
 /** The place of a row in its split. */
 interface RowPosition {
@@ -31,23 +46,56 @@ interface RowPosition {
 
 /** Reports the problems of one split. */
 export class CsvDiagnostics {
+  /** Returns only if the record is to be skipped. */
+  readonly onMalformed: OnMalformed;
+  readonly #preamble: Preamble;
   readonly #options: CheckedCsvOptions;
   readonly #input: string;
   readonly #context: FormatContext;
-  readonly #onMalformed: OnMalformed;
+  #fileEnd: FileEnd | null = null;
   /** The first row if it is one field, and otherwise empty. */
   #firstLine = '';
 
-  constructor(
-    options: CheckedCsvOptions,
-    input: string,
-    context: FormatContext,
-    onMalformed: OnMalformed,
-  ) {
-    this.#options = options;
+  constructor(preamble: Preamble, input: string, context: FormatContext) {
+    this.onMalformed = createMalformedHandler(preamble.options.skipsMalformed, context);
+    this.#preamble = preamble;
+    this.#options = preamble.options;
     this.#input = input;
     this.#context = context;
-    this.#onMalformed = onMalformed;
+  }
+
+  onFileEnd(fileEnd: FileEnd): void {
+    this.#fileEnd = fileEnd;
+  }
+
+  /**
+   * Reports a record that does not fit the columns. At either end of a file, it may be no row at
+   * all, and a wider type or `relaxColumnCount` would then turn it into one.
+   */
+  reportMalformed(malformed: MalformedRecord, hasWidth = true): void {
+    const hint = this.#explainNonRow(malformed, hasWidth) ?? malformed.hint;
+    this.onMalformed({ ...malformed, hint });
+  }
+
+  /** Returns the hint for a record that may be a line of the header or a footer, or else null. */
+  #explainNonRow({ record, hint }: MalformedRecord, hasWidth: boolean): string | null {
+    const { header, firstRow, options } = this.#preamble;
+    const { offset, text } = record;
+    if (offset <= firstRow) {
+      if (header === null || !hasWidth || /\d/.test(text)) return null;
+      const columns = "all columns in the file's order";
+      const advice = byPositionAdvice(options, columns, header.record.nextLine);
+      return `If this is a second line of the header, such as units, ${advice}. Otherwise: ${hint}`;
+    }
+    if (this.#fileEnd === null || offset < this.#fileEnd.start) return null;
+    const lines = this.#fileEnd.countLinesFrom(offset);
+    const footer = `If every file ends with such a footer, set \`footerLines: ${lines}\`.`;
+    const fields = text.split(options.delimiter);
+    if (fields.some((field) => TOTAL.test(field.trim())))
+      return `This may be a row of totals. ${footer} Otherwise correct the input.`;
+    if (!hasWidth) return `${footer} Otherwise: ${hint}`;
+    // A row of totals leaves the columns blank that it does not add up.
+    return fields.some(isBlankField) ? `${hint} ${footer}` : null;
   }
 
   /** Warns if the first two rows are each one field, which another delimiter would divide alike. */
@@ -57,15 +105,15 @@ export class CsvDiagnostics {
       this.#firstLine = line;
       return;
     }
-    const { header, columns, table } = this.#options;
-    const areColumnsGiven = columns !== null || (table !== null && !header);
+    const { columns, table } = this.#options;
+    const areColumnsGiven = columns !== null || table !== null;
     const hint = delimiterHint(this.#firstLine, this.#options);
     if (hint === null || areColumnsGiven) return;
     const guess = guessDelimiter(this.#firstLine);
     if (line.split(guess).length !== this.#firstLine.split(guess).length) return;
     this.#context.warn('LISPING_W_DELIMITER', () => ({
       message: `${this.#input} was read as one column, but has ${JSON.stringify(guess)} in its rows, as at byte ${offset}`,
-      hint: `${hint} If it has one column, ${byPositionAdvice(this.#options, 'that column')}.`,
+      hint: `${hint} If it has one column, ${byPositionAdvice(this.#options, 'that column', headerLine(this.#preamble))}.`,
     }));
   }
 
@@ -81,15 +129,15 @@ export class CsvDiagnostics {
   warnOfSurplusFields(expected: number, fields: readonly string[], offset: number): void {
     this.#context.warn('LISPING_W_SURPLUS_FIELDS', () => {
       const message = `${describeWidth(expected, fields.length)} in ${this.#input} at byte ${offset}. The surplus fields were dropped`;
-      const { header, table } = this.#options;
-      const trailing = trailingDelimiterHint(expected, fields, this.#options);
-      if (trailing !== null) return { message, hint: trailing };
-      if (header || table === null) return { message };
-      if (expected === table.all.length) return { message, hint: SURPLUS_HINT };
-      const inPath = [...partitionsOf(this.#input).keys()].join(', ');
-      const hint = `The columns that the path names (${inPath}) are not expected in the file. If the file has them too, give them other names in the schema.`;
-      return { message, hint };
+      const hint = trailingDelimiterHint(expected, fields, this.#preamble);
+      return hint === null ? { message } : { message, hint };
     });
+  }
+
+  warnOfLineBreak(offset: number): void {
+    this.#context.warn('LISPING_W_MULTILINE_RECORD', () => ({
+      message: `A quote makes the record in ${this.#input} at byte ${offset} span several lines`,
+    }));
   }
 
   warnOfBlankRow(offset: number): void {
@@ -100,29 +148,37 @@ export class CsvDiagnostics {
 
   /** Reports a row with the wrong number of fields. Returns only if the row is to be skipped. */
   reportWidth(expected: number, row: CsvFields, { number, offset }: RowPosition): void {
-    const { header, refusesUnknown, relaxColumnCount } = this.#options;
-    const hasSurplus = row.fields.length > expected;
+    const { header, table, refusesUnknown } = this.#options;
+    const { fields } = row;
+    const hasSurplus = fields.length > expected;
     if (hasSurplus && refusesUnknown && !header)
       return this.reportUnknown(expected + 1, row, offset);
-    const isRefused = hasSurplus && refusesUnknown;
-    const mayHaveTitle = header && number <= TITLE_ROWS_MAX;
-    const wouldWarn = header && hasSurplus;
-    const relaxing = relaxColumnCount ? '' : ' and set `relaxColumnCount: true`';
-    const remedy = isRefused
-      ? `To drop surplus fields, remove \`unknown: 'fail'\`${relaxing}.`
-      : 'To accept rows of any length, and drop their surplus fields, set `relaxColumnCount: true`.';
+    const mayHaveTitle = header && table === null && number <= TITLE_ROWS_MAX;
+    const record = this.#placeOf(row, offset);
     const hints = [
-      ...(isRefused ? [REFUSED_SURPLUS_HINT] : []),
-      ...(mayHaveTitle ? [TITLE_HINT] : []),
-      delimiterHint(this.#firstLine, this.#options) ?? 'Check `delimiter`.',
-      remedy,
-      ...(wouldWarn ? ['With --strict, that needs `--allow LISPING_W_SURPLUS_FIELDS`.'] : []),
+      mayHaveTitle ? TITLE_HINT : null,
+      delimiterHint(this.#firstLine, this.#options),
+      hasSurplus ? this.#explainSurplus(expected) : SHORT_ROW_HINT,
     ];
-    this.#onMalformed({
-      problem: describeWidth(expected, row.fields.length),
-      record: { input: this.#input, offset, text: textOfRow(row, this.#options) },
-      hint: trailingDelimiterHint(expected, row.fields, this.#options) ?? hints.join(' '),
-    });
+    const hint =
+      trailingDelimiterHint(expected, fields, this.#preamble) ??
+      hints.filter((each) => each !== null).join(' ');
+    this.reportMalformed({ problem: describeWidth(expected, fields.length), record, hint }, false);
+  }
+
+  #explainSurplus(expected: number): string {
+    const { header, table, refusesUnknown, relaxColumnCount } = this.#options;
+    if (refusesUnknown) {
+      const relaxing = relaxColumnCount ? '' : ' and set `relaxColumnCount: true`';
+      return `${REFUSED_SURPLUS_HINT} To drop surplus fields, remove \`unknown: 'fail'\`${relaxing}.`;
+    }
+    if (!header && table !== null && expected < table.all.length) {
+      const inPath = [...partitionsOf(this.#input).keys()].join(', ');
+      return `The columns that the path names (${inPath}) are not expected in the file. If the file has them too, give them other names in the schema. ${SURPLUS_HINT}`;
+    }
+    return header
+      ? `${SURPLUS_HINT} With --strict, that needs \`--allow LISPING_W_SURPLUS_FIELDS\`.`
+      : SURPLUS_HINT;
   }
 
   /**
@@ -130,55 +186,90 @@ export class CsvDiagnostics {
    * row is to be skipped.
    */
   reportUnknown(column: string | number, row: CsvFields, offset: number): void {
-    const record = { input: this.#input, offset, text: textOfRow(row, this.#options) };
-    this.#onMalformed(describeUnknown(column, record));
+    this.onMalformed(describeUnknown(column, this.#placeOf(row, offset)));
   }
 
-  /** Reports a syntax error. Returns only if the row is to be skipped, which a header never is. */
-  reportSyntax(detail: string, text: string, { number, offset }: RowPosition): void {
-    const guessed = number <= DELIMITER_ROWS ? delimiterHint(text, this.#options) : null;
-    const hint = `${guessed ?? ''} ${quoteHint(this.#options)}`.trim();
+  /**
+   * Reports a syntax error, or with null a record that exceeds `maxRecordBytes`. `text` is its
+   * first line. Returns only if that line is to be skipped.
+   */
+  reportSyntax(detail: string | null, text: string, { number, offset }: RowPosition): void {
     const record = { input: this.#input, offset, text };
-    this.#reportUnparsed({ problem: 'Invalid CSV', detail, record, hint }, number);
+    if (detail === null) return this.onMalformed(describeLength(record, this.#options));
+    this.reportMalformed(describeSyntax(detail, record, this.#options, number <= DELIMITER_ROWS));
   }
 
-  /** Reports a row that exceeds `maxRecordBytes`, like a syntax error. `text` is its first line. */
-  reportLength(text: string, { number, offset }: RowPosition): void {
-    const { quote, maxRecordBytes } = this.#options;
-    const cause = quote === false ? '' : ', perhaps because a quote is not closed';
-    const detail = `the record has more than ${formatCount(maxRecordBytes)} bytes${cause}`;
-    const hints = [
-      ...(quote === false ? [] : ['If quotes are part of the data, set `quote: false`.']),
-      'If the record is that long, raise `maxRecordBytes`.',
-    ];
-    const record = { input: this.#input, offset, text };
-    this.#reportUnparsed({ problem: 'Invalid CSV', detail, record, hint: hints.join(' ') }, number);
-  }
-
-  #reportUnparsed(malformed: MalformedRecord, rowNumber: number): void {
-    const { header, columns } = this.#options;
-    if (header && columns === null && rowNumber === 1) throw malformedError(malformed);
-    this.#onMalformed(malformed);
-  }
-
-  duplicateColumnError(name: string, header: readonly string[], offset: number): LispingError {
-    const message = `Duplicate column "${name}" in ${this.#input} at byte ${offset}`;
-    return new LispingError('LISPING_E_RECORD', message, {
-      record: {
-        kind: 'record',
-        input: this.#input,
-        offset,
-        text: header.join(this.#options.delimiter),
-      },
-      hint: `Give each column a unique name. ${TITLE_HINT}`,
+  /** The error for a record that would be skipped in a file that the run replaces. */
+  lostRowError(row: CsvFields, offset: number): LispingError {
+    return malformedError({
+      problem: 'A blank record or a repeated header may be a row',
+      detail: 'the run replaces this file, so skipping the record would delete it',
+      record: this.#placeOf(row, offset),
+      hint: 'If it is a row, quote its first field. Otherwise remove it from the file.',
     });
   }
 
-  /** Adds the likely cause to an error about a header that has none of the columns to read. */
-  unrelatedHeaderError(error: LispingError, header: readonly string[]): LispingError {
-    const cause = delimiterHint(header.join(this.#options.delimiter), this.#options) ?? TITLE_HINT;
-    return error.replacing({ hint: `${error.hint} ${cause}` });
+  /** Reports a record whose lines each look like a row. Returns only if it is to be skipped. */
+  reportMergedRows(row: CsvFields, offset: number): void {
+    this.onMalformed({
+      problem: 'A quoted field spans lines that each look like a row',
+      record: this.#placeOf(row, offset),
+      hint: 'If quotes are part of the data, set `quote: false`. If fields contain line breaks, set `quotedNewlines: true`.',
+    });
   }
+
+  /** The error for a row that lies between the quotes of the invalid record at `invalidOffset`. */
+  openQuoteError(invalidOffset: number, row: CsvFields, offset: number): LispingError {
+    const { quote } = this.#options;
+    const open =
+      quote === false ? 'ends with an escape' : 'leaves a quote open that a later line closes';
+    return malformedError({
+      problem: 'Cannot tell a row from a line of a field',
+      detail: `the invalid record at byte ${invalidOffset} ${open}`,
+      record: this.#placeOf(row, offset),
+      hint: 'If no field contains a line break, set `quotedNewlines: false`, which makes each line a record. Otherwise correct the invalid record.',
+    });
+  }
+
+  #placeOf(row: CsvFields, offset: number): Place {
+    return { input: this.#input, offset, text: textOfRow(row, this.#options) };
+  }
+}
+
+/** Describes a syntax error. In the first records of a file, the delimiter may be its cause. */
+export function describeSyntax(
+  detail: string,
+  record: Place,
+  options: CheckedCsvOptions,
+  isAtStart: boolean,
+): MalformedRecord {
+  const { delimiter, quote, trim } = options;
+  const hints = [
+    isAtStart ? delimiterHint(record.text, options) : null,
+    !trim && record.text.includes(`${delimiter} ${quote}`) ? SPACE_HINT : null,
+    quoteHint(options),
+  ];
+  const hint = hints.filter((each) => each !== null).join(' ');
+  return { problem: 'Invalid CSV', detail, record, hint };
+}
+
+/** Describes a record that exceeds `maxRecordBytes`. */
+export function describeLength(
+  record: Place,
+  { quote, maxRecordBytes }: CheckedCsvOptions,
+): MalformedRecord {
+  const cause = quote === false ? '' : ', perhaps because a quote is not closed';
+  const detail = `the record has more than ${formatCount(maxRecordBytes)} bytes${cause}`;
+  const hints = [
+    ...(quote === false ? [] : ['If quotes are part of the data, set `quote: false`.']),
+    'If the record is that long, raise `maxRecordBytes`.',
+  ];
+  return { problem: 'Invalid CSV', detail, record, hint: hints.join(' ') };
+}
+
+/** Returns the number of the header's last line. */
+function headerLine({ header }: Preamble): number {
+  return header === null ? 0 : header.record.nextLine - 1;
 }
 
 function describeWidth(expected: number, actual: number): string {
@@ -193,31 +284,30 @@ function describeWidth(expected: number, actual: number): string {
 function trailingDelimiterHint(
   expected: number,
   fields: readonly string[],
-  options: CheckedCsvOptions,
+  preamble: Preamble,
 ): string | null {
+  const { options } = preamble;
   if (!options.header || fields.length !== expected + 1 || fields.at(-1) !== '') return null;
   const type = options.table === null ? '' : " of the type 'string?'";
-  const advice = byPositionAdvice(options, `all columns in the file's order, and one more${type},`);
+  const advice = byPositionAdvice(
+    options,
+    `all columns in the file's order, and one more${type},`,
+    headerLine(preamble),
+  );
   const removal = options.relaxColumnCount ? 'remove `relaxColumnCount`, ' : '';
   return `If every row ends with a delimiter, ${removal}${advice}. Otherwise check for an unquoted delimiter in a field.`;
 }
 
 /**
- * Says how to read `columns` by position. The option `columns` can be combined with neither a
- * schema nor a header.
+ * Says how to read `columns` by position, below the first `lines` of the file. The option `columns`
+ * can be combined with neither a schema nor a header.
  */
-function byPositionAdvice(
-  { header, table, skipLines, comment }: CheckedCsvOptions,
-  columns: string,
-): string {
+function byPositionAdvice(options: CheckedCsvOptions, columns: string, lines: number): string {
+  const { header, table, delimiter, isDelimiterFound } = options;
   const naming = `name ${columns} in ${table === null ? '`columns`' : 'the schema'}`;
   if (!header) return naming;
-  // The number of comment lines above the header is unknown here.
-  const skipping =
-    comment === null
-      ? `\`skipLines: ${skipLines + 1}\``
-      : '`skipLines` to the line number of the header';
-  return `set \`header: false\` and ${skipping}, and ${naming}`;
+  const declaring = isDelimiterFound ? `, \`delimiter: ${JSON.stringify(delimiter)}\`` : '';
+  return `set \`header: false\`${declaring} and \`skipLines: ${lines}\`, and ${naming}`;
 }
 
 /** Lists the remedies for a syntax error that the job does not use yet. */

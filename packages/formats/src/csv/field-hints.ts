@@ -1,11 +1,10 @@
 // The hint for a CSV field that does not fit its column. It names one change, after which the field
 // is read with its value. Other rows may need a further change, but the types only get wider.
-import { parseDecimal } from '@lisping/core';
-import type { ScalarType } from '../types/column-type.ts';
-import { printsAs } from '../types/exact.ts';
-import { BOOLEAN, NUMBER } from '../types/numbers.ts';
+import { BOOLEAN } from '../types/numbers.ts';
+import { asString, declareAs, suggestSpelling } from '../types/spelling-hints.ts';
+import { createTextParser } from '../types/spellings.ts';
 import { BYTES } from '../types/strings.ts';
-import { canWiden, widenDecimal, widerTypesOf } from '../types/widen.ts';
+import { canWiden, findWiderType } from '../types/widen.ts';
 import { isEscapedText } from './escaped-text.ts';
 import type { CheckedCsvOptions, CsvColumn } from './options.ts';
 
@@ -28,35 +27,36 @@ export function suggestFix(
   field: RefusedField,
   options: CheckedCsvOptions,
 ): string | null {
-  const { type, name, isNullable } = column;
+  const { type, name } = column;
   const { text, spelling, isQuoted } = field;
   const { nulls, header, trim } = options;
-  const declare = (typeName: string): string =>
-    `declare the column as '${typeName}${isNullable ? '?' : ''}'`;
-  const asString = `${declare('string')}, and convert it in map()`;
   const canBeNull = !(type.isText && isQuoted);
   if (!header && text === name) return 'If the files start with a header, set `header: true`.';
   if (canBeNull && (nulls.includes(spelling) || USUAL_NULL.test(spelling)))
     return suggestNull(column, spelling, nulls);
 
   const trimmed = text.trim();
-  const fitsTrimmed = type.fromText(trimmed) !== undefined || nulls.includes(trimmed);
-  if (trimmed !== text && fitsTrimmed) {
+  const fitsTrimmed =
+    createTextParser(type, options)(trimmed) !== undefined || nulls.includes(trimmed);
+  const spellingHint = fitsTrimmed ? undefined : suggestSpelling(column, trimmed, options);
+  if (trimmed !== text && (fitsTrimmed || spellingHint !== undefined)) {
     if (trim || isQuoted || isEscapedText(options))
-      return `The field has whitespace around it. To remove that, ${asString}.`;
-    return 'To remove the whitespace around the fields of all columns, set `trim: true`.';
+      return `The field has whitespace around it. To remove that, ${asString(column)}.`;
+    const hint = 'To remove the whitespace around the fields of all columns, set `trim: true`.';
+    return spellingHint === undefined ? hint : `${hint} ${spellingHint}`;
   }
+  if (spellingHint !== undefined) return spellingHint;
 
   if (type === BOOLEAN)
-    return `A boolean is true, t or 1, or false, f or 0. For other spellings, ${asString}.`;
+    return `A boolean is true, t, yes, y or 1, or false, f, no, n or 0. For other spellings, ${asString(column)}.`;
   if (type === BYTES) {
     const call = text.startsWith('\\x') ? " with `Buffer.from(text.slice(2), 'hex')`" : '';
-    return `Bytes are Base64 in text. For another encoding, ${asString}${call}.`;
+    return `Bytes are Base64 in text. For another encoding, ${asString(column)}${call}.`;
   }
   if (!canWiden(type)) return null;
   const wider = findWiderType(type, text);
-  if (wider === undefined) return `Correct the input, or ${asString}.`;
-  return `To read this value, ${declare(wider.name)}.`;
+  if (wider === undefined) return `Correct the input, or ${asString(column)}.`;
+  return `To read this value, ${declareAs(wider.name, column)}.`;
 }
 
 /** Gives all of `nulls`, because a list with only the new spelling would replace the default. */
@@ -73,13 +73,4 @@ function suggestNull(
       : [`set \`nulls: [${list}]\`, which applies to every ? column`]),
   ];
   return `If the field means null, ${steps.join(', and ')}. Otherwise correct the input.`;
-}
-
-/** Returns a type that holds a numeral without rounding it, and also the values of `type`. */
-function findWiderType(type: ScalarType, text: string): ScalarType | undefined {
-  const value = parseDecimal(text);
-  if (value === undefined) return undefined;
-  const holds = (wider: ScalarType): boolean =>
-    wider.fromText(text) !== undefined && (wider !== NUMBER || printsAs(Number(text), text));
-  return widerTypesOf(type).find(holds) ?? widenDecimal(type, value);
 }

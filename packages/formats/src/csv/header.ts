@@ -1,54 +1,158 @@
-// Gives every split of a CSV file the column names from the start of the file.
-import { assert, type FormatContext } from '@lisping/core';
-import { createTextLines } from '../lines/text-lines.ts';
-import { DECLINED, isRow, type CsvLineReader } from './line-reader.ts';
-import type { CheckedCsvOptions } from './options.ts';
+// Finds the header of a CSV file among its first records, and the delimiter that it has.
+//
+// A schema says which names to look for, so nothing is guessed. For the columns `id` and `city`,
+// the header of `Orders LF id;city LF` is its second record, and the delimiter is a semicolon.
+import { findCandidates } from '../schema/names.ts';
+import { partitionsOf } from '../schema/partitions.ts';
+import {
+  possibleDelimiters,
+  withDelimiter,
+  type CheckedCsvOptions,
+  type CsvColumn,
+} from './options.ts';
+import { parseRecord } from './parser.ts';
+import type { CsvFields } from './rows.ts';
+
+/** The header is among this many first records. */
+export const HEADER_RECORDS_MAX = 20;
+
+/** A record or a line as it is in the file. */
+export interface RawRecord {
+  /** It lacks the last line break. */
+  readonly text: string;
+  readonly offset: number;
+  readonly end: number;
+  /** The number of its first line, counted from 1, and that of the line after it. */
+  readonly line: number;
+  readonly nextLine: number;
+  readonly hasInvalidBytes: boolean;
+}
+
+/** A record, read as a header with the delimiter of `options`. */
+export interface HeaderCandidate {
+  readonly record: RawRecord;
+  readonly options: CheckedCsvOptions;
+  /** The names, or the message of a syntax error. */
+  readonly row: CsvFields | string;
+  /** The number of the schema's columns that it names. */
+  readonly named: number;
+  /** The columns that it lacks, and that are neither `optional` nor supplied by the path. */
+  readonly missing: readonly CsvColumn[];
+}
+
+/** The header of a file. */
+export interface FoundHeader extends HeaderCandidate {
+  /** The records above it. */
+  readonly titles: readonly RawRecord[];
+  /**
+   * Present if it names no column of the schema, and no record names them all. This is the record
+   * that names the most, with any delimiter.
+   */
+  readonly nearest?: HeaderCandidate;
+  /** A later record that differs from this one, and may be the header too. */
+  readonly rival?: RawRecord | undefined;
+}
 
 /**
- * Returns the position after the skipped lines and the header, or null if they do not end in
- * `head`.
+ * Returns the first record of a file as its header, or null if a later one may be the header. It
+ * must spell the schema's names exactly. It may lack some, since the job need not use them.
  */
-export function csvHeaderLength(options: CheckedCsvOptions, head: Uint8Array): number | null {
-  const { header, skipLines, quote, quotedNewlines } = options;
-  if (!header && skipLines === 0) return 0;
-  const text = Buffer.from(head.buffer, head.byteOffset, head.length).toString('latin1');
-  const lines = /([^\r\n]*)(?:\r\n?|\n)/y;
-  lines.lastIndex = text.startsWith('\xef\xbb\xbf') ? 3 : 0;
-  let skipped = 0;
-  let quotes = 0;
-  for (let match = lines.exec(text); match !== null; match = lines.exec(text)) {
-    if (skipped++ < skipLines) {
-      if (!header && skipped === skipLines) return lines.lastIndex;
-      continue;
-    }
-    if (quotedNewlines && quote !== false) quotes += match[1]!.split(quote).length - 1;
-    if (quotes % 2 === 0 && isRow(match[1]!, options)) return lines.lastIndex;
+export function matchFirstRecord(
+  record: RawRecord,
+  options: CheckedCsvOptions,
+  path: string,
+): FoundHeader | null {
+  for (const delimiter of possibleDelimiters(options)) {
+    const candidate = readCandidate(record, withDelimiter(options, delimiter), path);
+    if (options.table === null || hasExactNames(candidate, path))
+      return { ...candidate, titles: [] };
   }
   return null;
 }
 
-/** Passes `reader` the lines of `context.header`, and then the split's lines that follow those. */
-export function afterHeader(
-  reader: CsvLineReader,
-  file: string,
-  context: FormatContext,
-): CsvLineReader {
-  const { header = new Uint8Array(0) } = context;
-  const { length } = header;
-  // Invalid bytes in these lines are reported once, by the split that contains them.
-  const silent = { ...context, count() {}, warn() {} };
-  const lines = createTextLines({ file, fileSize: length, start: 0, length }, reader.line, silent);
-  lines.write(header);
-  lines.end();
-  let hasStart = length > 0; // whether `reader` has seen the start of the file
-  return {
-    ...reader,
-    scanLine: (bytes, from, to, offset) =>
-      hasStart && offset >= length ? reader.scanLine(bytes, from, to, offset) : DECLINED,
-    line(text, offset) {
-      hasStart ||= offset === 0;
-      assert(hasStart, 'a split of a CSV file receives its header');
-      if (offset >= length) reader.line(text, offset);
-    },
+/**
+ * Returns true if a record names all columns that allow no null, or has several fields and nothing
+ * but columns.
+ */
+function hasExactNames({ row, options }: HeaderCandidate, path: string): boolean {
+  const names = new Set(typeof row === 'string' ? [] : row.fields);
+  const columns = options.table?.all ?? [];
+  const absent = columns.filter(({ name }) => !names.has(name));
+  const named = columns.length - absent.length;
+  if (named > 1 && named === names.size) return true;
+  const inPath = partitionsOf(path);
+  return named > 0 && absent.every(({ name, isNullable }) => isNullable || inPath.has(name));
+}
+
+/** Returns the first of the records that has all of the schema's columns, or else `first`. */
+export function findHeader(
+  first: RawRecord,
+  others: readonly RawRecord[],
+  options: CheckedCsvOptions,
+  path: string,
+): FoundHeader {
+  const records = [first, ...others];
+  const candidatesOf = (record: RawRecord, delimiters: readonly string[]): HeaderCandidate[] =>
+    delimiters.map((delimiter) => readCandidate(record, withDelimiter(options, delimiter), path));
+  const possible = possibleDelimiters(options);
+  const mayBeComplete = createNameTest(options, path);
+  const [header, ...later] = records
+    .filter(mayBeComplete)
+    .flatMap((record) => candidatesOf(record, possible).find(isComplete) ?? []);
+  if (header !== undefined) {
+    // In a single column, a value may well equal the name.
+    const rival = later.find(
+      ({ record, row }) =>
+        record.text !== header.record.text && typeof row !== 'string' && row.fields.length > 1,
+    );
+    const titles = records.slice(0, records.indexOf(header.record));
+    return { ...header, titles, rival: rival?.record };
+  }
+  const fallback = { ...findNearest(candidatesOf(first, possible)), titles: [] };
+  if (fallback.named > 0) return fallback;
+  // The declared delimiter may be the mistake, so an error considers the others too.
+  const all = [options.delimiter, ...possibleDelimiters({ ...options, findsDelimiter: true })];
+  return { ...fallback, nearest: findNearest(records.flatMap((each) => candidatesOf(each, all))) };
+}
+
+function isComplete({ named, missing }: HeaderCandidate): boolean {
+  return named > 0 && missing.length === 0;
+}
+
+/** Creates a quick test that rules out most rows, so that they need not be parsed. */
+function createNameTest(options: CheckedCsvOptions, path: string): (record: RawRecord) => boolean {
+  // Only a word is sure to be in the record as it is, without quotes or escapes.
+  const words = findNeeded(options, path).map(
+    ({ name }) => /[a-z\d]*/.exec(name.toLowerCase())![0],
+  );
+  return ({ text }) => {
+    const inLowerCase = text.toLowerCase();
+    return words.every((word) => inLowerCase.includes(word));
   };
+}
+
+/** Returns the columns that are neither `optional` nor supplied by the path. */
+function findNeeded({ table, optional }: CheckedCsvOptions, path: string): CsvColumn[] {
+  const inPath = partitionsOf(path);
+  return table?.all.filter(({ name }) => !inPath.has(name) && !optional.includes(name)) ?? [];
+}
+
+function findNearest(candidates: readonly HeaderCandidate[]): HeaderCandidate {
+  return candidates.reduce((best, each) => (each.named > best.named ? each : best));
+}
+
+function readCandidate(
+  record: RawRecord,
+  options: CheckedCsvOptions,
+  path: string,
+): HeaderCandidate {
+  const row = parseRecord(record.text, options);
+  const names = typeof row === 'string' ? [] : row.fields;
+  const columns = options.table?.all ?? [];
+  const declared = columns.map(({ name }) => name);
+  const absent = new Set(
+    columns.filter(({ name }) => findCandidates(names, name, declared).length === 0),
+  );
+  const missing = findNeeded(options, path).filter((column) => absent.has(column));
+  return { record, options, row, named: columns.length - absent.size, missing };
 }

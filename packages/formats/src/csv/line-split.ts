@@ -2,7 +2,8 @@
 // block, and only a line that it declines is decoded for the reader.
 import type { FormatContext, OpenSplit, RecordParser } from '@lisping/core';
 import { createLineSplitter, lineEnd } from '../lines/line-splitter.ts';
-import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
+import { isInvalid } from '../text/invalid-text.ts';
+import { markInvalid } from '../text/marked-text.ts';
 import { DECLINED, type CsvLineReader } from './line-reader.ts';
 import { findLineBreak } from './scanner.ts';
 
@@ -16,9 +17,9 @@ export function openCsvLines(
   const readText = (bytes: Uint8Array, from: number, to: number, offset: number): number => {
     const stop = findLineBreak(bytes, from, to);
     const line = context.decode(bytes, from, stop);
-    if (line.includes('\uFFFD') && isInvalid(context, bytes, from, stop))
-      reportInvalidText(context, 'lines', split.file, offset);
-    reader.line(line, offset);
+    const hasInvalidBytes = line.includes('\uFFFD') && isInvalid(context, bytes, from, stop);
+    const marked = hasInvalidBytes ? markInvalid(context, bytes, from, stop) : undefined;
+    reader.line({ text: line, offset, marked });
     return stop;
   };
   const splitter = createLineSplitter(

@@ -10,10 +10,15 @@ import type { Field, ScalarType } from '../types/column-type.ts';
 import { checkSpellingOptions, type SpellingOptions } from '../types/spellings.ts';
 
 const RECORD_BYTES_DEFAULT = 16 * 1024 * 1024;
+/** The delimiters that are tried if a schema finds the header, in this order. */
+const USUAL_DELIMITERS = [',', '\t', ';', '|'];
 
 /** The syntax of a CSV file. */
 export interface CsvDialect extends TextOptions, MalformedOption {
-  /** The field delimiter. [default: `,`] */
+  /**
+   * The field delimiter. [default: `,`. Input with a `header` and a `schema` takes the comma, tab,
+   * `;` or `|` that each file's header has]
+   */
   readonly delimiter?: string;
   /** The quote character, or false to disable quoting. [default: `"`] */
   readonly quote?: string | false;
@@ -40,8 +45,16 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   readonly trim?: boolean;
   /** Skips lines that start with this text, such as `#`. Elsewhere in a line it is data. */
   readonly comment?: string;
-  /** The number of lines to skip at the start of each file, above any header. [default: 0] */
+  /**
+   * The number of lines to skip at the start of each file, above any header. If the last of them
+   * ends inside quotes, the rest of that record is skipped too. [default: 0]
+   */
   readonly skipLines?: number;
+  /**
+   * The number of lines to skip at the end of each file, such as a row of totals. Empty lines at
+   * the very end do not count. [default: 0]
+   */
+  readonly footerLines?: number;
   /**
    * A longer record is malformed, so that a stray quote cannot pull the rest of a file into memory.
    * It applies only if a record may span lines. [default: 16 MiB]
@@ -75,16 +88,19 @@ export interface CsvOptions extends CsvDialect, Partial<SchemaOptions>, CsvTable
 /** Validated options with the defaults filled in. */
 export interface CheckedCsvOptions extends SpellingOptions {
   readonly delimiter: string;
+  /** True if the delimiter is not declared, and each file's header decides it. */
+  readonly findsDelimiter: boolean;
   /** True for a file whose delimiter was not declared but found, and is not a comma. */
   readonly isDelimiterFound: boolean;
   readonly quote: string | false;
   readonly quotedNewlines: boolean;
-  /** Whether to warn about a record that spans lines. */
-  readonly warnsOfNewlines: boolean;
+  /** Whether the program says that fields do or do not contain line breaks. */
+  readonly areNewlinesGiven: boolean;
   readonly escape: string | false;
   readonly relaxQuotes: boolean;
   readonly relaxColumnCount: boolean;
   readonly trim: boolean;
+  readonly isTrimGiven: boolean;
   readonly comment: string | null;
   readonly skipsMalformed: boolean;
   readonly refusesUnknown: boolean;
@@ -93,6 +109,7 @@ export interface CheckedCsvOptions extends SpellingOptions {
   readonly header: boolean;
   readonly columns: readonly string[] | null;
   readonly skipLines: number;
+  readonly footerLines: number;
   readonly maxRecordBytes: number;
   readonly nulls: readonly string[];
   /** The columns that a header may lack. */
@@ -125,6 +142,7 @@ const NAMES = [
   'dateOrder',
   'optional',
   'skipLines',
+  'footerLines',
   'maxRecordBytes',
   'escape',
   'relaxQuotes',
@@ -185,7 +203,7 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       'Give each column a unique name.',
     );
   }
-  const { skipLines = 0, maxRecordBytes = RECORD_BYTES_DEFAULT } = options;
+  const { skipLines = 0, footerLines = 0, maxRecordBytes = RECORD_BYTES_DEFAULT } = options;
   const { nulls = [isEscaped ? `${escape}N` : ''] } = options;
   if (!Number.isSafeInteger(maxRecordBytes) || maxRecordBytes < 1)
     throw optionError(
@@ -198,6 +216,12 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       'csv',
       '"skipLines" must be an integer of at least 0',
       'Use `skipLines: 1` to skip a title.',
+    );
+  if (!Number.isSafeInteger(footerLines) || footerLines < 0)
+    throw optionError(
+      'csv',
+      '"footerLines" must be an integer of at least 0',
+      'Use `footerLines: 1` to skip a row of totals.',
     );
   const { optional = [] } = options;
   const isByHeader = header && options.schema === undefined && isTexts(optional);
@@ -212,7 +236,9 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     ...flags,
     ...checkSpellingOptions('csv', options),
     isDelimiterFound: false,
+    findsDelimiter: header && all !== null && options.delimiter === undefined,
     skipLines,
+    footerLines,
     maxRecordBytes,
     nulls,
     optional,
@@ -222,15 +248,34 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     escape,
     comment,
     columns,
-    // Most tab-separated files have no quoting, so a stray quote would merge their lines.
-    warnsOfNewlines:
-      quote !== false &&
-      (delimiter === '\t' || relaxQuotes) &&
-      options.quotedNewlines === undefined,
+    areNewlinesGiven: options.quotedNewlines !== undefined,
+    isTrimGiven: options.trim !== undefined,
     skipsMalformed: skipsMalformed('csv', options),
     refusesUnknown: refusesUnknown('csv', options),
     isScannable: !trim && [delimiter, quote, escape].every((s) => s === false || isPlainByte(s)),
   };
+}
+
+/** Returns the delimiters that a file may have. */
+export function possibleDelimiters(options: CheckedCsvOptions): string[] {
+  const { findsDelimiter, delimiter, quote, escape } = options;
+  if (!findsDelimiter) return [delimiter];
+  return USUAL_DELIMITERS.filter((each) => each !== quote && each !== escape);
+}
+
+/** Returns the options for a file whose header has this delimiter. */
+export function withDelimiter(options: CheckedCsvOptions, delimiter: string): CheckedCsvOptions {
+  if (delimiter === options.delimiter) return options;
+  return { ...options, delimiter, isDelimiterFound: true };
+}
+
+/**
+ * Returns true if a record that spans lines is suspect. Most tab-separated files have no quoting,
+ * so a stray quote would merge their lines.
+ */
+export function doubtsLineBreaks(options: CheckedCsvOptions): boolean {
+  const { quote, delimiter, relaxQuotes, areNewlinesGiven } = options;
+  return quote !== false && (delimiter === '\t' || relaxQuotes) && !areNewlinesGiven;
 }
 
 /**

@@ -1,8 +1,8 @@
 // Drives csv-parse synchronously through `_transform` and `_flush`. The stream's `write` and `read`
 // schedule callbacks, which would retain every dropped parser until the task ends.
-import { CsvError, Parser, type Options } from 'csv-parse';
-import { parse } from 'csv-parse/sync';
+import { CsvError, type Options } from 'csv-parse';
 import { ByteWindow } from './byte-window.ts';
+import { createParser } from './csv-parse-fixes.ts';
 import { EscapedRows, EscapeError, isEscapedText } from './escaped-text.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import type { CsvFields, CsvRow, CsvRows } from './rows.ts';
@@ -26,6 +26,27 @@ export function csvProblem(error: unknown): string | undefined {
   // The line numbers of csv-parse count from where the parser started, which need not be the start
   // of the file.
   return error instanceof CsvError ? error.message.replace(/ at line \d+/, '') : undefined;
+}
+
+/** Parses the text of one record. Returns its fields, or else the message of its syntax error. */
+export function parseRecord(text: string, options: CheckedCsvOptions): CsvFields | string {
+  const { delimiter, quote, escape, trim } = options;
+  const isPlain = !trim && [quote, escape].every((mark) => mark === false || !text.includes(mark));
+  if (isPlain) return { fields: text.split(delimiter), isQuoted: () => false };
+  const rows: CsvFields[] = [];
+  const parser = createCsvRows({ ...options, bom: false, comment: null }, (row) => {
+    const quoted = row.fields.map((_, at) => row.isQuoted(at));
+    rows.push({ ...row, isQuoted: (at) => quoted[at] === true });
+  });
+  try {
+    parser.write(Buffer.from(`${text}\n`));
+    parser.end();
+  } catch (error) {
+    const problem = csvProblem(error);
+    if (problem === undefined) throw error;
+    return problem;
+  }
+  return rows[0] ?? { fields: [''], isQuoted: () => false };
 }
 
 /** Creates a parser. It retains the chunks, so the caller must not modify them. */
@@ -52,7 +73,7 @@ export function createCsvRows(
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true, // record.ts checks the count and reports the offset
   };
-  const parser = new Parser(dialect);
+  const parser = createParser(dialect);
   // The `info` option would give the end position too, but copies much more per row.
   parser.push = (fields: string[] | null): boolean => {
     if (fields === null) return true;
@@ -88,6 +109,16 @@ function throwIfError(error?: Error | null): void {
 /** The bytes of one row, and the options that parse them. */
 type Source = [bytes: Buffer, dialect: Options];
 
+/** Returns the fields of the first row. */
+function parse(source: Buffer, dialect: Options): string[] {
+  const rows: string[][] = [];
+  const parser = createParser(dialect);
+  parser.push = (fields: string[] | null): boolean => fields === null || rows.push(fields) > 0;
+  parser._transform(source, 'binary', throwIfError);
+  parser._flush(throwIfError);
+  return rows[0] ?? [];
+}
+
 /** Parses a row again to see which fields have quotes. Asking for that in every row is slow. */
 function findQuoted(source: Buffer, dialect: Options): boolean[] {
   const quoted: boolean[] = [];
@@ -114,5 +145,5 @@ function trimEnds(fields: string[], source: Buffer, dialect: Options): string[] 
       start = end;
     },
   });
-  return parse(trimmed + source.toString('utf8', start), dialect)[0]!;
+  return parse(Buffer.from(trimmed + source.toString('utf8', start)), dialect);
 }

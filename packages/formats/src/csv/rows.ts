@@ -5,6 +5,8 @@ export interface CsvFields {
   readonly fields: string[];
   /** The fields with their escapes, if the dialect has escapes outside quotes. */
   readonly spellings?: readonly string[];
+  /** Present if the record has invalid bytes: its text, with `INVALID_MARK` in their place. */
+  readonly marked?: string | undefined;
   isQuoted(index: number): boolean;
 }
 

@@ -3,9 +3,15 @@
 //
 // For example, in `1,"a LF b" LF`, the first LF follows one quote and is data. The second follows
 // two and ends the record.
-import { HEADER_BYTES_MAX, planSplits, type ByteRange, type RangeReader } from '@lisping/core';
-import { csvHeaderLength } from './header.ts';
+import {
+  decodeUtf8,
+  HEADER_BYTES_MAX,
+  planSplits,
+  type ByteRange,
+  type RangeReader,
+} from '@lisping/core';
 import type { CheckedCsvOptions } from './options.ts';
+import { PreambleReader } from './preamble.ts';
 
 const CHUNK_BYTES = 4 * 1024 * 1024;
 const LF = 0x0a;
@@ -26,28 +32,26 @@ export function hasPairedQuotes(options: CheckedCsvOptions): boolean {
  */
 export function* scanSplits(
   options: CheckedCsvOptions,
-  size: number,
+  { path, size }: { readonly path: string; readonly size: number },
   splitBytes: number,
 ): RangeReader<ByteRange[]> {
   const whole = [{ start: 0, length: size }];
-  const multiples = planSplits([{ path: '', size }], splitBytes, () => true)
+  const multiples = planSplits([{ path, size }], splitBytes, () => true)
     .map(({ start }) => start)
     .sort((a, b) => a - b);
   if (multiples.length === 1) return whole;
 
   const head = yield { start: 0, length: Math.min(size, HEADER_BYTES_MAX) };
-  const headerEnd = csvHeaderLength(options, head);
-  if (headerEnd === null && size >= HEADER_BYTES_MAX) return whole;
-  const skippedEnd = csvHeaderLength({ ...options, header: false }, head) ?? size;
-  const scanner = new QuoteScanner(options, skippedEnd, size);
+  const reader = new PreambleReader(options, path, { decode: decodeUtf8, count() {}, warn() {} });
+  const preamble = reader.write(head, size < HEADER_BYTES_MAX);
+  if (preamble === null) return whole;
+  const scanner = new QuoteScanner(options, preamble.end, size);
 
   const cuts = [0];
   for (const multiple of multiples) {
     if (multiple <= (cuts.at(-1) ?? 0)) continue;
-    // Quotes have no meaning in skipped lines. Each parser but the first also skips the header.
-    const ignoredEnd = cuts.length === 1 ? skippedEnd : (headerEnd ?? size);
-    const isIgnored = head.subarray(multiple, ignoredEnd).includes(LF);
-    const cut = isIgnored ? multiple : yield* scanner.findCut(multiple);
+    // Each parser skips the preamble, so a cut may lie anywhere in it.
+    const cut = multiple < preamble.end ? multiple : yield* scanner.findCut(multiple);
     if (cut === size) break;
     cuts.push(cut);
   }

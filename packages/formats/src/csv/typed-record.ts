@@ -1,6 +1,6 @@
 // Converts the fields of a CSV row to the values of a schema.
 import { compile, createToObject, objectLiteral } from '../compile.ts';
-import type { OnMalformed } from '../malformed.ts';
+import type { MalformedRecord, OnMalformed } from '../malformed.ts';
 import { mismatchOf } from '../schema/read-row.ts';
 import { copyOfConstant, type ColumnSource } from '../schema/vectors.ts';
 import { createTextParser } from '../types/spellings.ts';
@@ -22,7 +22,7 @@ export interface TypedRecords {
 }
 
 /** Reads one column. Both functions return undefined for a field that they do not accept. */
-interface FieldReader extends ColumnSource {
+export interface FieldReader extends ColumnSource {
   readonly column: CsvColumn;
   readonly parse: (text: string, row: Omit<CsvFields, 'fields'>) => unknown;
   readonly shortcut: Shortcut | null;
@@ -34,6 +34,53 @@ export function createTypedRecords(
   input: string,
   onMalformed: OnMalformed,
 ): TypedRecords {
+  const readers = createFieldReaders(options, sources);
+  const toObject = createToObject<unknown>(sources.map(({ column }) => column.name));
+  const values: unknown[] = sources.map(() => null);
+  return {
+    fromFields(row, offset) {
+      for (let at = 0; at < readers.length; at++) {
+        const reader = readers[at]!;
+        values[at] = readField(reader, row);
+        if (values[at] !== undefined) continue;
+        onMalformed(describeMisfit(reader, row, options, { input, offset }));
+        return undefined;
+      }
+      return toObject(values);
+    },
+    // Where Node forbids generated code, every row is left to `fromFields`.
+    fromScanned: compileFromScanned(readers) ?? (() => undefined),
+  };
+}
+
+/** Returns the value of a column in a row, or undefined if it does not fit. */
+export function readField(
+  { column, index, constant, parse }: FieldReader,
+  row: CsvFields,
+): unknown {
+  const text = index < 0 ? undefined : row.fields[index];
+  const value = text === undefined ? copyOfConstant(column, constant) : parse(text, row);
+  return value === null && !column.isNullable ? undefined : value;
+}
+
+/** Describes a row for which `readField` has returned undefined. */
+export function describeMisfit(
+  { column, index }: FieldReader,
+  row: CsvFields,
+  options: CheckedCsvOptions,
+  place: { readonly input: string; readonly offset: number },
+): MalformedRecord {
+  const text = row.fields[index];
+  const mismatch = mismatchOf(column, text, { ...place, text: textOfRow(row, options) });
+  if (text === undefined) return mismatch;
+  const field = { text, spelling: row.spellings?.[index] ?? text, isQuoted: row.isQuoted(index) };
+  return { ...mismatch, hint: suggestFix(column, field, options) ?? mismatch.hint };
+}
+
+export function createFieldReaders(
+  options: CheckedCsvOptions,
+  sources: readonly ColumnSource[],
+): FieldReader[] {
   const { nulls, escape } = options;
   // A null that is spelled with an escape, such as `\N`, must not be read as text in a column that
   // forbids null. `NA` could be text there, but the text `\N` would be spelled `\\N`.
@@ -42,7 +89,7 @@ export function createTypedRecords(
     escape !== false &&
     spelling.includes(escape) &&
     nulls.includes(spelling);
-  const readers = sources.map((source): FieldReader => {
+  return sources.map((source): FieldReader => {
     const { index, constant } = source;
     const column = asCsvColumn(source.column);
     const { isText = false } = column.type;
@@ -56,33 +103,6 @@ export function createTypedRecords(
     };
     return { column, index, constant, parse, shortcut: shortcutOf(column, options) };
   });
-  const toObject = createToObject<unknown>(sources.map(({ column }) => column.name));
-  const values: unknown[] = sources.map(() => null);
-  return {
-    fromFields(row, offset) {
-      const { fields } = row;
-      for (let at = 0; at < readers.length; at++) {
-        const { column, index, constant, parse } = readers[at]!;
-        const text = index < 0 ? undefined : fields[index];
-        const value = text === undefined ? copyOfConstant(column, constant) : parse(text, row);
-        if (value === undefined || (value === null && !column.isNullable)) {
-          const record = { input, offset, text: textOfRow(row, options) };
-          const mismatch = mismatchOf(column, text, record);
-          const field =
-            text === undefined
-              ? null
-              : { text, spelling: row.spellings?.[index] ?? text, isQuoted: row.isQuoted(index) };
-          const hint = field && suggestFix(column, field, options);
-          onMalformed({ ...mismatch, hint: hint ?? mismatch.hint });
-          return undefined;
-        }
-        values[at] = value;
-      }
-      return toObject(values);
-    },
-    // Where Node forbids generated code, every row is left to `fromFields`.
-    fromScanned: compileFromScanned(readers) ?? (() => undefined),
-  };
 }
 
 /** Generates `fromScanned` with separate calls for each column, so that V8 can inline them. */

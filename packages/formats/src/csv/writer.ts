@@ -11,7 +11,8 @@ import { assertOrderIsKnown } from '../schema/column-order.ts';
 import { createValuesOf, spread, type Encoder, type OutputColumns } from '../schema/write-row.ts';
 import { HEAD_BYTES, looksLikeUtf8 } from '../text/signatures.ts';
 import { isRow } from '../types/convert.ts';
-import { assertNoLeadingBom, createFieldSyntax, type FieldSyntax } from './field-syntax.ts';
+import { createFieldSyntax, type FieldSyntax } from './field-syntax.ts';
+import { createRowJoiner, type JoinRow } from './row-joiner.ts';
 import { asCsvColumn, type CheckedCsvOptions, type CsvOptions } from './options.ts';
 
 const NAMES = [
@@ -32,7 +33,7 @@ export function openCsvOutput(
   checked: CheckedCsvOptions,
   typed?: OutputColumns,
 ): PartFormatter {
-  const { header, delimiter, quote, escape, nulls } = checked;
+  const { header, quote, escape } = checked;
   const columns = typed?.columns.map(({ name }) => name) ?? options.columns;
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || NAMES.includes(name)) continue;
@@ -54,18 +55,17 @@ export function openCsvOutput(
     });
   }
   const syntax = createFieldSyntax(checked);
-  // Without a schema, null is an empty field, except in escaped text.
-  const [nullText = ''] = nulls;
-  const line = (fields: readonly unknown[]): string => {
-    const texts = fields.map((field, at) =>
+  const spellAll = (fields: readonly unknown[]): (string | null)[] =>
+    fields.map((field, at) =>
       field === null || field === undefined
-        ? nullText
+        ? null
         : syntax.spell(textOf(field, columns?.[at] ?? at + 1)),
     );
-    return endLine(texts.join(delimiter), syntax);
-  };
-  const typedLine = typed && createTypedLine(typed, checked, syntax);
-  const headerLine = header && columns !== undefined ? line(columns) : '';
+  const names = header && columns !== undefined ? spellAll(columns) : null;
+  const headerLine = names === null ? '' : createRowJoiner(checked, syntax, null, false)(names);
+  const hasRequired = typed?.columns.some(({ isNullable }) => !isNullable) ?? false;
+  const join = createRowJoiner(checked, syntax, names, hasRequired);
+  const typedLine = typed && createTypedLine(typed, checked, syntax, join);
   const checkStart = createStartCheck(headerLine);
   return {
     header: headerLine,
@@ -74,7 +74,9 @@ export function openCsvOutput(
     format(key, value) {
       if (typedLine !== undefined) return checkStart(typedLine(key, value));
       const items = value === undefined ? [key] : [key, value];
-      return line(columns === undefined ? unnamedFields(items) : namedFields(items, columns));
+      return join(
+        spellAll(columns === undefined ? unnamedFields(items) : namedFields(items, columns)),
+      );
     },
   };
 }
@@ -97,25 +99,13 @@ function createStartCheck(headerLine: string): (line: string) => string {
 }
 
 /**
- * Adds the line break. A reader skips a blank line, so an empty field that is alone gets quotes.
- */
-function endLine(line: string, { quoted }: FieldSyntax): string {
-  if (quoted !== null) return `${line || quoted('')}\n`;
-  assertNoLeadingBom(line);
-  if (line !== '') return `${line}\n`;
-  throw new InvalidValueError(
-    'the only field is empty, which would be a blank line',
-    'Remove `quote: false`, or add a column.',
-  );
-}
-
-/**
  * Writes a row so that a reader with the same options tells each value from null, or else fails.
  */
 function createTypedLine(
   output: OutputColumns,
-  { delimiter, nulls }: CheckedCsvOptions,
+  { nulls }: CheckedCsvOptions,
   syntax: FieldSyntax,
+  join: JoinRow,
 ): (key: unknown, value: unknown) => string {
   const [nullText = ''] = nulls;
   const { isOneField, spell, quoted } = syntax;
@@ -138,13 +128,15 @@ function createTypedLine(
   const valuesOf = createValuesOf(output, encoder);
   const [only] = output.columns;
   return (key, value) => {
-    const line = valuesOf(key, value)
-      .map((text) => (typeof text === 'string' ? text : nullText))
-      .join(delimiter);
+    const spellings = valuesOf(key, value).map((text) => (typeof text === 'string' ? text : null));
     // A reader takes `""` for an empty string if it can.
     const isLostNull =
-      line === '' && quoted !== null && only !== undefined && asCsvColumn(only).type.isText;
-    if (!isLostNull) return endLine(line, syntax);
+      spellings.length === 1 &&
+      (spellings[0] ?? nullText) === '' &&
+      quoted !== null &&
+      only !== undefined &&
+      asCsvColumn(only).type.isText;
+    if (!isLostNull) return join(spellings);
     const problem = `the only column, "${only.name}", is null, which would be a blank line`;
     throw new InvalidValueError(problem, otherNullHint(nullText));
   };

@@ -16,7 +16,7 @@ export function* detectFileFormat(path: string, size: number): RangeReader<FileF
   if (AVRO.test(head)) return 'avro';
   if (SEQUENCE_FILE.test(head)) return 'sequenceFile';
   if (head.startsWith(ORC_MAGIC)) return (yield* isOrc(head, size)) ? 'orc' : 'text';
-  assertText(path, head, { kind: 'utf-8', name: 'utf-8' });
+  assertText(path, head, 'hive', { kind: 'utf-8', name: 'utf-8' });
   return 'text';
 }
 

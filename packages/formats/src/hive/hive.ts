@@ -31,7 +31,8 @@ interface HiveOptions<S extends Schema = Schema> extends SchemaOptions<S>, Malfo
  * Reads a Hive table with the rows that Hive shows. Its files may be text, SequenceFiles, Avro, ORC
  * and Parquet, also mixed.
  *
- * Columns match by name, ignoring case, and one that an old file lacks is null. Text and the ORC of
+ * Columns match by name, ignoring case, and one that an old file lacks is null. Unless the input is
+ * a `table://`, list such a column in `optional`. Text and the ORC of
  * Hive 1 have no names. So for a table that is given by its path, the schema must list all columns
  * in their order. A field of text that Hive cannot parse gives `LISPING_W_INVALID_FIELD`, which
  * stops the run unless the input is a `table://`. The field is then null, as in Hive.

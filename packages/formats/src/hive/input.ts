@@ -4,7 +4,6 @@ import {
   compressionOf,
   planSplits,
   type ByteRange,
-  type FormatContext,
   type InputFormat,
   type RangeReader,
   type RecordParser,
@@ -41,23 +40,9 @@ export function hiveInput(read: HiveRead): InputFormat<unknown> {
     open(split, emit, context) {
       // Hive compresses only text as a whole, and a stream cannot be read by ranges.
       const isStream = compressionOf(split.file) !== null || split.fileSize === Infinity;
-      const task = { split, emit, context: withEncodingHint(context) };
+      const task = { split, emit, context };
       return isStream ? openTextStream(read, task) : createRangeParser(readSplit(read, task));
     },
-  };
-}
-
-/** Replaces the usual hint for invalid text, since hive() has no option `encoding`. */
-function withEncodingHint(context: FormatContext): FormatContext {
-  const hint =
-    'Hive reads UTF-8 too, and shows the same. To read text in another encoding, use csv() with `encoding`.';
-  return {
-    ...context,
-    warn: (kind, describe) =>
-      context.warn(
-        kind,
-        kind === 'LISPING_W_ENCODING' ? () => ({ ...describe(), hint }) : describe,
-      ),
   };
 }
 

@@ -3,7 +3,12 @@
 // Hive 1 names the columns of every file `_col0`, `_col1` and so on, so those match by position.
 // All other names, and the fields of structs, match by name, ignoring case.
 import { LispingError, plural } from '@lisping/core';
-import { declaredParts, matchFields } from '../binary/dialect.ts';
+import {
+  declaredFields,
+  declaredParts,
+  matchFields,
+  type DeclaredFields,
+} from '../binary/dialect.ts';
 import type { OrcDialect } from '../orc/reader.ts';
 import type { OrcField, OrcStruct, OrcType } from '../orc/types.ts';
 import { areUnnamed } from '../schema/names.ts';
@@ -27,7 +32,7 @@ export function createOrcDialect({ schema, matcher, timeZone }: HiveRead): OrcDi
       if (stored.source === 'metastore') {
         for (const column of matcher.selected) assertNotRenamed(column, fields, stored, file);
       }
-      return { ...root, fields: respellFields(fields, matcher.selected, file) };
+      return { ...root, fields: respellFields(fields, { fields: matcher.selected }, file) };
     },
     defaultZone(file) {
       if (timeZone === undefined) throw missingZoneError(file, 'its times');
@@ -82,11 +87,11 @@ function assertNotRenamed(
 /** Gives the fields that are read the spelling of the schema, at every depth. */
 function respellFields(
   fields: readonly OrcField[],
-  declared: readonly Field[],
+  declared: DeclaredFields,
   file: string,
 ): OrcField[] {
   const names = fields.map(({ name }) => name);
-  const matches = matchFields(names, declared, { ignoresCase: true });
+  const matches = matchFields(names, declared, { file });
   return fields.map(({ name, type }, at) => ({
     name: matches[at]?.name ?? name,
     type: respell(type, matches[at], file),
@@ -98,7 +103,7 @@ function respell(type: OrcType, declared: Field | undefined, file: string): OrcT
   if (type.kind === 'timestamp') assertNotString(file, declared);
   if (type.kind === 'timestamp' && isInstant(declared)) throw localTimeError(file, declared);
   if (type.kind === 'struct')
-    return { ...type, fields: respellFields(type.fields, declaredParts(declared, 'struct'), file) };
+    return { ...type, fields: respellFields(type.fields, declaredFields(declared), file) };
   if (type.kind === 'list')
     return { ...type, item: respell(type.item, declaredParts(declared, 'list')[0], file) };
   if (type.kind !== 'map') return type;

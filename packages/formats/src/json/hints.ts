@@ -1,9 +1,17 @@
 // The hints for JSON that cannot be read. Each names a change after which the value is read as it
 // was written.
 import { parseDecimal } from '@lisping/core';
-import { childrenOf, type ColumnType, type Field, type ScalarType } from '../types/column-type.ts';
+import {
+  childrenOf,
+  isScalar,
+  type ColumnType,
+  type Field,
+  type ScalarType,
+} from '../types/column-type.ts';
 import { allowNullHint, isRow } from '../types/convert.ts';
 import { BIGINT, INT, NUMBER } from '../types/numbers.ts';
+import { suggestSpelling } from '../types/spelling-hints.ts';
+import type { SpellingOptions } from '../types/spellings.ts';
 import { BYTES, STRING } from '../types/strings.ts';
 import { canWiden, widenDecimal, widerTypesOf } from '../types/widen.ts';
 import { Numeral, PropertyName } from './numerals.ts';
@@ -24,6 +32,7 @@ export function mismatchHint(
   field: Field,
   value: unknown,
   columns: readonly Field[],
+  spelling: SpellingOptions,
 ): string | undefined {
   if (value === undefined)
     return `Check its name in the schema, including the case. If some records lack it, it must allow null. ${allowNullHint(field)}`;
@@ -31,6 +40,11 @@ export function mismatchHint(
     return isMapKey(field, columns)
       ? `The key of a map cannot be null. To read it, ${WITHOUT_SCHEMA}`
       : undefined;
+  const text = value instanceof PropertyName ? value.text : value;
+  if (typeof text === 'string' && isScalar(field)) {
+    const spellingHint = suggestSpelling(field, text, spelling);
+    if (spellingHint !== undefined) return spellingHint;
+  }
   const { type } = field;
   if (type.kind === 'scalar' && type !== STRING && type !== BYTES && !canWiden(type))
     return type.json === 'quoted' && !isText(value) ? nonTextTimeHint(field, value) : undefined;

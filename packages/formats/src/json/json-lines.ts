@@ -1,6 +1,12 @@
 // The JSON Lines format.
-import { findJsonTokens, parseJson, type InputFormat, type OutputFormat } from '@lisping/core';
-import { lineFormat } from '../lines/line-format.ts';
+import {
+  assert,
+  findJsonTokens,
+  parseJson,
+  type InputFormat,
+  type OutputFormat,
+} from '@lisping/core';
+import { lineFormat, type LineReader } from '../lines/line-format.ts';
 import { malformedError } from '../malformed.ts';
 import {
   type DiagnosedSchema,
@@ -22,6 +28,7 @@ import {
   type RowType,
 } from './record-reader.ts';
 
+const BOM = 0xfeff;
 const LINES: Framing = { readsWholeFile: false, currentLine: () => undefined, parse: parseLine };
 
 /**
@@ -80,9 +87,24 @@ export function jsonLines(
 function createInput(options: JsonLinesOptions, type: RowType | null): InputFormat<unknown> {
   const openReader = prepareJsonReader('jsonLines', options, type);
   return textFormat(
-    lineFormat('jsonLines', (file, emit, context) => openReader(file, emit, context, LINES)),
+    lineFormat('jsonLines', (file, emit, context) =>
+      droppingBoms(openReader(file, emit, context, LINES)),
+    ),
     options,
   );
+}
+
+/** Drops byte order marks from the start of each line, where joining files leaves them. */
+function droppingBoms(reader: LineReader): LineReader {
+  const drop = (text: string): string =>
+    text.charCodeAt(0) === BOM ? text.replace(/^\uFEFF+/, '') : text;
+  const { line, invalidLine } = reader;
+  assert(invalidLine !== undefined, 'a JSON reader handles invalid text');
+  return {
+    ...reader,
+    line: (text, offset) => line(drop(text), offset),
+    invalidLine: (text, offset, marked) => invalidLine(drop(text), offset, drop(marked)),
+  };
 }
 
 /** Returns undefined for a blank line, and for an invalid one that is skipped or rejected. */
@@ -136,7 +158,7 @@ function hasSeveralValues(text: string): boolean {
     if (token === '{' || token === '[') depth++;
     if (token === '}' || token === ']') depth--;
     if (depth > 0) continue;
-    if (parseJson(text.slice(start, end)) === undefined) return false;
+    if (parseJson(text.slice(start, end).trim()) === undefined) return false;
     if (start > 0) return true;
     start = end;
   }

@@ -16,7 +16,8 @@ import {
   type SchemaOptions,
 } from '../schema/schema.ts';
 import type { TextOptions } from '../text/encodings.ts';
-import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
+import { isInvalid } from '../text/invalid-text.ts';
+import { markInvalid } from '../text/marked-text.ts';
 import { textFormat } from '../text/text-format.ts';
 import {
   checkJsonOptions,
@@ -28,7 +29,7 @@ import {
   type RowType,
 } from './record-reader.ts';
 import { JsonSplitter, RECORD_MIB_MAX } from './splitter.ts';
-import { endingWith, type LineReader } from '../lines/line-format.ts';
+import { createInvalidLineHandler, endingWith, type LineReader } from '../lines/line-format.ts';
 
 const INVALID = {
   problem: 'Invalid JSON',
@@ -127,12 +128,13 @@ function createParser(
       }
     },
   });
+  const onInvalidText = createInvalidLineHandler('json', input, reader, context);
   const splitter: JsonSplitter = new JsonSplitter({
     record(bytes, from, to) {
       const text = context.decode(bytes, from, to);
       if (text.includes('\uFFFD') && isInvalid(context, bytes, from, to))
-        reportInvalidText(context, 'lines', input, splitter.offset);
-      reader.line(text, splitter.offset);
+        onInvalidText(text, splitter.offset, markInvalid(context, bytes, from, to));
+      else reader.line(text, splitter.offset);
     },
     invalid: (detail, excerpt) => fail({ ...INVALID, detail }, excerpt),
     tooLarge: (excerpt) => fail(TOO_LARGE, excerpt),

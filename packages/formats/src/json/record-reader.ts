@@ -4,6 +4,7 @@ import {
   findInfinity,
   mayHaveBigExponent,
   mayHaveBigInteger,
+  parseJson,
   replaceBigIntegers,
   type FormatContext,
   type OnRecord,
@@ -25,8 +26,11 @@ import type { Column } from '../schema/column.ts';
 import { columnsOf, type SchemaOptions } from '../schema/schema.ts';
 import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts';
 import type { TextOptions } from '../text/encodings.ts';
+import { acceptsInvalidText } from '../text/invalid-text.ts';
+import { hasInvalidMark } from '../text/marked-text.ts';
 import { roundingError } from '../types/exact.ts';
 import { checkSpellingOptions, type SpellingOptions } from '../types/spellings.ts';
+import { mayHideField } from './invalid-members.ts';
 import { findRoundedNumbers } from './numerals.ts';
 import { createJsonRowReader, HEAD_BYTES } from './rows.ts';
 import { ShapeCache } from './shape.ts';
@@ -72,6 +76,7 @@ export interface Framing {
 
 /** One split, and where its records and errors go. */
 export interface RecordSource {
+  readonly format: string;
   readonly input: string;
   readonly emit: OnRecord<unknown>;
   readonly context: FormatContext;
@@ -131,7 +136,7 @@ export function prepareJsonReader(
   assertChoice(format, 'bigints', bigints, ['fail', 'string']);
   return (input, emit, context, framing) => {
     const onMalformed = withLine(createMalformedHandler(skips, context), framing);
-    const source = { input, emit, context, onMalformed, skips, framing };
+    const source = { format, input, emit, context, onMalformed, skips, framing };
     return type === null ? readUntyped(source, bigints) : readTyped(source, type, options);
   };
 }
@@ -153,20 +158,44 @@ function readTyped(
   };
   // True within the first MiB of the file. A column that no line there has is reported as missing.
   let isInHead = framing.readsWholeFile;
+  const readRow = (text: string, offset: number): unknown => {
+    isInHead ||= offset === 0;
+    if (isInHead && offset >= HEAD_BYTES) {
+      isInHead = false;
+      rows.reportMissing(`The first MiB of ${input}`);
+    }
+    return rows.scan(text, offset) ?? parseRow(text, offset);
+  };
+  const line = (text: string, offset: number): void => {
+    const row = readRow(text, offset);
+    if (row !== undefined) emit(row, offset);
+  };
   return {
-    line(text, offset) {
+    line,
+    // Invalid bytes count only if they can affect the row.
+    invalidLine(text, offset, marked) {
       isInHead ||= offset === 0;
-      if (isInHead && offset >= HEAD_BYTES) {
-        isInHead = false;
-        rows.reportMissing(`The first MiB of ${input}`);
+      if (parseJson(text) === undefined || mayHideField(marked, matcher.selected)) {
+        if (acceptsInvalid(source, text, offset)) line(text, offset);
+        return;
       }
-      const row = rows.scan(text, offset) ?? parseRow(text, offset);
-      if (row !== undefined) emit(row, offset);
+      const row = readRow(text, offset);
+      if (row === undefined) return;
+      if (!hasInvalidMark(readRow(marked, offset)) || acceptsInvalid(source, text, offset))
+        emit(row, offset);
     },
     end() {
       if (isInHead) rows.reportMissing(input);
     },
   };
+}
+
+/** Returns whether to go on with a record that has invalid bytes where they matter. */
+function acceptsInvalid(source: RecordSource, text: string, offset: number): boolean {
+  const { format, input, context, onMalformed, framing } = source;
+  // Invalid JSON must fail json(), which cannot know where the next record starts.
+  if (framing.readsWholeFile && parseJson(text) === undefined) return true;
+  return acceptsInvalidText(context, format, { record: { input, offset, text } }, onMalformed);
 }
 
 function readUntyped(source: RecordSource, bigints: 'fail' | 'string'): LineReader {
@@ -179,7 +208,7 @@ function readUntyped(source: RecordSource, bigints: 'fail' | 'string'): LineRead
     if (context.isRewrite === true) assertNoneRounded(input, text);
     emit(value, offset);
   };
-  return {
+  const reader: LineReader = {
     line(text, offset) {
       let value = shapes.parse(text);
       if (value !== undefined) return accept(value, text, offset);
@@ -202,7 +231,12 @@ function readUntyped(source: RecordSource, bigints: 'fail' | 'string'): LineRead
       shapes.miss(text, value);
       accept(value, text, offset);
     },
+    // Without a schema, the program may use any part of a record.
+    invalidLine(text, offset) {
+      if (acceptsInvalid(source, text, offset)) reader.line(text, offset);
+    },
   };
+  return reader;
 }
 
 /**

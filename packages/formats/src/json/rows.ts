@@ -1,9 +1,9 @@
 // Reads the rows of JSON Lines with a schema.
 import { digitsOf, mayHaveBigInteger, parseDecimal, type FormatContext } from '@lisping/core';
 import { createToObject } from '../compile.ts';
-import type { OnMalformed } from '../malformed.ts';
+import { malformedError, type MalformedRecord, type OnMalformed } from '../malformed.ts';
 import type { ColumnMatcher } from '../schema/column-matcher.ts';
-import { MismatchError, mismatchOf, refuseRead } from '../schema/read-row.ts';
+import { isUnused, MismatchError, mismatchOf, refuseRead } from '../schema/read-row.ts';
 import { describeUnknown } from '../schema/unknown-fields.ts';
 import { childrenOf, type Field, type ScalarType } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
@@ -15,7 +15,7 @@ import { JSON_ARRAY_HINT, mismatchHint } from './hints.ts';
 import { findRoundedNumbers, membersOf, Numeral, parseExactly, PropertyName } from './numerals.ts';
 import { createLineScanner, type Member } from './scanner.ts';
 import { withSpellings } from './spellings.ts';
-import { findUnknown, type UnknownPolicy } from './unknown.ts';
+import { findMisspelling, findUnknown, type Misspelling, type UnknownPolicy } from './unknown.ts';
 
 /**
  * A column is reported as missing if no line within this many bytes of the file's start has it.
@@ -105,6 +105,14 @@ function shown(value: unknown, depth = 0): unknown {
   return String(number) === value.text ? number : value.text;
 }
 
+function describeMisspelling({ field, key }: Misspelling): Omit<MalformedRecord, 'record'> {
+  const spelling = JSON.stringify(key);
+  return {
+    problem: `Column "${field.path}" is spelled ${spelling}`,
+    hint: `Keys of JSON must match in case and spaces. Spell it ${spelling} in the schema. If the input has both spellings, declare both with ?, and combine them in map().`,
+  };
+}
+
 export interface JsonRowReader {
   /**
    * The fast path. Returns the row of a line, or undefined if the line needs `JSON.parse` and
@@ -162,7 +170,10 @@ export function createJsonRowReader(
     const value = whenAbsent();
     return value === undefined ? refuseRead(field, undefined) : value;
   };
-  const scanLine = createLineScanner(members, conversion, policy);
+  const spelled = members
+    .filter(({ field, isInPath }) => !isInPath && !isUnused(field))
+    .map(({ field }) => field);
+  const scanLine = createLineScanner(members, matcher.declared, conversion, policy);
   return {
     scan(text, offset) {
       const row = scanLine(text);
@@ -185,6 +196,14 @@ export function createJsonRowReader(
         });
       }
       if (offset < HEAD_BYTES) missing.add(object);
+      const misspelling = findMisspelling(object, spelled, matcher.declared);
+      if (misspelling !== undefined) {
+        const malformed = { ...describeMisspelling(misspelling), record: { input, offset, text } };
+        // The record fits the schema, so `malformed: 'skip'` must not drop it.
+        const fits = misspelling.field.isNullable;
+        if (fits && context.reject === undefined) throw malformedError(malformed);
+        return onMalformed(malformed);
+      }
       const unknown = policy.kind === 'fail' ? findUnknown(object, policy.schema) : undefined;
       if (unknown !== undefined)
         return onMalformed(describeUnknown(unknown, { input, offset, text }));
@@ -194,7 +213,7 @@ export function createJsonRowReader(
         if (!(error instanceof MismatchError)) throw error;
         const { field, value } = error;
         const mismatch = mismatchOf(field, shown(value), { input, offset, text });
-        const hint = mismatchHint(field, value, columns) ?? mismatch.hint;
+        const hint = mismatchHint(field, value, columns, spelling) ?? mismatch.hint;
         return onMalformed({ ...mismatch, hint });
       }
     },

@@ -51,7 +51,7 @@ export class JsonSplitter implements RecordParser {
   /** The file position of the current chunk. */
   #base = 0;
   #lineBreaks = 0;
-  /** The number of bytes at the start of the file that match a byte order mark. */
+  /** The number of bytes of an incomplete byte order mark that have been read. */
   #bomBytes = 0;
   #gap: Gap = 'top';
   /**
@@ -71,7 +71,7 @@ export class JsonSplitter implements RecordParser {
   }
 
   write(chunk: Uint8Array): boolean {
-    let at = this.#skipBom(chunk);
+    let at = 0;
     while (at < chunk.length)
       at = this.#record === 'none' ? this.#readGap(chunk, at) : this.#readRecord(chunk, at);
     this.#base += chunk.length;
@@ -94,18 +94,8 @@ export class JsonSplitter implements RecordParser {
     if (this.#record === 'word') this.#emitPieces();
   }
 
-  /** Returns the position after the chunk's part of a byte order mark. */
-  #skipBom(chunk: Uint8Array): number {
-    if (this.#base > this.#bomBytes) return 0;
-    let at = 0;
-    for (; at < chunk.length && chunk[at] === BOM[this.#bomBytes]; at++) this.#bomBytes++;
-    if (at < chunk.length) this.#assertNoPartialBom();
-    return at;
-  }
-
   #assertNoPartialBom(): void {
-    if (this.#bomBytes > 0 && this.#bomBytes < BOM.length)
-      this.#receiver.invalid('expected a value', '\uFFFD');
+    if (this.#bomBytes > 0) this.#receiver.invalid('expected a value', '\uFFFD');
   }
 
   /**
@@ -114,6 +104,13 @@ export class JsonSplitter implements RecordParser {
    */
   #readGap(chunk: Uint8Array, at: number): number {
     const byte = chunk[at]!;
+    // Joining files with `cat` leaves a byte order mark between top-level values.
+    if (this.#gap === 'top' && byte === BOM[this.#bomBytes]) {
+      if (this.#bomBytes === 0) this.#locate(at);
+      this.#bomBytes = (this.#bomBytes + 1) % BOM.length;
+      return at + 1;
+    }
+    this.#assertNoPartialBom();
     if (byte === LF) this.#lineBreaks++;
     if (isWhiteSpace(byte)) return at + 1;
     const next = advanceGap(this.#gap, byte);

@@ -1,7 +1,8 @@
 // Finds a property that a schema lacks, in parsed JSON or in a row in memory. For the schema
 // `{ stops: [{ name: 'string' }] }`, the record `{"stops":[{"name":"Quay","zone":2}]}` gives
-// `stops[].zone`.
-import type { Field, MapType } from '../types/column-type.ts';
+// `stops[].zone`. With `"Name"` in place of `"name"`, the property is also a misspelled field.
+import { findCandidates } from '../schema/names.ts';
+import type { Field, StructType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { membersOf } from './numerals.ts';
 
@@ -11,6 +12,17 @@ import { membersOf } from './numerals.ts';
  */
 export type UnknownPolicy =
   { readonly kind: 'ignore' } | { readonly kind: 'fail'; readonly schema: readonly Field[] };
+
+/**
+ * A property that differs only in case or surrounding spaces from a field that its object lacks.
+ */
+export interface Misspelling {
+  readonly field: Field;
+  readonly key: string;
+}
+
+/** Searches one object, including those within it. `path` is that of its field. */
+type SearchStruct<T> = (struct: unknown, type: StructType, path: string) => T | undefined;
 
 /**
  * Returns the path of the first unknown property. It does not search a value of another shape than
@@ -24,37 +36,64 @@ export function findUnknown(
   if (!isRow(struct)) return undefined;
   return searchItems(Object.keys(struct), (name) => {
     const field = fields.find((each) => each.name === name);
-    return field === undefined ? prefix + name : searchField(struct[name], field);
+    if (field === undefined) return prefix + name;
+    return searchField(struct[name], field, (inner, type, path) =>
+      findUnknown(inner, type.fields, `${path}.`),
+    );
   });
 }
 
-function searchField(value: unknown, { type, path }: Field): string | undefined {
+/**
+ * Returns the first misspelling of one of `fields`, at any depth. A property that has one of the
+ * `declared` names is no misspelling.
+ */
+export function findMisspelling(
+  struct: unknown,
+  fields: readonly Field[],
+  declared: readonly string[],
+): Misspelling | undefined {
+  if (!isRow(struct)) return undefined;
+  return searchItems(fields, (field) => {
+    if (Object.hasOwn(struct, field.name))
+      return searchField(struct[field.name], field, findInnerMisspelling);
+    const [key] = findCandidates(Object.keys(struct), field.name, declared);
+    return key === undefined ? undefined : { field, key };
+  });
+}
+
+function findInnerMisspelling(
+  struct: unknown,
+  { fields, declared = fields }: StructType,
+): Misspelling | undefined {
+  const names = declared.map(({ name }) => name);
+  return findMisspelling(struct, fields, names);
+}
+
+/** Searches the outermost structs in the value of a field. */
+function searchField<T>(
+  value: unknown,
+  { type, path }: Field,
+  search: SearchStruct<T>,
+): T | undefined {
   switch (type.kind) {
     case 'scalar':
       return undefined;
     case 'struct':
-      return findUnknown(value, type.fields, `${path}.`);
+      return search(value, type, path);
     case 'list':
-      return searchItems(itemsOf(value), (item) => searchField(item, type.item));
+      return searchItems(itemsOf(value), (item) => searchField(item, type.item, search));
     case 'map':
-      return searchMap(value, type);
+      return searchItems(isRow(value) ? membersOf(value) : itemsOf(value), (pair) => {
+        const [key, item] = itemsOf(pair);
+        return searchField(key, type.key, search) ?? searchField(item, type.value, search);
+      });
   }
 }
 
-function searchMap(map: unknown, type: MapType): string | undefined {
-  return searchItems(isRow(map) ? membersOf(map) : itemsOf(map), (pair) => {
-    const [key, value] = itemsOf(pair);
-    return searchField(key, type.key) ?? searchField(value, type.value);
-  });
-}
-
-function searchItems<T>(
-  items: readonly T[],
-  search: (item: T) => string | undefined,
-): string | undefined {
+function searchItems<I, T>(items: readonly I[], search: (item: I) => T | undefined): T | undefined {
   for (const item of items) {
-    const path = search(item);
-    if (path !== undefined) return path;
+    const found = search(item);
+    if (found !== undefined) return found;
   }
   return undefined;
 }

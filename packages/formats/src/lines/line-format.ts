@@ -1,12 +1,18 @@
 // The common base of text formats with one record per line. The lines either come from the bytes of
 // a split, or have already been split and numbered by Hadoop Streaming.
 import type { FormatContext, InputFormat, RecordParser } from '@lisping/core';
+import { acceptsInvalidText, createRejectingHandler } from '../text/invalid-text.ts';
 import { createNumberedTextLines } from './numbered-lines.ts';
-import { createTextLines, type OnLine } from './text-lines.ts';
+import { createTextLines, type OnInvalidLine, type OnLine } from './text-lines.ts';
 
 /** Converts the lines of one split to records. */
 export interface LineReader {
   readonly line: OnLine;
+  /**
+   * Takes a line with invalid bytes, in place of `line`. By default, all of its text counts as
+   * used, and the format as one without the option `malformed`.
+   */
+  readonly invalidLine?: OnInvalidLine;
   /** Called after the last line. */
   end?(): void;
 }
@@ -25,12 +31,29 @@ export function lineFormat<R>(
     splittable: true,
     open(split, emit, context) {
       const reader = read(split.file, emit, context);
-      return endingWith(createTextLines(split, reader.line, context), reader);
+      const onInvalid = createInvalidLineHandler(name, split.file, reader, context);
+      return endingWith(createTextLines(split, reader.line, context, onInvalid), reader);
     },
     openNumbered(file, emit, context: FormatContext) {
       const reader = read(file, emit, context);
-      return endingWith(createNumberedTextLines(file, reader.line, context), reader);
+      const onInvalid = createInvalidLineHandler(name, file, reader, context);
+      return endingWith(createNumberedTextLines(file, reader.line, context, onInvalid), reader);
     },
+  };
+}
+
+/** Returns the `invalidLine` of a reader, or else its default. */
+export function createInvalidLineHandler(
+  format: string,
+  input: string,
+  reader: LineReader,
+  context: FormatContext,
+): OnInvalidLine {
+  if (reader.invalidLine !== undefined) return reader.invalidLine;
+  const onMalformed = createRejectingHandler(context);
+  return (text, offset) => {
+    if (acceptsInvalidText(context, format, { record: { input, offset, text } }, onMalformed))
+      reader.line(text, offset);
   };
 }
 

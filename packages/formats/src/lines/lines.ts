@@ -9,7 +9,7 @@ import {
 } from '@lisping/core';
 import { assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
-import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
+import { acceptsInvalidText, createRejectingHandler, isInvalid } from '../text/invalid-text.ts';
 import { textFormat } from '../text/text-format.ts';
 import { createDelimitedRecords } from './delimited-records.ts';
 import { lineFormat } from './line-format.ts';
@@ -28,7 +28,8 @@ export interface LinesOptions extends TextOptions {
 /**
  * Reads each line as a string, without its line ending. This is the default `input`, and matches
  * Hadoop's `TextInputFormat`: LF, CR and CRLF end a line, and a byte order mark at the start of a
- * file is dropped. Invalid bytes become U+FFFD, with the warning `LISPING_W_ENCODING`.
+ * file is dropped. A line with bytes that are invalid in the `encoding` fails the task with
+ * `LISPING_E_RECORD`, unless the run allows `LISPING_W_ENCODING`.
  *
  * As output, it writes each row, which must be a string without a line break, as one line.
  *
@@ -71,11 +72,13 @@ function delimitedLines(delimiter: unknown): InputFormat<string> {
     splittable: false,
     open: ({ file }, emit, context) =>
       createDelimitedRecords(encodeUtf8(delimiter), (bytes, from, to, offset) => {
-        const text = context.decode(bytes, from, to);
+        const decoded = context.decode(bytes, from, to);
+        const text = offset === 0 ? decoded.replace(/^\uFEFF/, '') : decoded;
         if (text.includes('\uFFFD') && isInvalid(context, bytes, from, to)) {
-          reportInvalidText(context, 'lines', file, offset);
+          const found = { record: { input: file, offset, text } };
+          if (!acceptsInvalidText(context, 'lines', found, createRejectingHandler(context))) return;
         }
-        emit(offset === 0 ? text.replace(/^\uFEFF/, '') : text, offset);
+        emit(text, offset);
       }),
   };
 }

@@ -1,10 +1,11 @@
 // Parses numbered lines, `offset TAB line LF`, which Hadoop Streaming sends to a mapper when it is
 // told to include the keys. The offset is the line's position in its file.
 import { type FormatContext, LispingError, type OnRecord, type RecordParser } from '@lisping/core';
-import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
+import { isInvalid } from '../text/invalid-text.ts';
+import { markInvalid } from '../text/marked-text.ts';
 import { forEachSlab } from './line-slabs.ts';
 import { createLfSplitter } from './lf-splitter.ts';
-import type { OnLine } from './text-lines.ts';
+import type { OnInvalidLine, OnLine } from './text-lines.ts';
 
 const TAB = 0x09;
 const LF = 0x0a;
@@ -15,11 +16,12 @@ const REPLACEMENT = '\uFFFD';
 /** An internal counter of the lines received. The host checks it against Hadoop's own count. */
 export const NUMBERED_LINES = 'lisping.numbered_lines';
 
-/** Emits numbered lines as strings, and counts those with invalid UTF-8. */
+/** Emits numbered lines as strings. */
 export function createNumberedTextLines(
   file: string,
   onLine: OnLine,
   context: FormatContext,
+  onInvalidLine: OnInvalidLine = onLine,
 ): RecordParser {
   return createLfSplitter((bytes, from, to) => {
     const text = context.decode(bytes, from, to);
@@ -31,14 +33,19 @@ export function createNumberedTextLines(
       const stop = text.indexOf('\n', at);
       if (tab < 0 || tab > stop) throw missingOffsetError(file, text.slice(at, stop));
       const line = text.slice(tab + 1, stop);
-      if (hasReplacement) {
-        const byteStop = bytes.indexOf(LF, byteAt);
-        if (line.includes(REPLACEMENT) && isInvalid(context, bytes, byteAt, byteStop)) {
-          reportInvalidText(context, 'lines', file, parseOffset(text, at, tab, file));
-        }
-        byteAt = byteStop + 1;
+      const offset = parseOffset(text, at, tab, file);
+      const byteStop = hasReplacement ? bytes.indexOf(LF, byteAt) : 0;
+      if (
+        hasReplacement &&
+        line.includes(REPLACEMENT) &&
+        isInvalid(context, bytes, byteAt, byteStop)
+      ) {
+        const lineStart = byteAt + tab + 1 - at; // the offset and the TAB are ASCII
+        onInvalidLine(line, offset, markInvalid(context, bytes, lineStart, byteStop));
+      } else {
+        onLine(line, offset);
       }
-      onLine(line, parseOffset(text, at, tab, file));
+      byteAt = byteStop + 1;
       at = stop + 1;
       count++;
     }

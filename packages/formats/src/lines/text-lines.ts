@@ -2,7 +2,8 @@
 // several times faster than decoding each line. It gives the same lines, because CR and LF never
 // occur inside a multi-byte character.
 import type { FormatContext, OpenSplit, RecordParser } from '@lisping/core';
-import { isInvalid, reportInvalidText } from '../text/invalid-text.ts';
+import { isInvalid } from '../text/invalid-text.ts';
+import { markInvalid } from '../text/marked-text.ts';
 import { createLineSplitter, type LineBlock } from './line-splitter.ts';
 
 const REPLACEMENT = '\uFFFD';
@@ -10,14 +11,23 @@ const REPLACEMENT = '\uFFFD';
 /** Receives a line without its line ending, and its byte offset in the file. */
 export type OnLine = (line: string, offset: number) => void;
 
-/** Creates a parser that emits a split's lines and counts those with invalid UTF-8. */
+/**
+ * Receives a line with bytes that are invalid in its encoding. `line` has U+FFFD in their place,
+ * and `marked` is the same text with `INVALID_MARK` there.
+ */
+export type OnInvalidLine = (line: string, offset: number, marked: string) => void;
+
+/** Creates a parser that emits a split's lines. */
 export function createTextLines(
   split: OpenSplit,
   onLine: OnLine,
   context: FormatContext,
+  onInvalidLine: OnInvalidLine = onLine,
 ): RecordParser {
   const end = split.start + split.length;
-  return createLineSplitter(split.start, end, (block) => emitLines(block, split, onLine, context));
+  return createLineSplitter(split.start, end, (block) =>
+    emitLines(block, split, onLine, onInvalidLine, context),
+  );
 }
 
 /**
@@ -28,6 +38,7 @@ function emitLines(
   block: LineBlock,
   split: OpenSplit,
   onLine: OnLine,
+  onInvalidLine: OnInvalidLine,
   context: FormatContext,
 ): boolean {
   const { bytes } = block;
@@ -53,9 +64,10 @@ function emitLines(
       line.includes(REPLACEMENT) &&
       isInvalid(context, bytes, startByte, endByte)
     ) {
-      reportInvalidText(context, 'lines', split.file, fileOffset);
+      onInvalidLine(line, fileOffset, markInvalid(context, bytes, startByte, endByte));
+    } else {
+      onLine(line, fileOffset);
     }
-    onLine(line, fileOffset);
     if (lfChar < nextStartChar) lfChar = findChar(text, '\n', nextStartChar);
     if (crChar < nextStartChar) crChar = findChar(text, '\r', nextStartChar);
     startByte = endByte + nextStartChar - endChar;

@@ -5,6 +5,7 @@
 // `{ id: 'int', age: 'int?' }`. The result is a struct whose `id` is read and whose `age` is
 // absent. The streams of `name` are never fetched.
 import { assert, shellCommand } from '@lisping/core';
+import { matchFields } from '../binary/dialect.ts';
 import type { DeclaredColumn } from '../schema/typed-values.ts';
 import type { Field } from '../types/column-type.ts';
 import type { OrcScalar, OrcStruct, OrcType } from './types.ts';
@@ -90,9 +91,11 @@ function chooseFields(
     for (const name of found) fields.set(name, choose(name));
     return { kind: 'struct', id, field: undefined, fields };
   }
+  const matches = matchFields(found, field.type, { file: column.file });
   for (const wanted of field.type.fields) {
     const { name, isNullable } = wanted;
-    if (found.includes(name)) fields.set(name, choose(name, wanted));
+    const stored = found[matches.indexOf(wanted)];
+    if (stored !== undefined) fields.set(name, choose(stored, wanted));
     else if (isNullable)
       fields.set(name, { kind: 'absent', read: column.declared.absentField(wanted, found) });
   }

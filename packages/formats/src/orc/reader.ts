@@ -3,12 +3,7 @@ import type { FormatContext, InputFormat, RangeReader } from '@lisping/core';
 import { binaryFormat } from '../binary/binary-format.ts';
 import type { Project } from '../binary/table-input.ts';
 import { GroupReader } from '../columnar/group-reader.ts';
-import {
-  COMPRESSION_RATIO,
-  groupsInSplit,
-  splitBetweenGroups,
-  textDecoder,
-} from '../columnar/row-groups.ts';
+import { COMPRESSION_RATIO, groupsInSplit, splitBetweenGroups } from '../columnar/row-groups.ts';
 import { createToGregorian } from '../legacy-time/file-calendar.ts';
 import { findTimeZone, type TimeZone } from '../legacy-time/time-zone.ts';
 import { StripeCursor } from './cursor.ts';
@@ -60,7 +55,7 @@ export function orcInput(project: Project, dialect: OrcDialect = {}): InputForma
       const names = root.fields.map(({ name }) => name);
       const projection = project(file, names, context);
       const columns = projection.columns.map((column) => chooseParts(root, { ...column, file }));
-      const reader = new GroupReader({ file, projection, columns, emit, context });
+      const reader = new GroupReader({ format: 'orc', file, projection, columns, emit, context });
       const findBounds = reader.usesStatistics ? yield* readStripeBounds(footer) : NO_BOUNDS;
       const inSplit = groupsInSplit(footer.stripes, { start, length });
       const stripes = reader.selectGroups(inSplit, findBounds);
@@ -107,7 +102,7 @@ function* readStripe(
 ): RangeReader<void> {
   const { codec, calendar } = open.footer;
   const toGregorian = createToGregorian({ ...open, calendar });
-  const decodeText = textDecoder(open.file, stripe, open.context);
+  const { decodeText } = reader;
   const findZone = (): TimeZone => findWriterZone(stripeFooter.zone, open);
   yield* reader.read(stripe, function* (parts) {
     const streamsOf = yield* fetchStreams(stripeFooter, collectIds(parts), codec);

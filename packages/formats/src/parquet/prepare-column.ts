@@ -3,7 +3,7 @@
 // spelling, so the others are not even fetched. Each leaf of days or times gets the adjustment that
 // it needs.
 import type { FormatContext } from '@lisping/core';
-import { declaredParts, matchFields, type Dialect } from '../binary/dialect.ts';
+import { declaredFields, declaredParts, matchFields, type Dialect } from '../binary/dialect.ts';
 import type { Field } from '../types/column-type.ts';
 import type { WriterNotes } from './footer.ts';
 import { describeTime } from './stored-times.ts';
@@ -59,17 +59,20 @@ function prepareChildren(
       }));
     }
     case 'struct':
-      return prepareFields(node.children, declaredParts(declared, 'struct'), dialect);
+      return prepareFields(node.children, declared, dialect);
   }
 }
 
 function prepareFields(
   stored: readonly ColumnNode[],
-  declared: readonly Field[],
+  struct: Field | undefined,
   dialect: FileDialect,
 ): ColumnNode[] {
+  const declared = declaredFields(struct);
   const names = stored.map(({ element }) => element.name);
-  const matches = matchFields(names, declared, dialect);
+  // The fields have the names that their table gives them, which a schema must spell exactly.
+  const isExact = dialect.context.base?.table !== undefined && !dialect.ignoresCase;
+  const matches = matchFields(names, declared, { file: dialect.file, isExact });
   const prepared = stored.map((child, at) =>
     rename(prepareColumn(child, matches[at], dialect), matches[at]?.name ?? child.element.name),
   );
@@ -78,7 +81,7 @@ function prepareFields(
   );
   // A struct that lacks a declared field stays whole, since the warning about that lists its
   // fields.
-  return declared.length > 0 && used.length === declared.length ? used : prepared;
+  return used.length > 0 && used.length === declared.fields.length ? used : prepared;
 }
 
 function rename(node: ColumnNode, name: string): ColumnNode {

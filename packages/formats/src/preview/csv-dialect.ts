@@ -1,7 +1,9 @@
 // Guesses the delimiter of a CSV file, and its comments, from its first lines.
 
-const DELIMITERS = [',', '\t', ';', '|', '\x01'];
+export const DELIMITERS: readonly string[] = [',', '\t', ';', '|', '\x01'];
 const COMMENT = '#';
+/** The first line with which Excel is told the delimiter. */
+const DECLARATION = /^"?sep=(.)"?[,;\t]*$/i;
 
 /** The options of `csv()` that find the rows and the fields of a file. */
 export interface Dialect {
@@ -16,6 +18,8 @@ export interface Dialect {
  * another number of fields than the rows.
  */
 export function guessDialect(lines: readonly string[]): Dialect {
+  const declared = DECLARATION.exec(lines[0] ?? '')?.[1];
+  if (declared !== undefined && declared !== '"') return { delimiter: declared, skipLines: 1 };
   const isFilled = (line: string): boolean => line.trim() !== '';
   const isMarked = (line: string): boolean => line.startsWith(COMMENT);
   const plain = { delimiter: guessDelimiter(lines.find(isFilled) ?? '') };
@@ -40,8 +44,13 @@ function countFields(line: string, delimiter: string): number {
   return line.replace(/"[^"]*"/g, '').split(delimiter).length;
 }
 
-/** Returns the delimiter that is most frequent in a line, outside quotes. */
-export function guessDelimiter(line: string): string {
+/**
+ * Returns the delimiter that is most frequent in a line, outside quotes. The commas of a line such
+ * as `lamp;19,99` do not count, since they may be decimal marks.
+ */
+export function guessDelimiter(text: string): string {
+  const hasOnlyMarks = /[;\t]/.test(text) && !/(?<!\d),|,(?!\d)|,\d+,/.test(text);
+  const line = hasOnlyMarks ? text.replaceAll(',', '') : text;
   const countOf = (delimiter: string): number => countFields(line, delimiter);
   return DELIMITERS.reduce((best, each) => (countOf(each) > countOf(best) ? each : best));
 }

@@ -2,13 +2,14 @@
 //
 // For example, `id,,id` above `1,a,b` is a header, since a word is above a number. So is
 // `land,2025,2026` above `Peru,7,9`.
-import { guessFromText } from './guess.ts';
+import { areTyped } from './guess-spelled.ts';
 
 /** The usual spellings of null, other than an empty field. */
 export const NULLS: readonly string[] = ['NA', 'N/A', 'NULL', 'null', '\\N'];
 const COMPARED_ROWS = 1000;
 const TIME_OF_DAY = /\d:\d\d:\d\d/;
-const YEAR_OR_DAY = /^(?:1[7-9]|2[01])\d\d(?:-\d\d-\d\d)?$/;
+const YEAR_OR_DAY =
+  /^(?:\d\d?[-./ ]\w+[-./ ]|[a-z]+ \d\d?, )?(?:1[7-9]|2[01])\d\d(?:[-./]\d\d?[-./]\d\d?)?$/i;
 const INTEGER = /^\d+$/;
 
 export type Fields = readonly string[];
@@ -25,7 +26,10 @@ export function looksLikeHeader(first: Fields, others: readonly Fields[]): boole
     top,
     below: rows.map((fields) => fields[at] ?? '').filter(isPresent),
   }));
-  const hasWordAboveValues = columns.some(({ top, below }) => isWord(top) && areTyped(below));
+  // `yes` is a word, but above `no` and `yes` it is one of the values.
+  const hasWordAboveValues = columns.some(
+    ({ top, below }) => isWord(top) && areTyped(below) && !areTyped([top, ...below]),
+  );
   if (hasWordAboveValues) return true;
   const isLogLine = first.some((field) => TIME_OF_DAY.test(field));
   if (isLogLine) return false;
@@ -83,9 +87,9 @@ export function isPresent(field: string): boolean {
   return field !== '' && !NULLS.includes(field);
 }
 
-/** Returns true if the fields have a type other than string. */
-export function areTyped(fields: Fields): boolean {
-  return !guessFromText(fields).startsWith('string');
+/** Returns true for a line of spaces or of bare delimiters, but not for `""`. */
+export function isBlank(fields: Fields): boolean {
+  return fields.every((field) => field.trim() === '') && (fields.length > 1 || fields[0] !== '');
 }
 
 export function areDistinct(fields: Fields): boolean {

@@ -16,6 +16,8 @@ const CHUNK_BYTES = 256 * 1024;
  * A decoder may need this much input beyond the size of its output, since it decodes whole blocks.
  */
 const BLOCK_BYTES = 1024 * 1024;
+/** Enough for the lines of a footer. */
+export const ENDING_BYTES: number = 32 * 1024;
 /** Gives each chunk of a file as a record. */
 const CHUNKS: InputFormat<Uint8Array> = {
   name: 'chunks',
@@ -34,6 +36,8 @@ export interface Excerpt {
   /** Decompressed. They may end within a record. */
   readonly bytes: Buffer;
   readonly isWhole: boolean;
+  /** The last bytes of a file that is not whole, if they were read. */
+  readonly ending?: Buffer;
 }
 
 export interface Rejected {
@@ -65,6 +69,14 @@ export function* readExcerpt(file: InputFile, limit: number): RangeReader<Excerp
     },
   });
   return { file, bytes: Buffer.concat(chunks, Math.min(length, limit)), isWhole };
+}
+
+/** Adds the end of the file, unless that would take decompressing all of it. */
+export function* addEnding(excerpt: Excerpt): RangeReader<Excerpt> {
+  const { path, size } = excerpt.file;
+  if (excerpt.isWhole || compressionOf(path) !== null) return excerpt;
+  const length = Math.min(size, ENDING_BYTES);
+  return { ...excerpt, ending: Buffer.from(yield { start: size - length, length }) };
 }
 
 /** Cuts an excerpt after `count` lines, if it has more. */

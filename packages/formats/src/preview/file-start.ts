@@ -41,9 +41,10 @@ export function* readFileStart(
   limitBytes: number,
 ): RangeReader<FileStart> {
   const storedFormat = yield* findStoredFormat(format, file);
+  // In a file that is converted to UTF-8, the offsets of records are not those of the stored bytes.
+  if (format.encoding !== undefined && !format.splittable) return yield* readBytes(file, Infinity);
   if (storedFormat === 'text') return yield* readFirstRecords(format, file, limitBytes);
-  // With another encoding, the offsets of records may not be those of the stored bytes.
-  if (storedFormat === 'json' && format.encoding === undefined)
+  if (storedFormat === 'json')
     return closeArray(yield* readFirstRecords(format, file, limitBytes), file);
   const length = yield* lengthOfFirstBlocks(format, storedFormat, file, limitBytes);
   if (length === file.size) return yield* readBytes(file, Infinity);

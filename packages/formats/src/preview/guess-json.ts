@@ -6,8 +6,12 @@
 import { Numeral } from '../json/numerals.ts';
 import { isRow } from '../types/convert.ts';
 import { mapOf, orNull, type Declaration } from '../types/declaration.ts';
-import type { Row } from './content.ts';
-import { guessNumeric, guessTime, noteFineTimes } from './guess.ts';
+import type { SpellingOptions } from '../types/spellings.ts';
+import { noteTextColumn } from './column-notes.ts';
+import type { ColumnTypes, Row } from './content.ts';
+import { guessQuoted } from './guess-spelled.ts';
+import { guessNumeric } from './guess.ts';
+import { DATE_ORDER, findProof, noteProof } from './readings.ts';
 
 /** Rare names are data from this number on, if their values are of one kind. */
 const MAP_NAMES_MIN = 32;
@@ -24,10 +28,12 @@ export interface Properties {
   readonly byName: ReadonlyMap<string, readonly unknown[]>;
 }
 
-/** Where values are in a record, and the list that collects the notes on them. */
+/** Where values are in a record, and what is known or collected about the whole record. */
 interface Place {
   readonly path: readonly string[];
-  readonly notes: string[];
+  readonly spelling: SpellingOptions;
+  /** The texts of the values that got no better type than text, by their path. */
+  readonly untyped: Map<string, readonly string[]>;
 }
 
 export function collectProperties(objects: readonly Row[]): Properties {
@@ -61,22 +67,37 @@ function isNumeric(value: unknown): value is number | Numeral {
   return typeof value === 'number' || value instanceof Numeral;
 }
 
+/** Guesses the columns of records. If their strings prove an order of days, it guesses again. */
+export function guessColumns(properties: Properties): {
+  readonly columns: ColumnTypes;
+  readonly spelling: SpellingOptions;
+  readonly notes: readonly string[];
+} {
+  const guess = (spelling: SpellingOptions) => {
+    const untyped: Place['untyped'] = new Map();
+    const columns = new Map(guessFields(properties, { path: [], spelling, untyped }));
+    return { columns, spelling, untyped };
+  };
+  const plain = guess({});
+  const order = findProof(DATE_ORDER, plain.untyped);
+  const { columns, spelling, untyped } = order ? guess({ dateOrder: order.value }) : plain;
+  const notes = [...untyped].flatMap(([path, texts]) => noteTextColumn(path, texts, 'json'));
+  return { columns, spelling, notes: order ? [noteProof(order), ...notes] : notes };
+}
+
 /** Guesses the type of each property. One that some object lacks allows null. */
-export function guessFields(
-  { objectCount, byName }: Properties,
-  place: Place,
-): [string, Declaration][] {
+function guessFields({ objectCount, byName }: Properties, place: Place): [string, Declaration][] {
   return [...byName].map(([name, values]) => [
     name,
     guessChild(values.length < objectCount ? [...values, null] : values, place, name),
   ]);
 }
 
-function guessChild(values: readonly unknown[], { path, notes }: Place, name: string): Declaration {
+function guessChild(values: readonly unknown[], place: Place, name: string): Declaration {
   const present = values.filter((value) => value !== null);
   if (present.length === 0) return 'string?';
   return orNull(
-    guessPresent(present, { path: [...path, name], notes }),
+    guessPresent(present, { ...place, path: [...place.path, name] }),
     present.length < values.length,
   );
 }
@@ -84,21 +105,24 @@ function guessChild(values: readonly unknown[], { path, notes }: Place, name: st
 function guessPresent(values: readonly unknown[], place: Place): Declaration {
   if (values.every((value) => typeof value === 'boolean')) return 'boolean';
   if (values.every((value) => typeof value === 'string')) return guessString(values, place);
-  if (values.every(isNumeric))
-    return (
-      guessNumeric(
-        values.map((value) => (value instanceof Numeral ? value.text : String(value))),
-      ) ?? 'json'
-    );
+  if (values.every(isNumeric)) return guessNumeric(values.map(spell)) ?? 'json';
+  if (values.every((value) => typeof value !== 'object' || isNumeric(value))) {
+    place.untyped.set(place.path.join('.'), values.map(spell));
+    return 'json';
+  }
   if (place.path.length > DEPTH_MAX) return 'json';
   if (values.every(Array.isArray)) return [guessChild(values.flat(), place, 'element')];
   return values.every(isRow) ? guessObject(collectProperties(values), place) : 'json';
 }
 
-function guessString(texts: readonly string[], { path, notes }: Place): Declaration {
-  const time = guessTime(texts);
-  if (time !== undefined) return time;
-  notes.push(...noteFineTimes(path.join('.'), texts));
+function spell(scalar: unknown): string {
+  return scalar instanceof Numeral ? scalar.text : String(scalar);
+}
+
+function guessString(texts: readonly string[], { path, spelling, untyped }: Place): Declaration {
+  const type = guessQuoted(texts, spelling);
+  if (type !== undefined) return type;
+  untyped.set(path.join('.'), texts);
   // Only an escape of JSON can spell half of a surrogate pair.
   return texts.every((text) => text.isWellFormed()) ? 'string' : 'json';
 }

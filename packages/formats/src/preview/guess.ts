@@ -93,13 +93,6 @@ export function guessTime(texts: readonly string[]): ScalarName | undefined {
   return haveZones && holdsAll(TIMESTAMP, texts) ? 'timestamp' : undefined;
 }
 
-/** Returns a note if a column is a string only because its times are too fine. */
-export function noteFineTimes(path: string, texts: readonly (string | null)[]): string[] {
-  const areTimes = texts.every((text) => text === null || parseTime(text) !== undefined);
-  if (!areTimes || !texts.some((text) => parseTime(text ?? '')?.isFiner === true)) return [];
-  return [`${path} is a string, since its times are finer than the microseconds of a timestamp.`];
-}
-
 function holdsAll(type: ScalarType, texts: readonly string[]): boolean {
   return texts.every((text) => type.fromText(text) !== undefined);
 }

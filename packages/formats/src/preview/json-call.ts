@@ -11,7 +11,7 @@ import type { Column } from '../schema/column.ts';
 import { columnsOf, type SchemaOptions } from '../schema/schema.ts';
 import { isRow } from '../types/convert.ts';
 import { toSchema } from './content.ts';
-import { areNamesData, collectProperties, guessFields } from './guess-json.ts';
+import { areNamesData, collectProperties, guessColumns } from './guess-json.ts';
 import { areMostlyObjects, parseJsonRecords, type JsonRecord } from './json-records.ts';
 import { guardUnread, type Candidate, type Sample } from './sample.ts';
 
@@ -29,13 +29,13 @@ export function guessJsonCall(sample: Sample): Candidate {
   if (!hasColumns || (areNamesData(properties) && !records.some(needsExactNumbers)))
     return guessUntypedCall(format, records, sample);
 
-  const notes: string[] = [];
-  const columns = new Map(guessFields(properties, { path: [], notes }));
+  const { columns, spelling, notes } = guessColumns(properties);
   const schema = toSchema(columns);
   const declared = columnsOf(format, { schema }) ?? [];
   const optional = [...new Set(files.flatMap((file) => findLateFields(declared, file)))];
   const options = {
     ...sample.textOptions,
+    ...spelling,
     ...(optional.length > 0 && { optional }),
     ...guardUnread(sample),
   };
@@ -44,7 +44,7 @@ export function guessJsonCall(sample: Sample): Candidate {
     options,
     columns,
     notes: [...notes, ...noteJsonTexts(declared)],
-    reader: FORMATS[format]({ ...options, schema }),
+    createReader: () => FORMATS[format]({ ...options, schema }),
     show: (rows) => rows.filter(isRow),
   };
 }
@@ -74,7 +74,7 @@ function guessUntypedCall(
     options,
     columns: new Map(),
     notes,
-    reader: FORMATS[format](options),
+    createReader: () => FORMATS[format](options),
     show: (values) => values.map((value) => ({ value })),
   };
 }

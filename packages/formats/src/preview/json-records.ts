@@ -40,7 +40,7 @@ export function areMostlyObjects(values: readonly unknown[]): boolean {
 }
 
 function parseLines(texts: readonly string[]): unknown[] {
-  return texts.filter((text) => text.trim() !== '').map((text) => parseJson(text));
+  return texts.filter((text) => text.trim() !== '').map((text) => parseJson(dropMark(text)));
 }
 
 /**
@@ -104,13 +104,19 @@ function hasRecordPerLine(values: readonly unknown[]): boolean {
 function parseTexts(format: InputFormat<string>, excerpt: Excerpt): Parsed {
   let invalidCount = 0;
   const records: JsonRecord[] = [];
-  const rejected = visitExcerpt(format, excerpt, (text, offset) => {
+  const rejected = visitExcerpt(format, excerpt, (line, offset) => {
+    const text = dropMark(line);
     if (text.trim() === '') return;
     const value = parseRecord(text, offset);
     if (value === undefined) invalidCount++;
     else records.push({ text, offset, value });
   });
   return { excerpt, records, invalidCount: invalidCount + rejected.length };
+}
+
+/** Drops the byte order mark that a joined file leaves before a line, as the reader does. */
+function dropMark(line: string): string {
+  return line.startsWith('\uFEFF') ? line.slice(1) : line;
 }
 
 /** Returns undefined for invalid JSON. */

@@ -6,7 +6,7 @@ import type { FormatContext, InputFile, RangeReader } from '@lisping/core';
 import { lines } from '../lines/lines.ts';
 import { readBinaryContent } from './binary-content.ts';
 import { toPreview, type Content, type Preview } from './content.ts';
-import { readExcerpt, type Excerpt } from './excerpt.ts';
+import { addEnding, readExcerpt, type Excerpt } from './excerpt.ts';
 import { firstRecords, RECORD_BYTES_MAX, type Read } from './first-records.ts';
 import { looksLikeHiveText, readHiveContent } from './guess-hive.ts';
 import { createSample } from './sample.ts';
@@ -77,7 +77,8 @@ async function readTextContent(
   let limitBytes = later.reduce((left, { bytes }) => left - bytes.length, BUDGET_BYTES);
   let previousRowCount = 0;
   for (;;) {
-    const first = await run(readExcerpt(file, limitBytes));
+    const start = await run(readExcerpt(file, limitBytes));
+    const first = await run(addEnding(start));
     const sample = createSample([first, ...later], others.length + 1);
     if (looksLikeHiveText(sample.firstLines))
       return await run(readHiveContent(await run(read(lines())), read));

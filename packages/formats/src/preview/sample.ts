@@ -12,6 +12,7 @@ const BYTE_ORDER_MARKS = new Map([
   ['fffe', 'utf-16le'],
   ['feff', 'utf-16be'],
 ]);
+const OTHER_ENCODINGS = "'windows-1250', 'windows-1251', 'big5', 'shift_jis', 'gbk' or 'euc-kr'";
 
 export interface Sample {
   /** The first is of the file whose rows are shown. */
@@ -26,10 +27,10 @@ export interface Sample {
 
 /** A call that has yet to be tested. */
 export interface Candidate extends Omit<Content, 'rows'> {
-  /** Returns the rows to show, given the first records that `reader` accepts. */
+  /** Returns the rows to show, given the first records that the reader accepts. */
   readonly show: (records: readonly unknown[]) => Content['rows'];
-  /** The format that the call creates. */
-  readonly reader: InputFormat<unknown>;
+  /** Returns the format with which the call is tested on an excerpt. */
+  readonly createReader: (excerpt: Excerpt) => InputFormat<unknown>;
   /** The options to try if the call is wrong. They are shown even if the call is not. */
   readonly advice?: readonly string[];
 }
@@ -37,18 +38,32 @@ export interface Candidate extends Omit<Content, 'rows'> {
 /** @throws `LISPING_E_INPUT_NOT_TEXT` if the first file is binary. */
 export function createSample(excerpts: Sample['excerpts'], fileCount: number): Sample {
   const textOptions = guessEncoding(excerpts);
-  const { records } = parseExcerpt(lines(textOptions), {
-    ...keepLines(excerpts[0], FIRST_LINES),
-    isWhole: true,
-  });
   const isComplete = excerpts.length === fileCount && excerpts.every(({ isWhole }) => isWhole);
   return {
     excerpts,
     fileCount,
     isComplete,
     textOptions,
-    firstLines: records.slice(0, FIRST_LINES),
+    firstLines: readFirstLines(excerpts[0], textOptions),
   };
+}
+
+export function readFirstLines(excerpt: Excerpt, textOptions: TextOptions): string[] {
+  const start = { ...keepLines(excerpt, FIRST_LINES), isWhole: true };
+  return parseExcerpt(lines(textOptions), start).records.slice(0, FIRST_LINES);
+}
+
+/** Returns a note that names the encodings to try, unless the sample is valid UTF-8. */
+export function noteEncoding({ excerpts, textOptions: { encoding } }: Sample): string[] {
+  const guessed =
+    'The text is not UTF-8, and `encoding` is a guess. Check the letters beyond ASCII.';
+  if (encoding?.startsWith('utf-16')) return [guessed];
+  if (encoding !== undefined) return [`${guessed} If they are wrong, try ${OTHER_ENCODINGS}.`];
+  const bytes = Buffer.concat(excerpts.map(dropCutCharacter));
+  if (isValidUtf8(bytes, 0, bytes.length)) return [];
+  return [
+    `Some bytes are not valid UTF-8, and a run takes their records for malformed. If the file has another encoding, set \`encoding\`: try 'windows-1252', ${OTHER_ENCODINGS}.`,
+  ];
 }
 
 /**

@@ -4,10 +4,12 @@ import { formatCount, isLispingError, plural, shorten, type FormatContext } from
 import { lines } from '../lines/lines.ts';
 import { withNote, type Checked, type Content } from './content.ts';
 import { guessCsvCall } from './csv-call.ts';
+import { guessLayout } from './csv-layout.ts';
 import { parseExcerpt, visitExcerpt, type Rejected } from './excerpt.ts';
 import { guessJsonCall } from './json-call.ts';
 import { looksLikeJson } from './json-records.ts';
-import { limitLines, type Candidate, type Sample } from './sample.ts';
+import { looksLikeProse } from './prose.ts';
+import { limitLines, noteEncoding, type Candidate, type Sample } from './sample.ts';
 
 /**
  * The values to suggest for `maxRejected`. If even more records are rejected, the format is taken
@@ -17,6 +19,8 @@ const LIMITS = [0.01, 0.05, 0.1, 0.25, 0.5];
 const EXAMPLE_LENGTH = 60;
 const DIRTY_CSV_HINT =
   'If it is CSV, `skipLines` skips a title, `comment` skips comments, and tryRead() sets bad rows aside.';
+const PROSE =
+  'It looks like prose or a log. If it is a table, use csv(), with `header: true` if the first line names the columns.';
 
 type Warn = FormatContext['warn'];
 type Verdict = { readonly content: Content } | { readonly problem: string };
@@ -28,11 +32,7 @@ type Verdict = { readonly content: Content } | { readonly problem: string };
 export function guessTextContent(sample: Sample, count: number, warn: Warn): Content {
   const verdict = tryFormats(sample, count, warn);
   const content = 'content' in verdict ? verdict.content : showLines(sample, verdict.problem, warn);
-  if (sample.textOptions.encoding === undefined) return content;
-  return withNote(
-    content,
-    'The text is not UTF-8, and `encoding` is a guess. Check the letters beyond ASCII.',
-  );
+  return { ...content, notes: [...content.notes, ...noteEncoding(sample)] };
 }
 
 function tryFormats(sample: Sample, count: number, warn: Warn): Verdict {
@@ -40,7 +40,9 @@ function tryFormats(sample: Sample, count: number, warn: Warn): Verdict {
   if (looksLikeJson(sample.firstLines))
     return tryCall(() => guessJsonCall(sample), sample, count + 1, warn);
   const limited = limitLines(sample);
-  const verdict = tryCall(() => guessCsvCall(limited, count + 1), limited, count + 1, warn);
+  const layout = guessLayout(limited);
+  if (looksLikeProse(sample.firstLines, layout)) return { problem: PROSE };
+  const verdict = tryCall(() => guessCsvCall(layout, limited, count + 1), limited, count + 1, warn);
   return 'content' in verdict ? verdict : { problem: `${verdict.problem} ${DIRTY_CSV_HINT}` };
 }
 
@@ -58,7 +60,7 @@ function tryCall(guess: () => Candidate, sample: Sample, rowCount: number, warn:
 }
 
 function checkCall(
-  { reader, show, advice = [], ...guessed }: Candidate,
+  { createReader, show, advice = [], ...guessed }: Candidate,
   sample: Sample,
   rowCount: number,
   warn: Warn,
@@ -68,7 +70,7 @@ function checkCall(
   let accepted = 0;
   const rejected = excerpts.flatMap((excerpt, at) =>
     visitExcerpt(
-      reader,
+      createReader(excerpt),
       excerpt,
       (record) => {
         accepted++;

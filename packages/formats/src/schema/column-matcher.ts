@@ -1,17 +1,18 @@
 // Decides where each column of a schema comes from in one file, so that a format only has to parse.
 //
 // A program reads `day`, `id` and `note` from `day=7/a.csv`, whose header is `shop,id`. The format
-// is asked to parse only field 1. In every row, `day` is 7, and `note` is null, with a warning.
+// is asked to parse only field 1. In every row, `day` is 7, and `note` is null if it is
+// `optional`. The header may also spell `id` as `ID`.
 import type { FileBase, FormatContext } from '@lisping/core';
 import { createFromGetters } from '../compile.ts';
 import { createMalformedHandler } from '../malformed.ts';
 import type { Field } from '../types/column-type.ts';
 import { withoutRounding } from '../types/exact.ts';
 import type { Column } from './column.ts';
-import { findName } from './names.ts';
+import { matchName } from './names.ts';
 import { toComparedColumn } from './overridden-columns.ts';
-import { isOverridden } from './partitions.ts';
-import { MismatchError, mismatchOf, partitionValue, reportMissing } from './read-row.ts';
+import { isOverridden, partitionsOf } from './partitions.ts';
+import { MismatchError, mismatchOf, partitionValue, reportNotStored } from './read-row.ts';
 import { copyOfConstant, type ColumnSource } from './vectors.ts';
 
 /** Returns a column as it is read from one file, if that depends on the file's table. */
@@ -59,12 +60,15 @@ export interface ColumnMatcher {
    * these alone.
    */
   readonly selected: readonly Field[];
+  /** The names of all columns of the schema, including those that the program does not read. */
+  readonly declared: readonly string[];
   /** True with `malformed: 'skip'`. */
   readonly skipsMalformed: boolean;
   /**
    * Takes the `names` of the columns that the file `input` has.
    *
-   * @throws `LISPING_E_RECORD` if a required column is neither in the file nor in its path.
+   * @throws `LISPING_E_RECORD` if a required column is neither in the file nor in its path, or if
+   * two names could stand for one column.
    */
   matchFile(input: string, names: readonly string[], context: FormatContext): MatchedFile;
   /**
@@ -78,14 +82,18 @@ export function createColumnMatcher(
   selected: readonly Column[],
   skipsMalformed: boolean,
   adapt: AdaptColumn = (column) => column,
+  schema: readonly Column[] = selected,
 ): ColumnMatcher {
+  const declared = schema.map(({ name }) => name);
   const columnsIn = (input: string, { base, isRewrite }: FormatContext): Column[] =>
     selected.map((each) => adapt(isRewrite === true ? withoutRounding(each, input) : each, base));
   return {
     selected,
+    declared,
     skipsMalformed,
     matchFile(input, names, context) {
-      const sources = columnsIn(input, context).map((each) => locate(each, input, names, context));
+      const file = { input, names, declared };
+      const sources = columnsIn(input, context).map((each) => locate(each, file, context));
       const onMalformed = createMalformedHandler(skipsMalformed, context);
       return {
         sources,
@@ -109,21 +117,39 @@ export function createColumnMatcher(
   };
 }
 
-function locate(
-  column: Column,
-  input: string,
-  names: readonly string[],
-  context: FormatContext,
-): ColumnSource {
-  const name = findName(names, column);
+/** The names of a file's columns, and of those of the whole schema. */
+interface FileNames {
+  readonly input: string;
+  readonly names: readonly string[];
+  readonly declared: readonly string[];
+}
+
+function locate(column: Column, file: FileNames, context: FormatContext): ColumnSource {
+  const { input, names, declared } = file;
+  const name = findStoredName(column, file, context.base);
   if (name !== undefined && !isOverridden(column, input, context.base))
     return { column, index: names.indexOf(name), constant: null };
   const constant = partitionValue(column, input, context.base);
   const compared = toComparedColumn(column, input, context);
   if (name !== undefined && compared !== undefined)
     return { column: compared, index: names.indexOf(name), constant: null };
-  if (constant === undefined) reportMissing(column, input, names, context);
+  if (constant === undefined) reportNotStored(column, input, { found: names, declared }, context);
   return { column, index: -1, constant: constant ?? null };
+}
+
+/**
+ * Returns the file's name for a column. Except in `hive()`, it must be exact if the path supplies
+ * the column, or if the file is in a table, whose metadata uses the exact names too.
+ */
+function findStoredName(
+  column: Column,
+  { input, names, declared }: FileNames,
+  base: FileBase | undefined,
+): string | undefined {
+  if (names.includes(column.name)) return column.name;
+  const isExact = base?.table !== undefined || partitionsOf(input, base).has(column.name);
+  if (isExact && column.ignoresCase !== true) return undefined;
+  return matchName(names, column, declared, input);
 }
 
 function locateInRecords(column: Column, input: string, context: FormatContext): RecordColumn {

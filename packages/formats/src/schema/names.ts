@@ -1,4 +1,5 @@
 // Finds a column of a schema among the names that a file, a directory or a table has.
+import { isMisspelling, LispingError } from '@lisping/core';
 
 export interface ColumnName {
   readonly name: string;
@@ -28,8 +29,51 @@ export function findCandidates(
   declared: readonly string[],
 ): string[] {
   if (names.includes(name)) return [name];
-  const wanted = name.trim().toLowerCase();
-  return names.filter((each) => each.trim().toLowerCase() === wanted && !declared.includes(each));
+  const wanted = foldName(name);
+  return names.filter((each) => foldName(each) === wanted && !declared.includes(each));
+}
+
+/** Returns the form in which names are equal if they differ only in case or surrounding spaces. */
+export function foldName(name: string): string {
+  return name.trim().toLowerCase();
+}
+
+/**
+ * Returns the one of the `names` of a file that stands for a column or a field, or undefined.
+ * `declared` are the names of the whole schema or struct, including those that are not read.
+ *
+ * @throws `LISPING_E_RECORD` if two names may stand for the column, or one name for two columns.
+ */
+export function matchName(
+  names: readonly string[],
+  { name, path }: { readonly name: string; readonly path: string },
+  declared: readonly string[],
+  file: string,
+): string | undefined {
+  const [match, second] = findCandidates(names, name, declared);
+  if (match === undefined || match === name) return match;
+  if (second !== undefined) {
+    const message = `${file} has both "${match}" and "${second}", and either could be the column "${path}"`;
+    const hint = 'Spell the column exactly as the one that you mean.';
+    throw new LispingError('LISPING_E_RECORD', message, { hint });
+  }
+  const rival = declared.find(
+    (other) => other !== name && foldName(other) === foldName(name) && !names.includes(other),
+  );
+  if (rival === undefined) return match;
+  const message = `${file} has "${match}", which could be the column "${name}" or "${rival}"`;
+  const hint = `Declare "${match}" in the schema with exactly that spelling.`;
+  throw new LispingError('LISPING_E_RECORD', message, { hint });
+}
+
+/** Returns one of `names` that `name` probably misspells, for a hint. */
+export function findNearName(names: readonly string[], name: string): string | undefined {
+  const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[\s_-]/g, '');
+  const withoutDigits = (text: string): string => text.replaceAll(/\d/g, '');
+  // `item2` is not a misspelling of `item1`.
+  const isTypo = (each: string): boolean =>
+    isMisspelling(name, each) && withoutDigits(each) !== withoutDigits(name);
+  return names.find((each) => lettersOf(each) === lettersOf(name)) ?? names.find(isTypo);
 }
 
 /** Returns the column's entry in a map by name. */

@@ -6,11 +6,12 @@ import {
   type FileBase,
   type FormatContext,
   type TableColumn,
+  type WarningKind,
 } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
 import { type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
-import { areUnnamed, findName, lookUpName } from './names.ts';
+import { areUnnamed, findName, findNearName, lookUpName } from './names.ts';
 import { parsePartitionValue, partitionsOf } from './partitions.ts';
 import type { Column } from './column.ts';
 
@@ -31,7 +32,32 @@ export function partitionValue(column: Column, file: string, base: FileBase | un
 }
 
 /**
- * Reports a column that is neither in a file nor in its path. `found` are the file's columns.
+ * Reports a column that is neither in the header or the schema of a file nor in its path. `found`
+ * are the file's columns, and `declared` the program's.
+ *
+ * @throws `LISPING_E_RECORD` unless the column allows null.
+ */
+export function reportNotStored(
+  column: Column,
+  file: string,
+  { found, declared }: { readonly found: readonly string[]; readonly declared: readonly string[] },
+  context: FormatContext,
+): void {
+  if (findTableField(column, context.base)?.mustBeStored === true) {
+    const message = `${file} has no column "${column.path}", and Lisping does not apply the default or the alias in its table's Avro schema`;
+    const hint =
+      "Leave the column out. Or read the table's directory by its path, list the column in `optional`, and fill it in map().";
+    throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint });
+  }
+  if (column.isNullable && mayBeAbsent(column, context.base)) return;
+  const others = found.filter((name) => !declared.includes(name));
+  const remedy = suggestMatch(column, others, context.base) ?? suggestAbsence(column);
+  reportAbsence('LISPING_W_MISSING_COLUMN.schema', column, { file, found, remedy }, context);
+}
+
+/**
+ * Reports a column that no record of a file has, in a format such as JSON. This is only a doubt,
+ * since many writers omit nulls.
  *
  * @throws `LISPING_E_RECORD` unless the column allows null.
  */
@@ -41,46 +67,67 @@ export function reportMissing(
   found: readonly string[],
   context: FormatContext,
 ): void {
-  const { path: name, isNullable } = column;
-  if (findTableField(column, context.base)?.mustBeStored === true) {
-    const message = `${file} has no column "${name}", and Lisping does not apply the default or the alias in its table's Avro schema`;
-    const hint =
-      "Leave the column out. Or read the table's directory by its path, list the column in `optional`, and fill it in map().";
-    throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint });
-  }
-  if (!isNullable) {
-    const remedy =
-      "Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type.";
-    throw missingColumnError(name, file, found, remedy);
-  }
-  if (mayBeAbsent(column, context.base)) return;
-  context.warn('LISPING_W_MISSING_COLUMN.schema', () => {
-    const remedy =
-      suggestMatch(column, found) ??
-      `If that is expected, add \`optional: ['${name}']\` to the format.`;
-    const { message, hint } = missingColumnError(name, file, found, remedy);
+  if (column.isNullable && mayBeAbsent(column, context.base)) return;
+  const remedy = suggestAbsence(column);
+  reportAbsence('LISPING_W_MISSING_COLUMN.records', column, { file, found, remedy }, context);
+}
+
+interface Absence {
+  readonly file: string;
+  readonly found: readonly string[];
+  readonly remedy: string;
+}
+
+function reportAbsence(
+  kind: WarningKind,
+  { path, isNullable }: Column,
+  { file, found, remedy }: Absence,
+  context: FormatContext,
+): void {
+  if (!isNullable) throw missingColumnError(path, file, found, remedy);
+  context.warn(kind, () => {
+    const { message, hint } = missingColumnError(path, file, found, remedy);
     return { message: `${message}, so it is null there`, hint };
   });
 }
 
 /**
- * Returns a remedy if the file has the column under another name, where `optional` would only hide
- * the loss.
+ * Returns a remedy if the file seems to have the column under another name, where `optional` would
+ * only hide the loss. `others` are the file's columns that the schema lacks.
  */
-function suggestMatch({ name }: Column, found: readonly string[]): string | undefined {
-  if (areUnnamed(found))
+function suggestMatch(
+  column: Column,
+  others: readonly string[],
+  base: FileBase | undefined,
+): string | undefined {
+  if (areUnnamed(others))
     return 'Hive matches such columns by position. Read the table with hive().';
-  const spelling = findName(found, { name, ignoresCase: true });
-  return spelling === undefined ? undefined : `Names match by case, so spell it "${spelling}".`;
+  const near = findInOtherCase(column, base)?.name ?? findNearName(others, column.name);
+  return near === undefined ? undefined : `Did you mean ${JSON.stringify(near)}?`;
+}
+
+function suggestAbsence({ path, isNullable }: Column): string {
+  return isNullable
+    ? `If it has another name there, declare both names as optional, and combine them in map(). If the file has no such values, add \`optional: ['${path}']\` to the format.`
+    : "Correct the schema, or the format's options if these are not the columns. If it may be absent, add ? to its type, and list it in `optional`.";
 }
 
 /** Returns true if a file may lack a nullable column or field without a warning. */
 export function mayBeAbsent(column: Column, base: FileBase | undefined): boolean {
   const inTable = findTableField(column, base);
   // If the table has the column, the file is from before that column was added.
-  return inTable === undefined
-    ? column.optional.includes(column.path)
-    : inTable.mustBeStored !== true;
+  if (inTable !== undefined) return inTable.mustBeStored !== true;
+  if (isUnused(column)) return true;
+  return column.optional.includes(column.path) && findInOtherCase(column, base) === undefined;
+}
+
+export function isUnused({ path, unused = [] }: Column): boolean {
+  return unused.includes(path);
+}
+
+/** Looks for a column in the file's table, whose names must be spelled exactly, ignoring case. */
+function findInOtherCase(column: Column, base: FileBase | undefined): TableColumn | undefined {
+  return findTableField({ ...column, ignoresCase: true }, base);
 }
 
 /** Returns the column or the nested field that the file's table has at a column's `path`. */

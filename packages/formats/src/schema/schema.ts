@@ -22,14 +22,15 @@ import { createColumnMatcher, type AdaptColumn, type ColumnMatcher } from './col
 import type { Column } from './column.ts';
 import { restoringOverridden } from './overridden-columns.ts';
 import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
-import { pruneFields } from './prune-fields.ts';
+import { findUnusedPaths, pruneFields } from './prune-fields.ts';
 import { openIfSkipped } from './skipped-files.ts';
 import type { UnknownOption } from './unknown-fields.ts';
 import type { OutputColumns } from './write-row.ts';
 
 /**
  * The columns that a job reads or writes, in this order, with their types. A `?` allows null. Other
- * columns are skipped in the input, and are an error in the output.
+ * columns are skipped in the input, and are an error in the output. Except in JSON, a file's name
+ * for a column may differ in case or surrounding spaces.
  *
  * A `column=value` directory below the input path gives the value of its column, even if the file
  * has one. Such a directory in the input path itself only fills a column that the file lacks.
@@ -70,7 +71,7 @@ type Diagnosis<Column extends string, Declared> = string extends Declared
 export interface SchemaOptions<S extends Schema = Schema> {
   /** The names and types of the columns. */
   readonly schema: S;
-  /** The `?` columns, or fields such as `geo.lat`, that a file may lack without a warning. */
+  /** The `?` columns, or fields such as `geo.lat`, that a file may lack. They are null there. */
   readonly optional?: readonly ((keyof S & string) | `${keyof S & string}${'.' | '[]'}${string}`)[];
 }
 
@@ -139,8 +140,11 @@ export function inputOf(
   const table: TableInput = {
     forDataset: (input) =>
       readsAlike(input, own) ? input : withOverrides(input, { table: OPAQUE_TABLE }),
-    select(names, observed = WHOLE) {
-      const selected = names.map((name) => pruneFields(find(name), observed));
+    select(names, observed = WHOLE, used = observed) {
+      const selected = names.map(find).map((column) => ({
+        ...pruneFields(column, observed),
+        unused: findUnusedPaths(column, used),
+      }));
       return inputOf(format, selected, reader, options, schema);
     },
     // With `malformed: 'skip'`, a bad value in any column that is read removes its record. Reading
@@ -156,7 +160,7 @@ export function inputOf(
     createRowChecker: () => createRowChecker(schema, columns, options),
   };
   const usual = restoringOverridden(
-    reader(createColumnMatcher(columns, skips, adaptColumn)),
+    reader(createColumnMatcher(columns, skips, adaptColumn, schema)),
     columns,
   );
   const own: InputFormat<unknown> = {

@@ -8,9 +8,12 @@ import {
   supported,
   syncedFormat,
   type Block,
+  type BlockParser,
+  createReadText,
   type ReadText,
   type SplitContext,
 } from '../binary/synced-format.ts';
+import { StoredText } from '../binary/stored-text.ts';
 import type { BlockCodec } from '../compression/block.ts';
 import { assertFormatOptions } from '../options.ts';
 
@@ -74,24 +77,33 @@ interface Header {
 export function sequenceFile<K = unknown, V = unknown>(): InputFormat<[key: K, value: V]>;
 export function sequenceFile(options?: unknown): InputFormat<[unknown, unknown]> {
   assertFormatOptions('sequenceFile', options, []);
+  return createFormat(WRITABLES);
+}
+
+/** Like `sequenceFile()`, but gives Text as bytes, which are valid only while they are emitted. */
+export function sequenceFileOfBytes(): InputFormat<[unknown, unknown]> {
+  return createFormat({ ...WRITABLES, Text: (cursor) => cursor.take(vInt(cursor)) });
+}
+
+function createFormat(writables: typeof WRITABLES): InputFormat<[unknown, unknown]> {
   return syncedFormat({
     name: 'sequenceFile',
     kind: 'SequenceFile',
     markerAt: 'start',
-    parseHeader,
+    parseHeader: (cursor, file) => parseHeader(cursor, file, writables),
     createBlockParser,
   });
 }
 
-function parseHeader(cursor: Cursor, file: string): Header {
+function parseHeader(cursor: Cursor, file: string, writables: typeof WRITABLES): Header {
   if (cursor.take(4).toString('latin1') !== 'SEQ\x06')
     throw new Error('it does not start with "SEQ" and version 6');
   const className = (): string =>
     field(cursor)
       .toString()
       .replace(/^org\.apache\.hadoop\.io\.(compress\.)?/, '');
-  const key = supported(WRITABLES, className(), 'key class', file);
-  const value = supported(WRITABLES, className(), 'value class', file);
+  const key = supported(writables, className(), 'key class', file);
+  const value = supported(writables, className(), 'value class', file);
   const isCompressed = cursor.byte() !== 0;
   const hasBlocks = cursor.byte() !== 0;
   const codec = isCompressed ? supported(CODECS, className(), 'codec', file) : null;
@@ -102,8 +114,10 @@ function parseHeader(cursor: Cursor, file: string): Header {
 
 function createBlockParser(
   { key, value, codec, hasBlocks, marker }: Header,
-  { readText }: SplitContext,
-): (cursor: Cursor) => Block<[unknown, unknown]> {
+  context: SplitContext,
+): BlockParser<[unknown, unknown]> {
+  const text = new StoredText({ format: 'sequenceFile', file: context.file, context });
+  const readText = createReadText(text);
   const whole = (read: Writable, cursor: Cursor): unknown => {
     const result = read(cursor, readText);
     cursor.assertDone();
@@ -135,7 +149,7 @@ function createBlockParser(
       end: () => parts.forEach((part) => part.assertDone()),
     };
   };
-  return hasBlocks ? parseBlock : parseRecord;
+  return { parseBlock: hasBlocks ? parseBlock : parseRecord, text };
 }
 
 function int(cursor: Cursor): number {

@@ -11,22 +11,22 @@ const NUMBERED_HEAD_BYTES = 6 * HEAD_BYTES;
 const BOM = '\xef\xbb\xbf';
 
 /** Makes a format fail with `LISPING_E_INPUT_NOT_TEXT` on a file that is not text in `encoding`. */
-export function withHeadCheck<R>(
-  format: InputFormat<R>,
-  encoding: Encoding | null,
-): InputFormat<R> {
+export function withHeadCheck<R>(format: InputFormat<R>, encoding: Encoding): InputFormat<R> {
   const openNumbered = format.openNumbered?.bind(format);
   return {
     ...format,
     open(split, emit, context) {
       const parser = format.open(split, emit, context);
       if (split.start > 0) return parser;
-      return watchHead(parser, HEAD_BYTES, (head) => assertText(split.file, head, encoding));
+      return watchHead(parser, HEAD_BYTES, (head) =>
+        assertText(split.file, head, format.name, encoding),
+      );
     },
     ...(openNumbered && {
       openNumbered: (file, emit, context) =>
         watchHead(openNumbered(file, emit, context), NUMBERED_HEAD_BYTES, (numbered) => {
-          if (numbered.startsWith('0\t')) assertText(file, restoreHead(numbered), encoding);
+          if (numbered.startsWith('0\t'))
+            assertText(file, restoreHead(numbered), format.name, encoding);
         }),
     }),
   };

@@ -127,11 +127,11 @@ function encodingOf(head: string): string | undefined {
 }
 
 /**
- * Checks the start of a file, given as Latin-1. `encoding` is null for lines that are not decoded.
+ * Checks the start of a file, given as Latin-1. `format` is the name of its format.
  *
  * @throws `LISPING_E_INPUT_NOT_TEXT` unless the file can be text in `encoding`.
  */
-export function assertText(file: string, head: string, encoding: Encoding | null): void {
+export function assertText(file: string, head: string, format: string, encoding: Encoding): void {
   const binary = BINARY.find(([pattern]) => pattern.test(head));
   if (binary !== undefined) {
     const [, description, hint] = binary;
@@ -139,12 +139,12 @@ export function assertText(file: string, head: string, encoding: Encoding | null
     throw new LispingError('LISPING_E_INPUT_NOT_TEXT', message, { hint });
   }
   const found = encodingOf(head);
-  if (found === undefined || found === (encoding?.kind ?? 'utf-8')) return;
-  const message = `Cannot read ${file} as ${encoding?.name ?? 'lines of bytes'}: it is ${found.toUpperCase()} text`;
+  if (found === undefined || found === encoding.kind) return;
+  const message = `Cannot read ${file} as ${encoding.name}: it is ${found.toUpperCase()} text`;
+  const isReadable = found !== 'utf-32' && format !== 'hive';
   throw new LispingError('LISPING_E_INPUT_NOT_TEXT', message, {
-    hint:
-      found === 'utf-32'
-        ? 'Convert it with `iconv -f UTF-32 -t UTF-8`.'
-        : `Set the encoding of the job's input, as in \`lines({ encoding: '${found}' })\`.`,
+    hint: isReadable
+      ? `Name its encoding, as in \`${format}({ encoding: '${found}' })\`.`
+      : `Convert it with \`iconv -f ${found.toUpperCase()} -t UTF-8\`.`,
   });
 }

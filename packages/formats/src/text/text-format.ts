@@ -1,8 +1,10 @@
 // Turns a parser of UTF-8 into a text format, which reads other encodings and refuses binary files.
-import { adaptParsers, type InputFormat, type RecordParser } from '@lisping/core';
-import { type Encoding, findEncoding, type TextOptions } from './encodings.ts';
+import { adaptParsers, type Decoder, type InputFormat } from '@lisping/core';
+import { NATIVE_TEXT } from '../decoder.ts';
+import { iconv } from '../libraries.ts';
+import { type Encoding, findEncoding, isMultiByte, type TextOptions } from './encodings.ts';
 import { withHeadCheck } from './head-check.ts';
-import { reportInvalidText } from './invalid-text.ts';
+import { createTranscoder } from './transcoder.ts';
 
 /**
  * Applies the `encoding` option to a format.
@@ -26,12 +28,23 @@ function decoded<R>(
   needsUtf8: boolean,
 ): InputFormat<R> {
   if (encoding.kind === 'utf-8') return format;
-  if (encoding.kind !== 'single-byte' || needsUtf8) return transcoded(format, encoding);
-  const { decode, name } = encoding;
+  if (isMultiByte(encoding) || needsUtf8) return transcoded(format, encoding);
+  const { name } = encoding;
+  const decode = createSingleByteDecoder(name);
   return adaptParsers(format, ({ emit, context }) => ({
     emit,
     context: { ...context, decode, encoding: name },
   }));
+}
+
+function createSingleByteDecoder(name: string): Decoder {
+  const decoder = iconv().getDecoder(name); // it keeps no state between calls
+  return (bytes, start, end) => {
+    // ASCII is the same in all these encodings, and Node decodes it several times as fast.
+    const text = NATIVE_TEXT.decodeLatin1(bytes, start, end);
+    if (!/[\x80-\xff]/.test(text)) return text;
+    return decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start));
+  };
 }
 
 /**
@@ -43,45 +56,8 @@ function transcoded<R>(format: InputFormat<R>, encoding: Encoding): InputFormat<
     splittable: false,
     open({ file }, emit, context) {
       const whole = { file, fileSize: Infinity, start: 0, length: Infinity };
-      return createTranscoder(encoding, format.open(whole, emit, context), (offset) =>
-        reportInvalidText({ ...context, encoding: encoding.name }, 'files', file, offset),
-      );
-    },
-  };
-}
-
-/** Calls `onInvalid` with the position of the file's first invalid byte. */
-function createTranscoder(
-  encoding: Encoding,
-  parser: RecordParser,
-  onInvalid: (offset: number) => void,
-): RecordParser {
-  const isSingleByte = encoding.kind === 'single-byte';
-  const [unitBytes, invalid] = isSingleByte ? [1, /\uFFFD/] : [2, /\p{Surrogate}/u];
-  let carry = Buffer.alloc(0); // an incomplete character
-  let position = 0;
-  let isValid = true;
-  const forward = (text: string): boolean => {
-    const at = isValid ? text.search(invalid) : -1;
-    if (at >= 0) onInvalid(position + at * unitBytes);
-    isValid &&= at < 0;
-    position += text.length * unitBytes;
-    return parser.write(Buffer.from(text)); // a lone surrogate becomes U+FFFD
-  };
-  return {
-    write(chunk) {
-      if (isSingleByte) return forward(encoding.decode(chunk, 0, chunk.length));
-      const bytes = Buffer.concat([carry, chunk]);
-      const units = Buffer.from(bytes.subarray(0, bytes.length - (bytes.length % 2)));
-      if (encoding.kind === 'utf-16be') units.swap16();
-      let text = units.toString('utf16le');
-      if (/[\uD800-\uDBFF]/.test(text.slice(-1))) text = text.slice(0, -1);
-      carry = bytes.subarray(text.length * 2);
-      return forward(text);
-    },
-    end() {
-      if (carry.length > 0) forward('\uD800'); // the file ends within a character
-      parser.end();
+      const parser = format.open(whole, emit, { ...context, transcodedFrom: encoding.name });
+      return createTranscoder(encoding, parser);
     },
   };
 }

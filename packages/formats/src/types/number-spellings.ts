@@ -1,5 +1,5 @@
-// Rewrites a numeral with a decimal comma or with groups of digits, such as `1.299,50`, as the plain
-// numeral that the numeric types read: `1299.50`.
+// Rewrites a numeral with a decimal comma or with groups of digits, such as `1.299,50`, as the
+// plain numeral that the numeric types read: `1299.50`.
 
 export type DecimalMark = '.' | ',';
 
@@ -36,10 +36,14 @@ export function hasTwoReadings(text: string): boolean {
 }
 
 /**
- * Turns a plain numeral such as `5.0` into `5`, and returns any other unchanged. That includes one
- * from 2^53 on: its writer held it as a double, and so may have rounded it.
+ * Returns true for a plain numeral such as `9007199254740992.0`. The fraction shows that its writer
+ * held it as a double, which rounds integers from 2^53 on.
  */
+export function mayBeRoundedInteger(numeral: string): boolean {
+  return ZERO_FRACTION.test(numeral) && !Number.isSafeInteger(Number(numeral));
+}
+
+/** Turns a plain numeral such as `5.0` into `5`, unless it may have been rounded. */
 export function dropZeroFraction(numeral: string): string {
-  const integer = ZERO_FRACTION.exec(numeral)?.[1];
-  return integer !== undefined && Number.isSafeInteger(Number(integer)) ? integer : numeral;
+  return mayBeRoundedInteger(numeral) ? numeral : numeral.replace(ZERO_FRACTION, '$1');
 }

@@ -50,6 +50,7 @@ const BY_ORDER: Readonly<Record<DateOrder, RegExp>> = {
 /** The time after a day, up to its zone. */
 const CLOCK =
   /^(?:T|,? )(?<hour>\d\d?)(?<minutes>:\d\d(?::\d\d(?:\.\d+)?)?)(?:[ \u00a0\u202f]?(?<half>[AaPp])(?:[Mm]|\.[Mm]\.))?/;
+const SHORT_YEAR = /^(?:\d\d?[-/. ](?:\d\d?|[a-z]{3,9})[-/. ]|[a-z]{3,9} \d\d?,? )\d\d(?:$|[ ,T])/i;
 const MIDNIGHT = /^(?:T00:00(?::00(?:\.0+)?)?)?$/;
 
 /** Returns undefined for an unknown spelling, and for a day such as February 30. */
@@ -64,6 +65,11 @@ export function toIsoParts(text: string, order: DateOrder | undefined): IsoParts
 /** Returns true if there is no time, or if it is midnight without a zone. */
 export function isWholeDay({ time }: IsoParts): boolean {
   return MIDNIGHT.test(time);
+}
+
+/** Returns true for a day such as `04/03/26` or `24-Apr-16`. */
+export function hasShortYear(text: string): boolean {
+  return SHORT_YEAR.test(text);
 }
 
 function matchDay(text: string, order: DateOrder | undefined): RegExpExecArray | null {

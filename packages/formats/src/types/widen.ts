@@ -1,10 +1,11 @@
 // Finds wider types for a number that does not fit its column, so that the hint of the error can
 // name one. For example, 3000000000 in an `int32` column needs `int`, and 1.234 in a `decimal(6,2)`
 // column needs `decimal(38,3)`.
-import { digitsOf, type Decimal } from '@lisping/core';
+import { digitsOf, parseDecimal, type Decimal } from '@lisping/core';
 import type { ColumnType, ScalarType } from './column-type.ts';
 import { decimalType, isValidDecimalType, PORTABLE_PRECISION } from './decimal.ts';
 import { byTypeName, type SimpleScalarName } from './declaration.ts';
+import { printsAs } from './exact.ts';
 import { BIGINT, INT, NUMBER } from './numbers.ts';
 
 /**
@@ -39,6 +40,15 @@ export function canWiden(type: ColumnType): boolean {
 /** Returns the types to try before a decimal, narrowest first. */
 export function widerTypesOf(type: ColumnType): readonly ScalarType[] {
   return WIDER_TYPES.get(type.name) ?? [];
+}
+
+/** Returns a type that holds a numeral without rounding it, and also the values of `type`. */
+export function findWiderType(type: ScalarType, text: string): ScalarType | undefined {
+  const value = parseDecimal(text);
+  if (value === undefined) return undefined;
+  const holds = (wider: ScalarType): boolean =>
+    wider.fromText(text) !== undefined && (wider !== NUMBER || printsAs(Number(text), text));
+  return widerTypesOf(type).find(holds) ?? widenDecimal(type, value);
 }
 
 /**

@@ -3,7 +3,7 @@ import { firstInvalidByte, type InputFormat, isValidUtf8 } from '@lisping/core';
 import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { textFormat } from '../text/text-format.ts';
-import { reportInvalidText } from '../text/invalid-text.ts';
+import { acceptsInvalidText, createRejectingHandler } from '../text/invalid-text.ts';
 import { createBufferingParser } from './buffering-parser.ts';
 
 const BOM = '\uFEFF';
@@ -15,7 +15,9 @@ const WHOLE_FILES: InputFormat<string> = {
     return createBufferingParser((bytes) => {
       const text = context.decode(bytes, 0, bytes.length);
       if (text.includes('\uFFFD') && !isValidUtf8(bytes, 0, bytes.length)) {
-        reportInvalidText(context, 'files', split.file, firstInvalidByte(bytes));
+        const found = { record: { input: split.file, offset: firstInvalidByte(bytes), text } };
+        const onMalformed = createRejectingHandler(context);
+        if (!acceptsInvalidText(context, 'wholeFiles', found, onMalformed)) return;
       }
       emit(text.startsWith(BOM) ? text.slice(BOM.length) : text, 0);
     });
@@ -30,8 +32,9 @@ const WHOLE_BYTES: InputFormat<Uint8Array> = {
 
 /**
  * Reads each file as one string, without a leading byte order mark. `context.input.file` is its
- * path. Invalid bytes become U+FFFD, with the warning `LISPING_W_ENCODING`. A file must fit
- * in a string (about 512 MiB), or the task fails with `LISPING_E_RECORD`.
+ * path. A file must fit in a string (about 512 MiB), or the task fails with `LISPING_E_RECORD`. So
+ * does a file with bytes that are invalid in the `encoding`, unless the run allows
+ * `LISPING_W_ENCODING`.
  *
  * With `bytes: true`, a record is the file's bytes, and the file need not be text.
  *

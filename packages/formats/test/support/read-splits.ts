@@ -1,6 +1,7 @@
 // Feeds a file to a format as a host would: split by split, in chunks that reuse one buffer.
 import {
   decodeUtf8,
+  HEADER_BYTES_MAX,
   headerOf,
   planSplits,
   type FileBase,
@@ -25,6 +26,8 @@ export interface ReadOptions {
   readonly base?: FileBase;
   /** Lets a format scan the file for its splits. */
   readonly scans?: boolean;
+  /** Optional members of the parsers' context. */
+  readonly host?: Pick<FormatContext, 'allows' | 'reject' | 'isRewrite'>;
 }
 
 /** Reads every split of a file, in file order. */
@@ -33,7 +36,7 @@ export function readSplits<R>(
   bytes: Uint8Array,
   splitBytes: number,
   chunkBytes: number,
-  { path = 'f', base, scans = false }: ReadOptions = {},
+  { path = 'f', base, scans = false, host }: ReadOptions = {},
 ): SplitRead<R>[] {
   const file = { path, size: bytes.length };
   const scan = scans
@@ -44,12 +47,14 @@ export function readSplits<R>(
     step = scan!.next(bytes.subarray(step.value.start, step.value.start + step.value.length));
   const splitting = step?.done ? step.value : format.splittable;
   const splits = planSplits([file], splitBytes, () => splitting).sort((a, b) => a.start - b.start);
-  return splits.map((split) => readSplit(format, { file: path, base }, bytes, split, chunkBytes));
+  return splits.map((split) =>
+    readSplit(format, { file: path, base, host }, bytes, split, chunkBytes),
+  );
 }
 
 function readSplit<R>(
   format: InputFormat<R>,
-  { file, base }: { file: string; base: FileBase | undefined },
+  { file, base, host }: { file: string; base: FileBase | undefined; host: ReadOptions['host'] },
   bytes: Uint8Array,
   split: Split,
   chunkBytes: number,
@@ -58,9 +63,11 @@ function readSplit<R>(
   const counters: Record<string, number> = {};
   const warnings: string[] = [];
   const context: FormatContext = {
+    ...host,
     decode: decodeUtf8,
     base,
-    header: split.start > 0 ? headerOf(format, file, bytes) : undefined,
+    header:
+      split.start > 0 ? headerOf(format, file, bytes.subarray(0, HEADER_BYTES_MAX)) : undefined,
     warn: (code, describe) => warnings.push(`${code}: ${describe().message}`),
     count(counter: string, n: number) {
       counters[counter] = (counters[counter] ?? 0) + n;

@@ -31,7 +31,7 @@ export async function bundleForHadoop(options: PortableBundleOptions): Promise<P
 import * as api from 'lisping';
 export * from 'lisping';
 await runChild(${JOB_CODE}, api);`;
-  const host = await buildHostBundle({ file, jobApi: options.jobApi, entry });
+  const host = await buildHostBundle({ ...options, file, entry });
   const job = await buildJobBundle(options.file, host);
   // The declaration shares the first line with esbuild's banner, so the source map stays right.
   const declaration = `const ${JOB_CODE} = ${JSON.stringify(Buffer.from(job.code).toString())};`;

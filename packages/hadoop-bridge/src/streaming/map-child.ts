@@ -35,8 +35,6 @@ interface DirectSplit extends ManifestLine {
 export interface MapChild {
   readonly config: MapConfig;
   readonly settings: ChildSettings;
-  /** The header of the split's file, if the input format needs one. */
-  readonly header?: Uint8Array | undefined;
   /**
    * Where the file lies in its table: the directory that the input path names, or what a lake
    * table's metadata says about the file.
@@ -100,7 +98,7 @@ interface CountingInput extends MapInput {
  * Presents the `offset TAB line` records on standard input as the task's split, and counts them, so
  * that the client can check that none was lost.
  */
-function numberedLines({ config: { job, file }, header, base, input }: MapChild): CountingInput {
+function numberedLines({ config: { job, file }, base, input }: MapChild): CountingInput {
   const format = inputFormatOf(job);
   const openNumbered = format.openNumbered?.bind(format);
   if (openNumbered === undefined)
@@ -113,7 +111,6 @@ function numberedLines({ config: { job, file }, header, base, input }: MapChild)
     open(record, taskContext) {
       const context: FormatContext = {
         ...taskContext,
-        header,
         count(counter, n) {
           if (counter === NUMBERED_LINES) countedByFormat = (countedByFormat ?? 0) + n;
           else taskContext.count(counter, n);

@@ -46,7 +46,7 @@ export interface Task
 /** Runs a task to completion. */
 export function runTask(options: Task): ChildResult {
   const { kind, settings, environment, direct, input, output, onProgress, trackPosition } = options;
-  const { task, attempt, inputFile } = environment;
+  const { task, attempt } = environment;
   const file = direct?.slices[0].file ?? findInputFile(options);
   const job = withInput(options.job, file.input);
   const config: TaskConfig = {
@@ -75,11 +75,8 @@ export function runTask(options: Task): ChildResult {
   switch (kind) {
     case 'map': {
       const path = job.source === null ? file.path : SOURCE_FILE;
-      const encoded = settings.headers[inputFile];
-      const header = encoded === undefined ? undefined : Buffer.from(encoded, 'base64');
       return runMapChild({
         ...common,
-        header,
         base: file.base,
         direct,
         config: { ...config, file: path },

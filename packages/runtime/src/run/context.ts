@@ -1,6 +1,6 @@
 // What `run()` provides to the engine that it uses: the local one, or that of a live cluster.
 import { join } from 'node:path';
-import { passName, type TableTarget } from '@lisping/core';
+import { passName, type PassOutline, type TableTarget } from '@lisping/core';
 import type { Engine, PassPlan, ResolvedInputs, TableVersions } from '@lisping/driver';
 import { resultsPath, type EvaluationConditions } from '@lisping/host';
 import type { FileSystems } from '@lisping/io';
@@ -70,7 +70,10 @@ export interface ClusterSession {
    * Connects to the cluster. Returns a function that creates the engine, to be called once the
    * input can be read.
    */
-  connect(context: EngineContext): Promise<(run: ClusterRun) => Engine>;
+  connect(
+    context: EngineContext,
+    passes: readonly PassOutline[],
+  ): Promise<(run: ClusterRun) => Engine>;
   /**
    * Deletes the cluster's copy of the output, which has been delivered. Returns what the
    * cluster adds to the run's result.

@@ -28,8 +28,6 @@ export function createRequestHandler(host: TaskHost, files: FileSystem): HandleR
         return await (await program()).readHeaders(request);
       case 'find-invalid-files':
         return await (await program()).findInvalidFiles(request);
-      case 'header-length':
-        return await (await program()).headerLength(request);
       case 'count-records':
         return await (await program()).countRecords(request);
       case 'task':

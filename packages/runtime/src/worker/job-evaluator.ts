@@ -145,7 +145,6 @@ export function programIn(worker: Pick<TaskWorker, 'call'>, outline: ProgramOutl
     planSplits: (request) => worker.call({ kind: 'plan-splits', ...request }),
     readHeaders: (request) => worker.call({ kind: 'read-headers', ...request }),
     findInvalidFiles: (request) => worker.call({ kind: 'find-invalid-files', ...request }),
-    headerLength: (request) => worker.call({ kind: 'header-length', ...request }),
     countRecords: (request) => worker.call({ kind: 'count-records', ...request }),
   };
 }

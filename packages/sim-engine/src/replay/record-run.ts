@@ -38,6 +38,7 @@ export function recordOf(
     replicas: request.replicas,
     ...(request.latency !== null && { latency: formatLatency(request.latency) }),
     ...settings,
+    ...(request.settings.allow.length > 0 && { allow: request.settings.allow }),
     ...(env !== undefined && { env: withoutSecrets(env) }),
     ...(Object.keys(prepared.sideFiles).length > 0 && {
       files: Object.fromEntries(

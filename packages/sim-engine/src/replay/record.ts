@@ -11,6 +11,8 @@ import {
   type FileBase,
   type PackedBase,
   type TableColumn,
+  WARNINGS,
+  type WarningCode,
 } from '@lisping/core';
 import type { IdentifyingSettings } from '@lisping/driver';
 import type { EvaluationConditions } from '@lisping/host';
@@ -57,6 +59,8 @@ export interface ReplayRecord extends Partial<IdentifyingSettings> {
   readonly files?: Readonly<Record<string, HashedFile>> | undefined;
   /** Present if the job file has read the clock or drawn a random number while it was evaluated. */
   readonly loading?: EvaluationConditions;
+  /** The option `allow`, which can change the records that a format gives. Absent if empty. */
+  readonly allow?: readonly WarningCode[];
   /** Whether task results were cached and reused. */
   readonly memo: boolean;
   /** `all` reads the whole input. */
@@ -148,6 +152,7 @@ const Packed = v.object({
   replicas: v.pipe(Positive, v.maxValue(100_000)),
   latency: v.optional(v.string()),
   ...SETTINGS,
+  allow: v.exactOptional(v.array(v.picklist(Object.keys(WARNINGS) as WarningCode[]))),
   files: v.optional(v.record(v.string(), File)),
   loading: v.exactOptional(v.object({ time: NonNegative, seed: v.string() })),
   memo: v.boolean(),

@@ -7,6 +7,7 @@
  *   where a chunk ends, the outputs differ.
  */
 import {
+  createAllows,
   runParser,
   SOURCE_FILE,
   type AnyJob,
@@ -46,7 +47,7 @@ export interface TaskInput {
  *
  * @throws LISPING_E_RECORD if a file cannot be parsed.
  */
-export function readTasks({ job, inputs, splits }: OracleInput): TaskInput[] {
+export function readTasks({ job, inputs, splits, parameters }: OracleInput): TaskInput[] {
   if (readsOnlySource(job)) return [drain(job.source!)];
   const rangesOfTasks = splits.map((split) =>
     [split, ...(split.rest ?? [])].map((range) => ({ range, records: [] as OracleRecord[] })),
@@ -65,7 +66,7 @@ export function readTasks({ job, inputs, splits }: OracleInput): TaskInput[] {
     // within their range.
     const belongs = format.splittable && format.planSplits === undefined ? owns : contains;
     runParser(input.path, () => {
-      for (const read of readFile(mapper, input))
+      for (const read of readFile(mapper, input, parameters))
         own.find(({ range }) => isWhole || belongs(range, read.offset))?.records.push(read);
     });
   });
@@ -94,12 +95,15 @@ export function mapperOf(job: AnyJob, file: InputBytes | undefined): AnyJob {
 export function readRecords(
   job: AnyJob,
   inputs: readonly InputBytes[],
+  parameters: OracleInput['parameters'] = {},
 ): { file: string; offset: number; value: unknown }[] {
   const inFile = (file: string, records: readonly OracleRecord[]) =>
     records.map(({ record, offset }) => ({ file, offset, value: record }));
   if (readsOnlySource(job)) return inFile(SOURCE_FILE, drain(job.source!).records);
   return inputs.flatMap((input) =>
-    runParser(input.path, () => inFile(input.path, readFile(mapperOf(job, input), input))),
+    runParser(input.path, () =>
+      inFile(input.path, readFile(mapperOf(job, input), input, parameters)),
+    ),
   );
 }
 
@@ -137,12 +141,16 @@ function contains({ start, length }: Split, offset: number): boolean {
   return start <= offset && offset < start + length;
 }
 
-function readFile(job: AnyJob, { path, base, bytes }: InputBytes): OracleRecord[] {
+function readFile(
+  job: AnyJob,
+  { path, base, bytes }: InputBytes,
+  parameters: OracleInput['parameters'],
+): OracleRecord[] {
   const records: OracleRecord[] = [];
   const parser = inputFormatOf(job).open(
     { file: path, fileSize: bytes.length, start: 0, length: bytes.length },
     (record, offset) => records.push({ record, offset }),
-    { ...FORMAT_CONTEXT, base },
+    { ...FORMAT_CONTEXT, base, allows: createAllows(parameters) },
   );
   for (let range; (range = parser.nextRange?.());)
     parser.write(bytes.subarray(range.start, range.start + range.length));

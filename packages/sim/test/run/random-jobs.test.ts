@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { bytes, keyValue, lines } from '@lisping/formats';
-import { exactSum, job, max, min, sum, type AnyJob } from '@lisping/core';
+import { exactSum, job, max, min, sum, withInstructions, type AnyJob } from '@lisping/core';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { simulate } from '../../src/run/simulate.ts';
 
@@ -237,7 +237,7 @@ describe('a random job', () => {
           schedules: 1,
           keepGoing: false,
           faults: faultList,
-          parameters: {},
+          parameters: withInstructions({}, { allowedWarnings: ['LISPING_W_ENCODING'] }),
           memo: false,
           taskTimeoutMs: Infinity,
         });

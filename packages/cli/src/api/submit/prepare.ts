@@ -65,7 +65,7 @@ export async function prepareJob(
     outline: { passes },
   } = evaluated;
   reducesOf(passes, options.settings.reduces); // throws if the flag does not fit the job
-  const bundle = await bundleForHadoop({ file, jobApi: UNBUNDLED_JOB_API });
+  const bundle = await bundleForHadoop({ file, jobApi: UNBUNDLED_JOB_API, passes });
   const warnings = [...bundle.warnings, ...evaluated.stops, ...timeZoneWarnings(options.settings)];
   return { ...evaluated, bundle: { ...bundle, warnings } };
 }

@@ -11,7 +11,7 @@ import { runResolved } from '../run.ts';
 import type { CompactOptions } from './options.ts';
 
 /**
- * Invalid UTF-8 would be copied as U+FFFD, so its warning must fail the run. The others advise a
+ * Invalid UTF-8 would be copied as U+FFFD, so it must fail the run. The other warnings advise a
  * program's author.
  */
 const ALLOWED_WARNINGS = (Object.keys(WARNINGS) as WarningCode[]).filter(

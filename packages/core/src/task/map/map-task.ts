@@ -107,11 +107,7 @@ export function beginMapTask(
     base: () => base,
     totalsSink: () => collector.totalsSink,
   });
-  const {
-    rewrittenInputs = [],
-    headersDiffer,
-    mayValuesWait = false,
-  } = instructionsIn(config.parameters);
+  const { rewrittenInputs = [], mayValuesWait = false } = instructionsIn(config.parameters);
   const shared = { counters, position, failures, context, mayValuesWait };
   const collector: Collector = createCollector(config, shared);
   const { map, mapSetup, mapCleanup } = job;
@@ -142,7 +138,6 @@ export function beginMapTask(
     formatContext: {
       decode,
       isRewrite: rewrittenInputs.includes(job.selectedInput ?? 0),
-      headersDiffer,
       allows: createAllows(config.parameters),
       count(counter, n) {
         suspects?.noteCount(counter, n);

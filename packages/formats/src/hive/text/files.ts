@@ -9,9 +9,12 @@ import {
   type RangeReader,
   type RecordParser,
 } from '@lisping/core';
-import { lines } from '../../lines/lines.ts';
-import { createTextLines, type OnLine } from '../../lines/text-lines.ts';
-import { sequenceFile } from '../../sequence-file/sequence-file.ts';
+import { lineFormat } from '../../lines/line-format.ts';
+import { createTextLines } from '../../lines/text-lines.ts';
+import { sequenceFileOfBytes } from '../../sequence-file/sequence-file.ts';
+import { isInvalid } from '../../text/invalid-text.ts';
+import { markInvalid } from '../../text/marked-text.ts';
+import { textFormat } from '../../text/text-format.ts';
 import type { HiveRead } from '../hive-read.ts';
 import { findTextLayout, RowParser } from './rows.ts';
 
@@ -21,6 +24,9 @@ const PIECE_BYTES = 4 * 1024 * 1024;
  * How much is decoded at a time, and how much is read beyond a split for the end of its last line.
  */
 const CHUNK_BYTES = 64 * 1024;
+
+/** Takes a line. `marked` is present if it has invalid bytes. See `OnInvalidLine`. */
+type OnLine = (line: string, offset: number, marked?: string) => void;
 
 /** One split, and the receiver of its rows. */
 export interface SplitRead {
@@ -38,8 +44,8 @@ export function* readTextSplit(read: HiveRead, task: SplitRead): RangeReader<voi
   // earlier.
   const start = Math.max(0, split.start - 1);
   const shifted = { ...split, start, length: split.start + split.length - 1 - start };
-  const onOwnLine: OnLine = (line, offset) => {
-    if (offset >= split.start) onLine(line, offset);
+  const onOwnLine: OnLine = (line, offset, marked) => {
+    if (offset >= split.start) onLine(line, offset, marked);
   };
   const extent = { start, expectedBytes: shifted.length, fileSize: split.fileSize };
   yield* feed(createTextLines(shifted, onOwnLine, context), extent, context.willRead);
@@ -49,22 +55,27 @@ export function* readTextSplit(read: HiveRead, task: SplitRead): RangeReader<voi
 export function openTextStream(read: HiveRead, task: SplitRead): RecordParser {
   const { split, context } = task;
   const { headerLines } = findTextLayout(context.base);
-  return lines().open(split, createLineHandler(read, task, headerLines), context);
+  const onLine = createLineHandler(read, task, headerLines);
+  const format = lineFormat('hive', () => ({ line: onLine, invalidLine: onLine }));
+  return textFormat(format, {}).open(split, task.emit, context);
 }
 
 /** Opens a parser for a SequenceFile. Hive ignores its keys, and each value is a line. */
 export function openSequenceFile(read: HiveRead, task: SplitRead): RecordParser {
   const { split, context } = task;
   const onLine = createLineHandler(read, task, 0);
-  const toLine = (value: unknown): string => {
-    if (typeof value === 'string') return value;
-    if (value instanceof Uint8Array) return context.decode(value, 0, value.length);
-    const message = `${split.file} has ${describeValue(value)} where Hive would have a row as text`;
-    throw new LispingError('LISPING_E_INPUT_READ', message, {
-      hint: 'Read it with sequenceFile().',
-    });
+  const onPair: OnRecord<[unknown, unknown]> = ([, value], offset) => {
+    if (!(value instanceof Uint8Array)) {
+      const message = `${split.file} has ${describeValue(value)} where Hive would have a row as text`;
+      const hint = 'Read it with sequenceFile().';
+      throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
+    }
+    const line = context.decode(value, 0, value.length);
+    if (line.includes('\uFFFD') && isInvalid(context, value, 0, value.length))
+      onLine(line, offset, markInvalid(context, value, 0, value.length));
+    else onLine(line, offset);
   };
-  return sequenceFile().open(split, ([, value], offset) => onLine(toLine(value), offset), context);
+  return sequenceFileOfBytes().open(split, onPair, context);
 }
 
 function createLineHandler(
@@ -74,11 +85,12 @@ function createLineHandler(
 ): OnLine {
   const parser = new RowParser(read, split.file, context);
   let linesToSkip = headerLines;
-  return (line, offset) => {
+  return (line, offset, marked) => {
     if (linesToSkip > 0) {
       linesToSkip--;
       return;
     }
+    if (marked !== undefined && !parser.acceptsInvalid(line, offset, marked)) return;
     const row = parser.parse(line, offset);
     if (row !== undefined) emit(row, offset);
   };
@@ -92,8 +104,7 @@ function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<numbe
   let left = findTextLayout(context.base).headerLines;
   if (left === 0 || split.start === 0) return left;
   const before = { ...split, start: 0, length: split.start - 1 };
-  const silent = { ...context, count() {}, warn() {} };
-  const counter = createTextLines(before, () => left--, silent);
+  const counter = createTextLines(before, () => left--, context);
   const untilHeaderEnds: RecordParser = {
     write: (chunk) => counter.write(chunk) && left > 0,
     end: () => counter.end(),

@@ -11,6 +11,8 @@ import {
 import { createMalformedHandler, type OnMalformed } from '../../malformed.ts';
 import { mayBeAbsent } from '../../schema/read-row.ts';
 import type { Column } from '../../schema/column.ts';
+import { acceptsInvalidText } from '../../text/invalid-text.ts';
+import { INVALID_MARK } from '../../text/marked-text.ts';
 import { isScalar, type Field } from '../../types/column-type.ts';
 import type { HiveRead } from '../hive-read.ts';
 import {
@@ -44,6 +46,8 @@ export class RowParser implements FieldSource {
    * Field `i` of the current line starts at `#starts[i]`, and ends just before `#starts[i + 1]`.
    */
   readonly #starts: number[] = [0];
+  /** The positions of the fields that are parsed. */
+  readonly #usedPositions: number[] = [];
   #fieldCount = 0;
   #offset = 0;
 
@@ -77,6 +81,22 @@ export class RowParser implements FieldSource {
     }
   }
 
+  /** Returns whether to parse a line with invalid bytes. They count only in a used field. */
+  acceptsInvalid(text: string, offset: number, marked: string): boolean {
+    for (let start = 0, position = 0; start <= marked.length; position++) {
+      const end = this.#findEnd(marked, start);
+      if (
+        this.#usedPositions.includes(position) &&
+        marked.slice(start, end).includes(INVALID_MARK)
+      ) {
+        const found = { record: { input: this.file, offset, text } };
+        return acceptsInvalidText(this.#context, 'hive', found, this.#onMalformed);
+      }
+      start = end + 1;
+    }
+    return true;
+  }
+
   onInvalid(field: Field, text: string): void {
     this.#reportLoss(field, text, 'reads it as null');
   }
@@ -99,6 +119,7 @@ export class RowParser implements FieldSource {
   #createGetter(column: Column, position: number): (line: string) => unknown {
     const stored = this.#stored.columns[position];
     assert(stored !== undefined, 'only a stored column is parsed');
+    this.#usedPositions.push(position);
     const parse = createFieldParser(stored, column, 1, this);
     const shortcut = isScalar(column)
       ? chooseShortcut(stored.type, column.type, this.layout)
@@ -120,7 +141,7 @@ export class RowParser implements FieldSource {
   }
 
   #reportAbsent({ name }: Column): void {
-    this.#context.warn('LISPING_W_MISSING_COLUMN.schema', () => ({
+    this.#context.warn('LISPING_W_MISSING_COLUMN.records', () => ({
       message: `The line at byte ${this.#offset} of ${this.file} has only ${plural(this.#fieldCount, 'field')}, so column "${name}" is null there`,
       hint: `If the table has gained the column since, add \`optional: ['${name}']\` to the format. If its delimiter is not Ctrl-A, read it as table://DATABASE.NAME, or with csv().`,
     }));

@@ -24,9 +24,9 @@ export class InputPieces {
   /** The offsets at which each file can be cut, or null if it must stay whole. */
   private readonly cuts: readonly (readonly number[] | null)[];
 
-  constructor(job: AnyJob, inputs: readonly InputBytes[]) {
+  constructor(job: AnyJob, inputs: readonly InputBytes[], parameters: PassParameters = {}) {
     this.inputs = inputs;
-    this.cuts = inputs.map((input) => findCuts(job, input));
+    this.cuts = inputs.map((input) => findCuts(job, input, parameters));
     this.all = inputs.flatMap(({ bytes }, file) =>
       rangesBetween(this.cuts[file] ?? [0], bytes.length).map((range) => ({ file, ...range })),
     );
@@ -63,10 +63,11 @@ export class InputPieces {
   }
 }
 
+type PassParameters = Readonly<Record<string, string>>;
 type Range = Pick<Piece, 'start' | 'end'>;
 
 /** Returns the offsets of a file's records, or null if it cannot be cut there. */
-function findCuts(job: AnyJob, input: InputBytes): number[] | null {
+function findCuts(job: AnyJob, input: InputBytes, parameters: PassParameters): number[] | null {
   const mapper = withInput(job, input.input);
   // A format that plans its own splits has blocks or an index.
   if (
@@ -74,7 +75,7 @@ function findCuts(job: AnyJob, input: InputBytes): number[] | null {
     layoutOf(inputFormatOf(mapper), input.path).planSplits !== undefined
   )
     return null;
-  const records = readRecords(job, [input]);
+  const records = readRecords(job, [input], parameters);
   const offsets = records.map(({ offset }) => offset);
   const [first = input.bytes.length] = offsets;
   const isAscending = offsets.every(
@@ -86,8 +87,8 @@ function findCuts(job: AnyJob, input: InputBytes): number[] | null {
   const parsesHalf = (parity: number): boolean => {
     const isKept = (_: unknown, index: number): boolean => index % 2 === parity;
     const trial = cutTo(input, first, rangesBetween(offsets, input.bytes.length).filter(isKept));
-    const [found, expected] = [readRecords(job, [trial]), records.filter(isKept)].map((list) =>
-      list.map(({ value }) => value),
+    const [found, expected] = [readRecords(job, [trial], parameters), records.filter(isKept)].map(
+      (list) => list.map(({ value }) => value),
     );
     return isDeepStrictEqual(found, expected);
   };

@@ -71,7 +71,8 @@ export class ShrinkRunner extends BudgetedRunner<ShrinkCase> {
 
   /** Divides the input of the best case into the pieces that can be removed. */
   inputPieces(): InputPieces {
-    return new InputPieces(this.config.options.job, this.best.inputs);
+    const { job, parameters } = this.config.options;
+    return new InputPieces(job, this.best.inputs, parameters);
   }
 
   /** Groups the records of the best case by the keys that they emit. */

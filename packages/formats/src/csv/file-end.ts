@@ -1,0 +1,137 @@
+// Holds back the last lines that a parser has been given, until it is known whether they end the
+// file. If they do, it drops the lines of `footerLines`, and says where the last records are.
+//
+// A split therefore reads a few lines beyond its own, and so notices a footer that starts in it and
+// ends in the next split.
+import type { Decoder, RecordParser } from '@lisping/core';
+import { ByteWindow } from './byte-window.ts';
+import { createContentTest } from './non-rows.ts';
+import type { CheckedCsvOptions } from './options.ts';
+
+const LF = 0x0a;
+const CR = 0x0d;
+/** The most lines with content that are taken for a footer that `footerLines` does not skip. */
+const SUSPECT_LINES_MAX = 5;
+
+/** The last lines of a file, above the lines of `footerLines`. */
+export interface FileEnd {
+  /**
+   * The offset of the last line with content. If that is no row, and neither are the lines above
+   * it, this is the offset of the first of them, such as that of a total above a note.
+   */
+  readonly start: number;
+  /** The offset after the last line that is not empty. */
+  readonly end: number;
+  /** Returns the `footerLines` that would skip the line at an offset from `start` on. */
+  countLinesFrom(offset: number): number;
+}
+
+/** What `watchFileEnd` needs of the reader of the records. */
+export interface FileEndListener {
+  /** Returns true if a line is a valid row. */
+  isRow(line: string): boolean;
+  /** Called before the parser gets these lines, and only if the split reads that far. */
+  onFileEnd(fileEnd: FileEnd): void;
+}
+
+/** A line without its line break, by its offsets in the file. */
+interface Line {
+  readonly start: number;
+  readonly stop: number;
+  readonly hasContent: boolean;
+}
+
+/** Wraps a parser whose first byte is at the offset `position`. */
+export function watchFileEnd(
+  parser: RecordParser,
+  listener: FileEndListener,
+  { options, position, decode }: { options: CheckedCsvOptions; position: number; decode: Decoder },
+): RecordParser {
+  const window = new ByteWindow(position);
+  let passed = position;
+  /** The number of bytes that were held back after the last search. */
+  let held = 0;
+  let wantsMore = true;
+  const hasContent = createContentTest(options);
+  const textOf = ({ start, stop }: Line): string =>
+    decode(window.between(start, stop), 0, stop - start);
+
+  /**
+   * Returns the held lines from the last one backwards, as far as they may be a footer. Empty lines
+   * at the end are left out.
+   */
+  const findLastLines = (): Line[] => {
+    const bytes = window.from(passed);
+    const lines: Line[] = [];
+    // Without a line with content, it is enough to hold the last blank row above the footer.
+    let count = 0;
+    let suspects = 0;
+    forEachLineBackwards(bytes, (start, stop) => {
+      if (lines.length === 0 && start === stop) return true;
+      const line = {
+        start: passed + start,
+        stop: passed + stop,
+        hasContent: hasContent(bytes, start, stop),
+      };
+      lines.push(line);
+      if (lines.length <= options.footerLines || start === stop) return true;
+      if (line.hasContent || count === 0) count = lines.length;
+      if (!line.hasContent) return true;
+      // One more line is held, because the last one may be incomplete.
+      return ++suspects <= SUSPECT_LINES_MAX;
+    });
+    return count === 0 ? lines : lines.slice(0, count);
+  };
+  const passUpTo = (offset: number): void => {
+    if (offset > passed) wantsMore = parser.write(window.between(passed, offset));
+    passed = offset;
+    window.discardBefore(passed);
+    window.compact();
+  };
+  const endFile = (): void => {
+    const all = findLastLines();
+    const lines = all.slice(options.footerLines);
+    const suspects = lines.filter((line) => line.hasContent);
+    const lastRow = suspects.findIndex((line) => listener.isRow(textOf(line)));
+    const count = lastRow < 0 ? SUSPECT_LINES_MAX : Math.max(1, lastRow);
+    listener.onFileEnd({
+      start: suspects.slice(0, count).at(-1)?.start ?? Infinity,
+      end: lines.find(({ start, stop }) => stop > start)?.stop ?? passed,
+      countLinesFrom: (offset) => all.filter(({ stop }) => stop >= offset).length,
+    });
+    const footer = all.slice(0, options.footerLines).at(-1);
+    passUpTo(footer?.start ?? passed + window.from(passed).length);
+  };
+
+  return {
+    write(chunk) {
+      if (!wantsMore) return false;
+      window.add(chunk);
+      // Wait for twice as many bytes, so that long lines are not searched again for each chunk.
+      if (window.from(passed).length < 2 * held) return true;
+      passUpTo(findLastLines().at(-1)?.start ?? passed);
+      held = window.from(passed).length;
+      return wantsMore;
+    },
+    end() {
+      if (wantsMore) endFile();
+      parser.end();
+    },
+  };
+}
+
+/** Visits the lines of `bytes` from the last to the first, until `visit` returns false. */
+function forEachLineBackwards(
+  bytes: Buffer,
+  visit: (start: number, stop: number) => boolean,
+): void {
+  let lf = bytes.length;
+  let cr = bytes.length;
+  for (let stop = bytes.length; stop > 0;) {
+    if (lf >= stop) lf = bytes.lastIndexOf(LF, stop - 1);
+    if (cr >= stop) cr = bytes.lastIndexOf(CR, stop - 1);
+    const start = Math.max(lf, cr) + 1;
+    if (!visit(start, stop)) return;
+    stop = start - (cr >= 0 && lf === cr + 1 ? 2 : 1);
+  }
+}

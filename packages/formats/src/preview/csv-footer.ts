@@ -1,0 +1,156 @@
+// Finds a row of totals at the end of a CSV file, and the remarks below it.
+//
+// For example, `Total,,1203` below `1,Leeds,3` and `2,York,1200` is proven to be a total, by its
+// label and its sum. `,,1203` only looks like one, so the call must not drop it.
+import { plural, shorten } from '@lisping/core';
+import { csv } from '../csv/csv.ts';
+import { lines } from '../lines/lines.ts';
+import { isBlank, isPresent, type Fields } from './csv-header.ts';
+import type { CsvFile } from './csv-records.ts';
+import { ENDING_BYTES, parseExcerpt } from './excerpt.ts';
+import { areMostlyTyped, areTyped } from './guess-spelled.ts';
+import { DECIMAL_MARK } from './readings.ts';
+import type { Sample } from './sample.ts';
+
+const FOOTER_LINES_MAX = 10;
+const EXAMPLE_LENGTH = 60;
+/** Sums of rounded amounts differ by up to this share. */
+const TOLERANCE = 1e-6;
+const LABEL =
+  /^(?:(?:grand |sub-?)?tota(?:ls?|le|al|ux)|sum(?:m[ae])?|gesamt\w*|итого|合[計计]|[總総总][計计]|합계)(?!\p{L})/iu;
+/** The start of a file that is put before its ending, for the reader to see that it is text. */
+const START_BYTES = 1024;
+
+export interface Footer {
+  /** The first line, as it is written. */
+  readonly text: string;
+  /** Without the blank ones. */
+  readonly records: readonly Fields[];
+  /** The `footerLines` that skips the footer. */
+  readonly lineCount: number;
+  readonly kind: 'proven total' | 'likely total' | 'remark';
+}
+
+/** Returns null if the file ends with a row, or its end was not read. */
+export function findFooter(file: CsvFile, rows: readonly Fields[]): Footer | null {
+  const width = rows[0]?.length ?? 0;
+  if (width < 2) return null;
+  const { isWhole } = file.excerpt;
+  const records: Fields[] = [];
+  let remark: Footer | null = null;
+  for (const [at, text] of readLastLines(file).toReversed().entries()) {
+    const fields = parseLine(text, file);
+    if (text === '' || (fields !== undefined && isBlank(fields))) continue;
+    const above = isWhole ? rows.slice(0, -records.length - 1) : rows;
+    // The line may be the header, or the end of a record that spans lines.
+    const isRow = !isWhole || fields?.join() === rows[above.length]?.join();
+    if (fields === undefined || !isRow || above.length === 0) break;
+    records.unshift(fields);
+    const footer = { text, records: [...records], lineCount: at + 1 };
+    const kind = classifyTotal(fields, above, isWhole);
+    if (kind !== null) return { ...footer, kind };
+    if (!isRemark(fields, above)) break;
+    // tryRead() sets a line with too few fields aside. One that is padded would spoil the types.
+    if (remark !== null || fields.length === width) remark = { ...footer, kind: 'remark' };
+  }
+  return remark;
+}
+
+/** Returns the last lines of a file, without the blank ones at its very end. */
+function readLastLines({ excerpt, dialect: { encoding = 'utf-8' } }: CsvFile): string[] {
+  const { bytes, ending, isWhole } = excerpt;
+  if (!isWhole && ending === undefined) return [];
+  const isShort = isWhole && bytes.length <= START_BYTES + ENDING_BYTES;
+  const parts = isShort
+    ? [bytes]
+    : [bytes.subarray(0, START_BYTES), ending ?? bytes.subarray(-ENDING_BYTES)];
+  const joined = { ...excerpt, bytes: Buffer.concat(parts), isWhole: true };
+  const { records } = parseExcerpt(lines({ encoding }), joined);
+  const end = records.findLastIndex((line) => line !== '') + 1;
+  return records.slice(Math.max(0, end - FOOTER_LINES_MAX), end);
+}
+
+function parseLine(line: string, { excerpt, dialect }: CsvFile): Fields | undefined {
+  const format = csv({ ...dialect, encoding: 'utf-8', skipLines: 0, quotedNewlines: false });
+  return parseExcerpt(format, { ...excerpt, bytes: Buffer.from(line), isWhole: true }).records[0];
+}
+
+/** `isWhole` means that `above` has all the other rows of the file. */
+function classifyTotal(
+  fields: Fields,
+  above: readonly Fields[],
+  isWhole: boolean,
+): Footer['kind'] | null {
+  const column = (at: number): string[] => above.map((row) => row[at] ?? '');
+  const labelAt = fields.findIndex((field) => LABEL.test(field.trim()));
+  const hasLabel =
+    labelAt >= 0 &&
+    !column(labelAt).includes(fields[labelAt] ?? '') &&
+    !fields.slice(0, labelAt).some(isPresent);
+  const sumCount = fields.filter((field, at) => isWhole && isSum(field, column(at))).length;
+  const numberCount = fields.filter((field) =>
+    DECIMAL_MARK.values.some((mark) => DECIMAL_MARK.read(field, mark) !== undefined),
+  ).length;
+  if (hasLabel && fields.some((field) => /\d/.test(field))) {
+    // `Total Energies` may be a customer whose amount is the sum of the others by chance.
+    const isOnlyLabel = /^\P{L}*$/u.test(fields[labelAt]?.trim().replace(LABEL, '') ?? '');
+    if (sumCount > 0) return isOnlyLabel && above.length > 1 ? 'proven total' : 'likely total';
+    if (isOnlyLabel) return 'likely total';
+  }
+  const [first = ''] = fields;
+  const lacksKey = first === '' ? !column(0).includes('') : breaksType(first, column(0));
+  if (lacksKey && numberCount > 0 && (sumCount > 0 || !isWhole)) return 'likely total';
+  const areAllSums = sumCount > 0 && sumCount === numberCount && above.length > 2;
+  return areAllSums && !areTyped([first]) ? 'likely total' : null;
+}
+
+function isSum(field: string, above: Fields): boolean {
+  return DECIMAL_MARK.values.some((mark) => {
+    const total = Number(DECIMAL_MARK.read(field, mark) ?? 0);
+    if (total === 0) return false;
+    const parts = above.map((text) => Number(DECIMAL_MARK.read(text, mark) ?? 0));
+    const sum = parts.reduce((left, right) => left + right, 0);
+    return Math.abs(sum - total) <= TOLERANCE * Math.abs(total);
+  });
+}
+
+/** Returns true for a single cell of words, where the rows have more cells or another type. */
+function isRemark([first = '', ...others]: Fields, above: readonly Fields[]): boolean {
+  if (!/\p{L}/u.test(first) || others.some((field) => field.trim() !== '')) return false;
+  return (
+    others.length === 0 ||
+    breaksType(
+      first,
+      above.map(([key = '']) => key),
+    )
+  );
+}
+
+function breaksType(field: string, above: Fields): boolean {
+  return isPresent(field) && !areTyped([field]) && areMostlyTyped(above.filter(isPresent));
+}
+
+/**
+ * Returns `footerLines` only if every file of the input ends with a proven total, since the option
+ * would drop a row of any other file.
+ */
+export function planFooters(
+  footers: readonly (Footer | null)[],
+  { isComplete }: Sample,
+): { options: { footerLines?: number }; notes: string[] } {
+  const footer = footers.find((each) => each !== null);
+  if (footer === undefined) return { options: {}, notes: [] };
+  const { lineCount, kind } = footer;
+  const example = JSON.stringify(shorten(footer.text, EXAMPLE_LENGTH));
+  const option = `\`footerLines: ${lineCount}\``;
+  const effect = `skips the last ${lineCount === 1 ? 'line' : plural(lineCount, 'line')} of every file`;
+  const isProven = footers.every(
+    (each) => each?.kind === 'proven total' && each.lineCount === lineCount,
+  );
+  if (isComplete && isProven) {
+    const note = `The last row, ${example}, is a total. ${option} ${effect}, so remove it for files without a total.`;
+    return { options: { footerLines: lineCount }, notes: [note] };
+  }
+  const note = `The last row, ${example}, looks like a ${kind === 'remark' ? 'remark' : 'total'}, so the types were guessed without it. If it is not data, add ${option}, which ${effect}.`;
+  return { options: {}, notes: [note] };
+}
