@@ -159,3 +159,14 @@ test.each<[Declaration, line: string, hint: string]>([
 ])('the hint for %j with %s says: %s', (type, line, hint) => {
   expect(errorOf(columnOf(type), line).hint).toContain(hint);
 });
+
+test.each([
+  ['// a comment', false],
+  ['```json', false],
+  ['{"a":1},', false],
+  ['{"a":1,}', false],
+  ['{"a":{"b":1},', true],
+])('the hint for the line %s names json(): %s', (line, namesJson) => {
+  const hint: unknown = (namesJson ? expect : expect.not).stringContaining('json()');
+  expect(() => read(jsonLines(), `${line}\n`)).toThrow(expect.objectContaining({ hint }));
+});

@@ -51,6 +51,11 @@ test.each([
   ['2026-03-04 00:00:00', '2026-03-05 00:00:00', 'day', {}],
   ['2026-03-04 00:00:00', '2026-03-05 2:05 PM', 'datetime', {}],
   ['04/03/2026', '15/02/2026', 'day', { dateOrder: 'dmy' }],
+  ['15.03.2026', '16.03.2026', 'day', { dateOrder: 'dmy' }],
+  ['−8.4', '3', 'number', {}],
+  ['" 1,020.25 "', '" 3.50 "', 'number', { decimalMark: '.' }],
+  ['1’020.25', '3', 'number', { decimalMark: '.' }],
+  ['1.2.3', '15.1.2507', 'string', {}],
   ['Yes', 'No', 'boolean', {}],
   ['1.200', '19,99', 'number', { decimalMark: ',' }],
   ['1,200', '1,200,000', 'int', { decimalMark: '.' }],
@@ -77,7 +82,12 @@ test.each([
   ['{"a":"03/04/2026"}\n', 'dateOrder'],
   ['id,a\n1,03/04/26\n', 'four digits'],
   ['id,a\n1,2\n2,#DIV/0!\n3,4\n', '"#DIV/0!"'],
-  ['id,a\n,pcs\n1,2\n2,4\n', '"pcs"'],
+  ['id,a\nName,pcs\nAnn,2\nBob,4\n', '`skipLines: 2`'],
+  ['id,a\n,n/a\n1,2\n2,4\n', '`nulls`'],
+  ['{"a":"19,99"}\n', 'in quotes'],
+  ['id,a\n1,+3\n2,-2\n', 'plus sign'],
+  ['id,a\n1,(4.50)\n2,(3.00)\n3,7.00\n', 'minus sign'],
+  ['id,a\n1,45.90-\n', 'minus sign'],
   ['id,a\n1,$19.99\n', '"$19.99"'],
 ])('leaves a column of %j as text, and says why', async (text, note) => {
   const { options, notes } = await guess(text);
@@ -107,6 +117,35 @@ test.each([
     undefined,
   ]);
   expect(notes).toContain('add `footerLines: 1`');
+});
+
+test.each([
+  ['Oak,1\nElm,2\nTotal,3\nSource: us,\n', 'add `footerLines: 2`'],
+  ['Oak,1\nElm,2\nTotal,3\nAverage,1.5\n', 'add `footerLines: 2`'],
+  ['Oak,1\nElm,2\nAverage,1.5\n', 'add `footerLines: 1`'],
+  ['Total,3\nOak,1\nElm,2\n', 'filter()'],
+])('names the total in %j', async (rows, note) => {
+  expect((await guess(`farm,n\n${rows}`)).notes).toContain(note);
+});
+
+test('has no note on a last row with an empty field, or on a name that starts with Total', async () => {
+  expect((await guess('farm,n\nTotal Oil,5\nElm,2\nAsh,\n')).notes).not.toContain('looks like a');
+});
+
+test.each([',,pcs', '--,----,-----'])('skips the row %s below the header', async (row) => {
+  const { options, checked } = await guess(ORDERS.replace('\n', `\n${row}\n`));
+  expect([options, checked?.records]).toEqual([{ header: false, skipLines: 2, schema: SCHEMA }, 2]);
+});
+
+test('finds the header below blank rows if every column allows null', async () => {
+  const { options, checked } = await guess(',,\n,id,n\n,1,2.5\n,,3\n,3,\n');
+  expect([options['skipLines'], checked?.records]).toEqual([undefined, 3]);
+});
+
+test('names the row names of R, instead of dropping the last field', async () => {
+  const { notes } = await guess('"id","n"\n"1",7,2\n"2",8,3\n');
+  expect(notes).toMatch(/row name.*`skipLines: 1`/);
+  expect(notes).not.toContain('relaxColumnCount');
 });
 
 test('does not take a last row for a total because its numbers add up', async () => {

@@ -95,6 +95,13 @@ describe.each([{}, { quotedNewlines: false }])('with %o', (dialect) => {
     },
   );
 
+  test('a header that has none of several nullable columns is refused', () => {
+    const schema = { city: 'string?', units: 'int?' } as const;
+    expect(rowsOf('city^units\nYork^1\n', { schema })).toEqual(
+      refusal('no column', 'set `delimiter`'),
+    );
+  });
+
   test('a row above the header is refused, and the hint skips it', () => {
     const file = `Orders\n\n0,Bath,7\n${HEADER}${BODY}`;
     expect(rowsOf(file)).toEqual(refusal('above the header', '`skipLines: 3`'));
@@ -211,6 +218,29 @@ describe.each([{}, { quotedNewlines: false }])('with %o', (dialect) => {
     expect(rowsOf(file, { footerLines })).toEqual(ROWS);
   });
 
+  test('a total that fits the schema is refused if it has the sum of a column', () => {
+    const schema = { city: 'string', units: 'int' } as const;
+    const file = 'city,units\nLeeds,3\nYork,12\nTotal,15\n';
+    expect(rowsOf(file, { schema })).toEqual(refusal('is a total', '`footerLines: 1`'));
+    expect(rowsOf(`${file}\nSource: us\n`, { schema })).toEqual(
+      refusal('is a total', '`footerLines: 3`'),
+    );
+    expect(rowsOf(file, { schema, footerLines: 0 })).toHaveLength(3);
+    expect(rowsOf(file, { schema }, { path: 'part-00000' })).toHaveLength(3);
+    expect(rowsOf(file.replace('15', '16'), { schema })).toHaveLength(3);
+    expect(rowsOf(file.replace('Total', 'Total Energies'), { schema })).toHaveLength(3);
+  });
+
+  test('a subtotal is checked in all columns', () => {
+    const file = `${HEADER}${BODY}Subtotal,,15\n${BODY.repeat(4)}`;
+    expect(unitsOf(file)).toEqual(refusal('"id" must be an int', 'a row of totals'));
+  });
+
+  test('a title with the name of one nullable column is not the header', () => {
+    const schema = { city: 'string?', units: 'int?' } as const;
+    expect(rowsOf('city,\ncity,units\nYork,1\n', { schema })).toEqual([{ city: 'York', units: 1 }]);
+  });
+
   test('a last row with an invalid value is not taken for a footer', () => {
     expect(unitsOf(`${HEADER}${BODY}3,Total Energies,1.5\n`).hint).not.toContain('footerLines');
   });
@@ -263,6 +293,13 @@ test('a header that is repeated with other quotes is a row, with a warning', () 
     records: { length: 1 },
     warnings: [expect.stringContaining('HEADER_ROW')],
   });
+});
+
+test('a total beyond the first MiB cannot be checked, and gets a warning', () => {
+  const file = Buffer.from(`city,units\n${`${'x'.repeat(1000)},1\n`.repeat(1100)}Total,1100\n`);
+  const format = formatOf({ schema: { city: 'string', units: 'int' } });
+  const [split] = readSplits(format, file, file.length, 65_536);
+  expect(split!.warnings).toEqual([expect.stringContaining('LISPING_W_TOTAL_ROW')]);
 });
 
 test.each([1, 2])('skipLines: %i skips all of a title with a quoted line break', (skipLines) => {

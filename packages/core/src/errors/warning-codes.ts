@@ -288,6 +288,12 @@ export const WARNINGS = {
       'A day, timestamp or datetime is compared with a time of another spelling, and the order of the texts can differ from that of the times',
     hint: "Such a column is text, so its spelling decides the comparison. Convert the string, as in `row.at >= timestamp('2026-03-01T00:00:00Z')`.",
   },
+  LISPING_W_TOTAL_ROW: {
+    severity: 'doubt',
+    summary:
+      'The last row of a CSV file has a label such as Total, and may be a sum of the other rows',
+    hint: 'To skip it, set `footerLines` in csv(). To read it as data, set `footerLines: 0`.',
+  },
   LISPING_W_UNBUNDLED: {
     severity: 'doubt',
     summary: 'The job used a module or file that is not in its bundle',

@@ -1,5 +1,6 @@
 // Checks a CSV record against all columns of the schema, also those that the job does not read. A
 // row of units or totals often fits the columns that the job reads, and no others.
+import { isDecimal } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
 import { findCandidates } from '../schema/names.ts';
 import { partitionsOf } from '../schema/partitions.ts';
@@ -13,6 +14,8 @@ export class DeclaredColumns {
   readonly names: readonly string[];
   /** True if one of them allows no null. */
   readonly hasRequired: boolean;
+  /** True if the file's first column is one of them, and is not text. */
+  readonly startsTyped: boolean;
   readonly #readers: readonly FieldReader[];
   readonly #options: CheckedCsvOptions;
   readonly #input: string;
@@ -30,6 +33,7 @@ export class DeclaredColumns {
     this.names = sources.map(({ index }) => names[index]!);
     this.hasRequired = sources.some(({ column }) => !column.isNullable);
     this.#readers = createFieldReaders(options, sources);
+    this.startsTyped = sources.some(({ column, index }) => index === 0 && !column.type.isText);
     this.#options = options;
     this.#input = input;
   }
@@ -41,6 +45,15 @@ export class DeclaredColumns {
         (reader) => reader.column.type.isText !== true && (readField(reader, row) ?? null) !== null,
       )
       .map(({ index }) => index);
+  }
+
+  /** Returns the values of the numeric columns, with 0 for a field that has none. */
+  readNumbers(row: CsvFields): number[] {
+    return this.#readers.map((reader) => {
+      const value = readField(reader, row);
+      const isNumeric = typeof value === 'number' || typeof value === 'bigint' || isDecimal(value);
+      return isNumeric ? Number(String(value)) : 0;
+    });
   }
 
   /** Describes the first field that does not fit its column, or returns null if all do. */

@@ -1,5 +1,5 @@
-// The warnings and errors about the rows of a CSV file, with hints at the option that may be wrong.
-import { formatCount, type FormatContext, type LispingError } from '@lisping/core';
+// Reports the warnings and errors about the rows of one split of a CSV file.
+import type { FormatContext, LispingError } from '@lisping/core';
 import {
   createMalformedHandler,
   malformedError,
@@ -11,10 +11,22 @@ import { partitionsOf } from '../schema/partitions.ts';
 import { describeUnknown } from '../schema/unknown-fields.ts';
 import type { FileEnd } from './file-end.ts';
 import { isBlankField } from './non-rows.ts';
+import {
+  ALL_COLUMNS,
+  byPositionAdvice,
+  delimiterHint,
+  describeLength,
+  describeSyntax,
+  headerLine,
+  rowNamesHint,
+  TITLE_HINT,
+  trailingDelimiterHint,
+} from './option-hints.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { textOfRow } from './parser.ts';
 import type { Preamble } from './preamble.ts';
 import type { CsvFields } from './rows.ts';
+import { hasTotalLabel } from './totals.ts';
 
 /** This many rows at the start of a split must be passed to `checkDelimiter`. */
 export const DELIMITER_ROWS = 2;
@@ -24,18 +36,15 @@ export const DELIMITER_ROWS = 2;
  * read as the header.
  */
 const TITLE_ROWS_MAX = 20;
-export const TITLE_HINT = 'If there is a title above the header, skip its lines with `skipLines`.';
 const REFUSED_SURPLUS_HINT =
   "`unknown: 'fail'` refuses a field that the header does not name. Look for an unquoted delimiter in the row.";
 const SURPLUS_HINT =
   'Check `delimiter`, and look for an unquoted delimiter in a field. If only the first fields of a row are wanted, set `relaxColumnCount: true`.';
 const SHORT_ROW_HINT =
   'Check `delimiter`. If rows may lack their last fields, set `relaxColumnCount: true`.';
-const SPACE_HINT = 'If a space follows each delimiter, set `trim: true`.';
-/** A last record with such a field is probably no row, whatever else its fields suggest. */
-const TOTAL = /^"?(?:(?:grand |sub)?totals?|sum|summe|gesamt|[合總总][計计]|итого):?"?$/i;
 
-type Place = MalformedRecord['record'];
+/** What is wrong with a record: a value, its number of fields, or that it repeats the names. */
+type Misfit = 'value' | 'width' | 'header';
 
 /** The place of a row in its split. */
 interface RowPosition {
@@ -72,30 +81,58 @@ export class CsvDiagnostics {
    * Reports a record that does not fit the columns. At either end of a file, it may be no row at
    * all, and a wider type or `relaxColumnCount` would then turn it into one.
    */
-  reportMalformed(malformed: MalformedRecord, hasWidth = true): void {
-    const hint = this.#explainNonRow(malformed, hasWidth) ?? malformed.hint;
+  reportMalformed(malformed: MalformedRecord, misfit: Misfit): void {
+    const hint = this.#explainNonRow(malformed, misfit) ?? malformed.hint;
     this.onMalformed({ ...malformed, hint });
   }
 
-  /** Returns the hint for a record that may be a line of the header or a footer, or else null. */
-  #explainNonRow({ record, hint }: MalformedRecord, hasWidth: boolean): string | null {
+  /** Returns the hint for a record that may be a header, a total or a footer, or else null. */
+  #explainNonRow({ record, hint }: MalformedRecord, misfit: Misfit): string | null {
     const { header, firstRow, options } = this.#preamble;
     const { offset, text } = record;
+    if (misfit === 'header' && header !== null)
+      return 'The record repeats the header with other quotes. Pass the original files to --input.';
+    const fields = text.replaceAll(options.quote || '', '').split(options.delimiter);
+    const footer = offset > firstRow ? this.#suggestFooter(offset) : null;
+    if (hasTotalLabel(fields))
+      return `This may be a row of totals. ${footer === null ? 'Correct' : `${footer} Otherwise correct`} the input.`;
     if (offset <= firstRow) {
-      if (header === null || !hasWidth || /\d/.test(text)) return null;
-      const columns = "all columns in the file's order";
-      const advice = byPositionAdvice(options, columns, header.record.nextLine);
+      if (header === null || misfit === 'width' || /\d/.test(text)) return null;
+      const advice = byPositionAdvice(options, ALL_COLUMNS, header.record.nextLine);
       return `If this is a second line of the header, such as units, ${advice}. Otherwise: ${hint}`;
     }
-    if (this.#fileEnd === null || offset < this.#fileEnd.start) return null;
-    const lines = this.#fileEnd.countLinesFrom(offset);
-    const footer = `If every file ends with such a footer, set \`footerLines: ${lines}\`.`;
-    const fields = text.split(options.delimiter);
-    if (fields.some((field) => TOTAL.test(field.trim())))
-      return `This may be a row of totals. ${footer} Otherwise correct the input.`;
-    if (!hasWidth) return `${footer} Otherwise: ${hint}`;
+    if (footer === null) return null;
+    if (misfit === 'width') return `${footer} Otherwise: ${hint}`;
     // A row of totals leaves the columns blank that it does not add up.
     return fields.some(isBlankField) ? `${hint} ${footer}` : null;
+  }
+
+  /** Says how to skip the record at an offset, or returns null unless it is among the last. */
+  #suggestFooter(offset: number): string | null {
+    if (this.#fileEnd === null || offset < this.#fileEnd.start) return null;
+    const lines = this.#fileEnd.countLinesFrom(offset);
+    return `If every file ends with such a footer, set \`footerLines: ${lines}\`.`;
+  }
+
+  /** Reports a total that fits the schema. Returns only if it is to be skipped. */
+  reportTotal(row: CsvFields, offset: number): void {
+    this.onMalformed({
+      problem: 'The last row is a total of the rows above it',
+      record: this.#placeOf(row, offset),
+      hint: this.#explainTotal(offset),
+    });
+  }
+
+  warnOfTotal(offset: number): void {
+    this.#context.warn('LISPING_W_TOTAL_ROW', () => ({
+      message: `The last row of ${this.#input}, at byte ${offset}, has the label of a total`,
+      hint: this.#explainTotal(offset),
+    }));
+  }
+
+  #explainTotal(offset: number): string {
+    const footer = this.#suggestFooter(offset) ?? '';
+    return `${footer} To read it as data, set \`footerLines: 0\`.`.trim();
   }
 
   /** Warns if the first two rows are each one field, which another delimiter would divide alike. */
@@ -157,13 +194,19 @@ export class CsvDiagnostics {
     const record = this.#placeOf(row, offset);
     const hints = [
       mayHaveTitle ? TITLE_HINT : null,
+      header && offset <= this.#preamble.firstRow && fields.length === expected + 1
+        ? rowNamesHint(this.#preamble)
+        : null,
       delimiterHint(this.#firstLine, this.#options),
       hasSurplus ? this.#explainSurplus(expected) : SHORT_ROW_HINT,
     ];
     const hint =
       trailingDelimiterHint(expected, fields, this.#preamble) ??
       hints.filter((each) => each !== null).join(' ');
-    this.reportMalformed({ problem: describeWidth(expected, fields.length), record, hint }, false);
+    this.reportMalformed(
+      { problem: describeWidth(expected, fields.length), record, hint },
+      'width',
+    );
   }
 
   #explainSurplus(expected: number): string {
@@ -196,7 +239,10 @@ export class CsvDiagnostics {
   reportSyntax(detail: string | null, text: string, { number, offset }: RowPosition): void {
     const record = { input: this.#input, offset, text };
     if (detail === null) return this.onMalformed(describeLength(record, this.#options));
-    this.reportMalformed(describeSyntax(detail, record, this.#options, number <= DELIMITER_ROWS));
+    this.reportMalformed(
+      describeSyntax(detail, record, this.#options, number <= DELIMITER_ROWS),
+      'value',
+    );
   }
 
   /** The error for a record that would be skipped in a file that the run replaces. */
@@ -231,99 +277,11 @@ export class CsvDiagnostics {
     });
   }
 
-  #placeOf(row: CsvFields, offset: number): Place {
+  #placeOf(row: CsvFields, offset: number): MalformedRecord['record'] {
     return { input: this.#input, offset, text: textOfRow(row, this.#options) };
   }
 }
 
-/** Describes a syntax error. In the first records of a file, the delimiter may be its cause. */
-export function describeSyntax(
-  detail: string,
-  record: Place,
-  options: CheckedCsvOptions,
-  isAtStart: boolean,
-): MalformedRecord {
-  const { delimiter, quote, trim } = options;
-  const hints = [
-    isAtStart ? delimiterHint(record.text, options) : null,
-    !trim && record.text.includes(`${delimiter} ${quote}`) ? SPACE_HINT : null,
-    quoteHint(options),
-  ];
-  const hint = hints.filter((each) => each !== null).join(' ');
-  return { problem: 'Invalid CSV', detail, record, hint };
-}
-
-/** Describes a record that exceeds `maxRecordBytes`. */
-export function describeLength(
-  record: Place,
-  { quote, maxRecordBytes }: CheckedCsvOptions,
-): MalformedRecord {
-  const cause = quote === false ? '' : ', perhaps because a quote is not closed';
-  const detail = `the record has more than ${formatCount(maxRecordBytes)} bytes${cause}`;
-  const hints = [
-    ...(quote === false ? [] : ['If quotes are part of the data, set `quote: false`.']),
-    'If the record is that long, raise `maxRecordBytes`.',
-  ];
-  return { problem: 'Invalid CSV', detail, record, hint: hints.join(' ') };
-}
-
-/** Returns the number of the header's last line. */
-function headerLine({ header }: Preamble): number {
-  return header === null ? 0 : header.record.nextLine - 1;
-}
-
 function describeWidth(expected: number, actual: number): string {
   return `Expected ${expected} ${expected === 1 ? 'column' : 'columns'}, got ${actual}`;
-}
-
-/**
- * Returns the hint for a row that has one empty field more than its header, or null for any other
- * row. The field cannot just be dropped: a row looks the same if an unquoted delimiter has shifted
- * its fields, and its last column is empty.
- */
-function trailingDelimiterHint(
-  expected: number,
-  fields: readonly string[],
-  preamble: Preamble,
-): string | null {
-  const { options } = preamble;
-  if (!options.header || fields.length !== expected + 1 || fields.at(-1) !== '') return null;
-  const type = options.table === null ? '' : " of the type 'string?'";
-  const advice = byPositionAdvice(
-    options,
-    `all columns in the file's order, and one more${type},`,
-    headerLine(preamble),
-  );
-  const removal = options.relaxColumnCount ? 'remove `relaxColumnCount`, ' : '';
-  return `If every row ends with a delimiter, ${removal}${advice}. Otherwise check for an unquoted delimiter in a field.`;
-}
-
-/**
- * Says how to read `columns` by position, below the first `lines` of the file. The option `columns`
- * can be combined with neither a schema nor a header.
- */
-function byPositionAdvice(options: CheckedCsvOptions, columns: string, lines: number): string {
-  const { header, table, delimiter, isDelimiterFound } = options;
-  const naming = `name ${columns} in ${table === null ? '`columns`' : 'the schema'}`;
-  if (!header) return naming;
-  const declaring = isDelimiterFound ? `, \`delimiter: ${JSON.stringify(delimiter)}\`` : '';
-  return `set \`header: false\`${declaring} and \`skipLines: ${lines}\`, and ${naming}`;
-}
-
-/** Lists the remedies for a syntax error that the job does not use yet. */
-function quoteHint({ quote, escape, quotedNewlines, relaxQuotes }: CheckedCsvOptions): string {
-  return [
-    quote === false
-      ? 'If the escape character is part of the data, remove `escape`.'
-      : `If quotes are part of the data, set ${relaxQuotes ? '' : '`relaxQuotes: true` or '}\`quote: false\`.`,
-    ...(escape === quote ? ['If they are escaped with a backslash, set `escape`.'] : []),
-    ...(quotedNewlines ? [] : ['If fields contain line breaks, set `quotedNewlines: true`.']),
-  ].join(' ');
-}
-
-/** Suggests the delimiter that a line seems to have, unless the job uses it already. */
-function delimiterHint(line: string, { delimiter }: CheckedCsvOptions): string | null {
-  const guess = guessDelimiter(line);
-  if (delimiter.includes(guess) || !line.includes(guess)) return null;
-  return `The file may need \`delimiter: ${JSON.stringify(guess)}\`.`;
 }

@@ -12,7 +12,8 @@ import type { CheckedCsvOptions, CsvColumn } from './options.ts';
  * Only these are offered as spellings of null. Any other word may be a value, which `nulls` would
  * lose.
  */
-const USUAL_NULL = /^(?:|#?n\/?a|null|\(null\)|nil|none|missing|unknown|\\N|-+|\?|\.)$/i;
+export const USUAL_NULL: RegExp =
+  /^(?:|#?n\/?a|null|\(null\)|nil|none|missing|unknown|\\N|-+|\?|\.)$/i;
 
 /** A field that does not fit. `spelling` differs from `text` if the field has escapes. */
 export interface RefusedField {
@@ -32,7 +33,9 @@ export function suggestFix(
   const { nulls, header, trim } = options;
   const canBeNull = !(type.isText && isQuoted);
   if (!header && text === name) return 'If the files start with a header, set `header: true`.';
-  if (canBeNull && (nulls.includes(spelling) || USUAL_NULL.test(spelling)))
+  // NaN may be a value in a column of floats, unless that column expects nulls.
+  const isMissingNumber = /^nan$/i.test(spelling) && (column.isNullable || !type.roundsFractions);
+  if (canBeNull && (nulls.includes(spelling) || USUAL_NULL.test(spelling) || isMissingNumber))
     return suggestNull(column, spelling, nulls);
 
   const trimmed = text.trim();
@@ -40,8 +43,12 @@ export function suggestFix(
     createTextParser(type, options)(trimmed) !== undefined || nulls.includes(trimmed);
   const spellingHint = fitsTrimmed ? undefined : suggestSpelling(column, trimmed, options);
   if (trimmed !== text && (fitsTrimmed || spellingHint !== undefined)) {
+    // `trim` does not help here, but `decimalMark` reads a padded number.
     if (trim || isQuoted || isEscapedText(options))
-      return `The field has whitespace around it. To remove that, ${asString(column)}.`;
+      return (
+        suggestSpelling(column, text, options) ??
+        `The field has whitespace around it. To remove that, ${asString(column)}.`
+      );
     const hint = 'To remove the whitespace around the fields of all columns, set `trim: true`.';
     return spellingHint === undefined ? hint : `${hint} ${spellingHint}`;
   }

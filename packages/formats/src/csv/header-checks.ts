@@ -5,9 +5,9 @@ import { findCandidates } from '../schema/names.ts';
 import { missingColumnError } from '../schema/read-row.ts';
 import { acceptsInvalidText } from '../text/invalid-text.ts';
 import type { DeclaredColumns } from './declared-columns.ts';
-import { describeLength, describeSyntax, TITLE_HINT } from './diagnostics.ts';
 import type { FoundHeader, HeaderCandidate } from './header.ts';
 import { isBlankField } from './non-rows.ts';
+import { describeLength, describeSyntax, TITLE_HINT } from './option-hints.ts';
 import { findDuplicate } from './options.ts';
 import { parseRecord } from './parser.ts';
 import type { CsvFields } from './rows.ts';
@@ -41,10 +41,11 @@ export function checkHeader(header: FoundHeader, input: string): CsvFields {
 
   // A job that reads no column would otherwise count a title, or lose a row.
   if (nearest === undefined) return row;
-  const wanted = nearest.named > 0 ? options.table?.all : header.missing;
-  const column = wanted?.find(({ isNullable }) => nearest.named > 0 || !isNullable);
-  if (column === undefined) return row;
-  const name = nearest.missing[0]?.name ?? column.name;
+  const { missing } = header;
+  // A file may lack a single nullable column for a good reason, but hardly all of several.
+  const isUnrelated = missing.length > 1 || missing.some(({ isNullable }) => !isNullable);
+  const name = (nearest.missing[0] ?? options.table?.all[0])?.name;
+  if (name === undefined || !(isUnrelated || nearest.named > 0)) return row;
   throw missingColumnError(name, input, row.fields, explainNearest(header, nearest));
 }
 

@@ -71,17 +71,15 @@ export function matchFirstRecord(
 }
 
 /**
- * Returns true if a record names all columns that allow no null, or has several fields and nothing
- * but columns.
+ * Returns true if a record has the exact names of the needed columns. If it has several, it may
+ * lack columns that allow null, or any columns if it has no other names.
  */
 function hasExactNames({ row, options }: HeaderCandidate, path: string): boolean {
   const names = new Set(typeof row === 'string' ? [] : row.fields);
-  const columns = options.table?.all ?? [];
-  const absent = columns.filter(({ name }) => !names.has(name));
-  const named = columns.length - absent.length;
-  if (named > 1 && named === names.size) return true;
-  const inPath = partitionsOf(path);
-  return named > 0 && absent.every(({ name, isNullable }) => isNullable || inPath.has(name));
+  const named = options.table?.all.filter(({ name }) => names.has(name)).length ?? 0;
+  const missing = findNeeded(options, path).filter(({ name }) => !names.has(name));
+  if (named < 2) return named === 1 && missing.length === 0;
+  return named === names.size || missing.every(({ isNullable }) => isNullable);
 }
 
 /** Returns the first of the records that has all of the schema's columns, or else `first`. */

@@ -52,7 +52,8 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   readonly skipLines?: number;
   /**
    * The number of lines to skip at the end of each file, such as a row of totals. Empty lines at
-   * the very end do not count. [default: 0]
+   * the very end do not count. Without it, a last row with a label such as `Total` and the sum of a
+   * column is malformed. 0 reads such a row as data.
    */
   readonly footerLines?: number;
   /**
@@ -110,6 +111,8 @@ export interface CheckedCsvOptions extends SpellingOptions {
   readonly columns: readonly string[] | null;
   readonly skipLines: number;
   readonly footerLines: number;
+  /** True with `footerLines: 0`, which says that a last row is data even if it is a total. */
+  readonly keepsTotals: boolean;
   readonly maxRecordBytes: number;
   readonly nulls: readonly string[];
   /** The columns that a header may lack. */
@@ -239,6 +242,7 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     findsDelimiter: header && all !== null && options.delimiter === undefined,
     skipLines,
     footerLines,
+    keepsTotals: options.footerLines === 0,
     maxRecordBytes,
     nulls,
     optional,

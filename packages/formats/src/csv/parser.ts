@@ -6,6 +6,7 @@ import { createParser } from './csv-parse-fixes.ts';
 import { EscapedRows, EscapeError, isEscapedText } from './escaped-text.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import type { CsvFields, CsvRow, CsvRows } from './rows.ts';
+import { createScanner } from './scanner.ts';
 
 /** Returns a row as text, with the quotes or the escapes that its fields had. */
 export function textOfRow(row: CsvFields, { delimiter, quote, escape }: CheckedCsvOptions): string {
@@ -33,8 +34,14 @@ export function parseRecord(text: string, options: CheckedCsvOptions): CsvFields
   const { delimiter, quote, escape, trim } = options;
   const isPlain = !trim && [quote, escape].every((mark) => mark === false || !text.includes(mark));
   if (isPlain) return { fields: text.split(delimiter), isQuoted: () => false };
+  const dialect = { ...options, bom: false, comment: null };
+  // Creating a parser costs as much as reading a small file.
+  const scanner = createScanner(dialect, () => text);
+  const bytes = Buffer.from(text);
+  if (scanner?.scan(bytes, 0, bytes.length) === bytes.length && !scanner.isUnusual())
+    return { fields: scanner.fields(), isQuoted: (at) => scanner.isQuoted(at) };
   const rows: CsvFields[] = [];
-  const parser = createCsvRows({ ...options, bom: false, comment: null }, (row) => {
+  const parser = createCsvRows(dialect, (row) => {
     const quoted = row.fields.map((_, at) => row.isQuoted(at));
     rows.push({ ...row, isQuoted: (at) => quoted[at] === true });
   });

@@ -8,6 +8,7 @@ import {
   type RecordParser,
 } from '@lisping/core';
 import { watchFileEnd } from './file-end.ts';
+import { FileStart } from './file-start.ts';
 import { openCsvFile } from './file-reader.ts';
 import { readCsvLines } from './line-reader.ts';
 import { openCsvLines } from './line-split.ts';
@@ -30,9 +31,10 @@ export function openCsvSplit(
   emit: EmitRecord,
   context: FormatContext,
 ): RecordParser {
+  const fileStart = new FileStart(split.start > 0 ? context.header : undefined);
   const openAt = (position: number, preamble: Preamble): RecordParser => {
     // Even a split without records checks the header.
-    const records = new RecordBuilder(preamble, split, emit, context);
+    const records = new RecordBuilder({ preamble, fileStart, split }, emit, context);
     return openRecords(records, preamble, split, position, context);
   };
   if (!needsFileStart(options))
@@ -42,6 +44,7 @@ export function openCsvSplit(
 
   let parser: RecordParser | null = null;
   const write = (chunk: Uint8Array, isLast: boolean): boolean => {
+    if (options.table !== null) fileStart.add(chunk);
     if (parser !== null) return parser.write(chunk);
     const preamble = reader.write(chunk, isLast);
     if (preamble === null) return true;

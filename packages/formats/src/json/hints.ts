@@ -21,6 +21,10 @@ export const SEVERAL_VALUES_HINT =
   'Read the file with json(), which needs no line breaks between values.';
 export const INVALID_JSON_HINT =
   'Each line must be one complete JSON value. If values span several lines, read the file with json().';
+export const NOT_JSON_HINT =
+  'Each line must be one JSON value. Remove any other text, such as a comment or a code fence.';
+export const INVALID_OBJECT_HINT =
+  'Correct the line. JSON allows no comments, and no comma after the last item or after a record.';
 
 const WITHOUT_SCHEMA = 'use the format without a schema, and convert the values in map().';
 

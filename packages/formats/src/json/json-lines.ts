@@ -16,7 +16,13 @@ import {
   type Table,
 } from '../schema/schema.ts';
 import { textFormat } from '../text/text-format.ts';
-import { INVALID_JSON_HINT, JSON_ARRAY_HINT, SEVERAL_VALUES_HINT } from './hints.ts';
+import {
+  INVALID_JSON_HINT,
+  INVALID_OBJECT_HINT,
+  JSON_ARRAY_HINT,
+  NOT_JSON_HINT,
+  SEVERAL_VALUES_HINT,
+} from './hints.ts';
 import { jsonOutput } from './output.ts';
 import {
   checkJsonOptions,
@@ -141,8 +147,18 @@ function diagnoseInvalid(
       losesRecords: true,
     };
   const startsArray = offset === 0 && /^\s*\[/.test(text);
-  const hint = startsArray ? JSON_ARRAY_HINT : INVALID_JSON_HINT;
+  const hint = startsArray ? JSON_ARRAY_HINT : suggestRepair(text.trim(), offset);
   return { problem: 'Invalid JSON', hint, losesRecords: startsArray };
+}
+
+/** Names json() only for a line that may be a part of a longer value. */
+function suggestRepair(line: string, offset: number): string {
+  if (!/^(?:["[\]{},]|-?\d|true|false|null)/.test(line)) return NOT_JSON_HINT;
+  const tokens = [...findJsonTokens(line, TOKEN)];
+  const count = (bracket: string): number => tokens.filter((token) => token === bracket).length;
+  if (!line.startsWith('{') || count('{') !== count('}')) return INVALID_JSON_HINT;
+  const mayBeItem = offset > 0 && line.endsWith(',');
+  return mayBeItem ? `${INVALID_OBJECT_HINT} ${JSON_ARRAY_HINT}` : INVALID_OBJECT_HINT;
 }
 
 /** A string, which may be cut off, a bracket, or a run of other characters. */

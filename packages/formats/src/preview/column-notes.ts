@@ -10,6 +10,10 @@ type Texts = readonly string[];
 const CELL_LENGTH = 40;
 const AMOUNT = /^[-(]?\p{Sc}\s?-?[\d.,\s]+\)?$|^-?\d[\d.,\s]*[\p{Sc}%]$/u;
 const SHORT_YEAR = /^\d\d?([-/])(?:\d\d?|[a-z]{3})\1\d\d(?: |$)|^[0-3]\d\.[01]\d\.\d\d$/i;
+/** A negative amount in accounts, such as `(4.50)` or `45.90-`. */
+const DEBIT = /^\(\p{Sc}?\d[\d.,\s'’]*\)$|^\d[\d.,\s'’]*-$/u;
+/** A longer one is more likely a phone number. */
+const SIGNED = /^\+\d{1,6}$/;
 /** A code that a number would not preserve. */
 const CODE = /^[+0]\d+$/;
 
@@ -17,8 +21,9 @@ const CODE = /^[+0]\d+$/;
 export function noteTextColumn(name: string, texts: Texts, format: 'csv' | 'json'): string[] {
   const reason =
     explainFineTimes(texts) ??
-    explainChoice(DATE_ORDER, texts) ??
-    explainChoice(DECIMAL_MARK, texts) ??
+    explainChoice(DATE_ORDER, texts, format) ??
+    explainChoice(DECIMAL_MARK, texts, format) ??
+    explainSigns(texts) ??
     explainUnreadable(texts) ??
     explainMisfits(texts, format);
   return reason === undefined ? [] : [`${name} is text, since ${reason}`];
@@ -31,7 +36,11 @@ function explainFineTimes(texts: Texts): string | undefined {
 }
 
 /** Explains a column that an option would give a type. */
-function explainChoice(choice: Choice<string>, texts: Texts): string | undefined {
+function explainChoice(
+  choice: Choice<string>,
+  texts: Texts,
+  format: 'csv' | 'json',
+): string | undefined {
   const { option, pattern } = choice;
   if (!texts.every((text) => listReadings(choice, text).length > 0)) return undefined;
   const affected = texts.filter((text) => pattern.test(text));
@@ -44,7 +53,23 @@ function explainChoice(choice: Choice<string>, texts: Texts): string | undefined
     ({ value, reading }) =>
       `${hasTwoReadings(example) ? Number(reading) : reading} with \`${option}: '${value}'\``,
   );
-  return `the sample does not settle how to read ${quote(example)}. It is ${readings.join(', and ')}. If one option is right for the whole input, set it, and declare the column's type.`;
+  const cause =
+    format === 'json' && choice === DECIMAL_MARK
+      ? `its numbers are in quotes, as in ${quote(example)}`
+      : `the sample does not settle how to read ${quote(example)}`;
+  return `${cause}. It is ${readings.join(', and ')}. If one option is right for the whole input, set it, and declare the column's type.`;
+}
+
+function explainSigns(texts: Texts): string | undefined {
+  const unsigned = texts.map((text) => (SIGNED.test(text) ? text.slice(1) : text));
+  const signed = texts.find((text) => SIGNED.test(text));
+  if (signed !== undefined && areTyped(unsigned))
+    return `a number would lose the plus sign of ${quote(signed)}. If it is not a code, declare a numeric type.`;
+  const isDebit = (text: string): boolean => DEBIT.test(text.trim());
+  const debit = texts.find(isDebit);
+  if (debit !== undefined && areMostlyTyped(texts.map((text) => (isDebit(text) ? '0' : text))))
+    return `a negative number needs a minus sign in front, unlike ${quote(debit)}. Convert it in map().`;
+  return undefined;
 }
 
 function explainUnreadable(texts: Texts): string | undefined {
@@ -65,7 +90,7 @@ function explainMisfits(texts: Texts, format: 'csv' | 'json'): string | undefine
   const [first = ''] = values;
   const misfit =
     distinct.find((text) => !values.has(text)) ?? distinct.find((text) => !areAlike(first, text));
-  if (misfit === undefined || CODE.test(misfit)) return undefined;
+  if (misfit === undefined || (CODE.test(misfit) && !SIGNED.test(misfit))) return undefined;
   const nulls =
     format === 'csv'
       ? "If it means null, list it in `nulls` beside '', and declare a `?` type. "

@@ -4,6 +4,7 @@
 // label and its sum. `,,1203` only looks like one, so the call must not drop it.
 import { plural, shorten } from '@lisping/core';
 import { csv } from '../csv/csv.ts';
+import { hasTotalLabel, isSumOf, isTotalLabel, TOTAL_LABEL } from '../csv/totals.ts';
 import { lines } from '../lines/lines.ts';
 import { isBlank, isPresent, type Fields } from './csv-header.ts';
 import type { CsvFile } from './csv-records.ts';
@@ -14,10 +15,7 @@ import type { Sample } from './sample.ts';
 
 const FOOTER_LINES_MAX = 10;
 const EXAMPLE_LENGTH = 60;
-/** Sums of rounded amounts differ by up to this share. */
-const TOLERANCE = 1e-6;
-const LABEL =
-  /^(?:(?:grand |sub-?)?tota(?:ls?|le|al|ux)|sum(?:m[ae])?|gesamt\w*|итого|合[計计]|[總総总][計计]|합계)(?!\p{L})/iu;
+const STATISTIC = /^(?:average|avg|mean|median|count|minimum|maximum)[.:]?$/i;
 /** The start of a file that is put before its ending, for the reader to see that it is text. */
 const START_BYTES = 1024;
 
@@ -38,6 +36,8 @@ export function findFooter(file: CsvFile, rows: readonly Fields[]): Footer | nul
   const { isWhole } = file.excerpt;
   const records: Fields[] = [];
   let remark: Footer | null = null;
+  let total: Footer | null = null;
+  let mayDropData = false;
   for (const [at, text] of readLastLines(file).toReversed().entries()) {
     const fields = parseLine(text, file);
     if (text === '' || (fields !== undefined && isBlank(fields))) continue;
@@ -48,12 +48,25 @@ export function findFooter(file: CsvFile, rows: readonly Fields[]): Footer | nul
     records.unshift(fields);
     const footer = { text, records: [...records], lineCount: at + 1 };
     const kind = classifyTotal(fields, above, isWhole);
-    if (kind !== null) return { ...footer, kind };
-    if (!isRemark(fields, above)) break;
+    // A total may be above another one, as `Total` is above `Average`.
+    if (kind !== null && (!mayDropData || hasSummaryLabel(fields))) {
+      total = { ...footer, kind: mayDropData ? 'likely total' : kind };
+      mayDropData = true;
+      continue;
+    }
+    if (total !== null || !isLoneText(fields)) break;
+    // `Source: us,` may be a row with an empty field, so it counts only below a total.
+    mayDropData ||=
+      fields.length > 1 &&
+      !breaksType(
+        fields[0] ?? '',
+        above.map(([key = '']) => key),
+      );
+    if (mayDropData) continue;
     // tryRead() sets a line with too few fields aside. One that is padded would spoil the types.
     if (remark !== null || fields.length === width) remark = { ...footer, kind: 'remark' };
   }
-  return remark;
+  return total ?? remark;
 }
 
 /** Returns the last lines of a file, without the blank ones at its very end. */
@@ -82,7 +95,7 @@ function classifyTotal(
   isWhole: boolean,
 ): Footer['kind'] | null {
   const column = (at: number): string[] => above.map((row) => row[at] ?? '');
-  const labelAt = fields.findIndex((field) => LABEL.test(field.trim()));
+  const labelAt = fields.findIndex((field) => TOTAL_LABEL.test(field.trim()) || isStatistic(field));
   const hasLabel =
     labelAt >= 0 &&
     !column(labelAt).includes(fields[labelAt] ?? '') &&
@@ -93,9 +106,9 @@ function classifyTotal(
   ).length;
   if (hasLabel && fields.some((field) => /\d/.test(field))) {
     // `Total Energies` may be a customer whose amount is the sum of the others by chance.
-    const isOnlyLabel = /^\P{L}*$/u.test(fields[labelAt]?.trim().replace(LABEL, '') ?? '');
+    const isOnlyLabel = isTotalLabel(fields[labelAt] ?? '');
     if (sumCount > 0) return isOnlyLabel && above.length > 1 ? 'proven total' : 'likely total';
-    if (isOnlyLabel) return 'likely total';
+    if (hasSummaryLabel(fields)) return 'likely total';
   }
   const [first = ''] = fields;
   const lacksKey = first === '' ? !column(0).includes('') : breaksType(first, column(0));
@@ -104,30 +117,42 @@ function classifyTotal(
   return areAllSums && !areTyped([first]) ? 'likely total' : null;
 }
 
+function hasSummaryLabel(fields: Fields): boolean {
+  return hasTotalLabel(fields) || isStatistic(fields.find(isPresent) ?? '');
+}
+
+function isStatistic(field: string): boolean {
+  return STATISTIC.test(field.trim());
+}
+
 function isSum(field: string, above: Fields): boolean {
   return DECIMAL_MARK.values.some((mark) => {
     const total = Number(DECIMAL_MARK.read(field, mark) ?? 0);
     if (total === 0) return false;
     const parts = above.map((text) => Number(DECIMAL_MARK.read(text, mark) ?? 0));
-    const sum = parts.reduce((left, right) => left + right, 0);
-    return Math.abs(sum - total) <= TOLERANCE * Math.abs(total);
+    return isSumOf(total, parts);
   });
 }
 
-/** Returns true for a single cell of words, where the rows have more cells or another type. */
-function isRemark([first = '', ...others]: Fields, above: readonly Fields[]): boolean {
-  if (!/\p{L}/u.test(first) || others.some((field) => field.trim() !== '')) return false;
-  return (
-    others.length === 0 ||
-    breaksType(
-      first,
-      above.map(([key = '']) => key),
-    )
-  );
+/** Returns true if only the first cell is filled, and has words. */
+function isLoneText([first = '', ...others]: Fields): boolean {
+  return /\p{L}/u.test(first) && others.every((field) => field.trim() === '');
 }
 
 function breaksType(field: string, above: Fields): boolean {
   return isPresent(field) && !areTyped([field]) && areMostlyTyped(above.filter(isPresent));
+}
+
+/** Names a total that no option skips, such as one above its rows. `rows` has no footer. */
+export function noteInnerTotal(rows: readonly Fields[]): string[] {
+  const total = rows.find(
+    (fields) => hasTotalLabel(fields) && fields.some((field) => areTyped([field])),
+  );
+  if (total === undefined) return [];
+  const label = JSON.stringify(total.find((field) => field.trim() !== ''));
+  return [
+    `The row with ${label} looks like a total. If it is not data, drop it with filter(), or else a sum counts its rows twice.`,
+  ];
 }
 
 /**
@@ -142,15 +167,16 @@ export function planFooters(
   if (footer === undefined) return { options: {}, notes: [] };
   const { lineCount, kind } = footer;
   const example = JSON.stringify(shorten(footer.text, EXAMPLE_LENGTH));
+  const subject = footer.records.length === 1 ? 'The last row' : 'A row near the end';
   const option = `\`footerLines: ${lineCount}\``;
   const effect = `skips the last ${lineCount === 1 ? 'line' : plural(lineCount, 'line')} of every file`;
   const isProven = footers.every(
     (each) => each?.kind === 'proven total' && each.lineCount === lineCount,
   );
   if (isComplete && isProven) {
-    const note = `The last row, ${example}, is a total. ${option} ${effect}, so remove it for files without a total.`;
+    const note = `${subject}, ${example}, is a total. ${option} ${effect}, so remove it for files without a total.`;
     return { options: { footerLines: lineCount }, notes: [note] };
   }
-  const note = `The last row, ${example}, looks like a ${kind === 'remark' ? 'remark' : 'total'}, so the types were guessed without it. If it is not data, add ${option}, which ${effect}.`;
+  const note = `${subject}, ${example}, looks like a ${kind === 'remark' ? 'remark' : 'total'}, so the types were guessed without it. If it is not data, add ${option}, which ${effect}.`;
   return { options: {}, notes: [note] };
 }

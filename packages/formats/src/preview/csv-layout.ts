@@ -11,6 +11,7 @@ import {
   type Fields,
 } from './csv-header.ts';
 import { countLinesAbove, splitRecords, type CsvFile } from './csv-records.ts';
+import { classifySubheader } from './csv-subheader.ts';
 import type { Excerpt } from './excerpt.ts';
 import { areMostlyTyped, areTyped } from './guess-spelled.ts';
 import type { Sample } from './sample.ts';
@@ -42,7 +43,10 @@ export function guessLayout(sample: Sample): Layout {
   const { dialect, files } = splitRecords(sample);
   const [file] = files;
   const hasPreamble =
-    file !== undefined && (file.title !== undefined || file.dialect.skipLines !== undefined);
+    file !== undefined &&
+    (file.title !== undefined ||
+      (file.hasBlankRows && countLinesAbove(file) > 0) ||
+      file.dialect.skipLines !== undefined);
   return allowShortRows({
     ...nameColumns(files, dialect),
     delimiters: new Set(files.map((each) => each.dialect.delimiter)),
@@ -86,8 +90,30 @@ function nameColumns(
     rows.every((fields) => fields.length === first.length + 1 && fields.at(-1) === '');
   // Reading by position would mix up the columns of files whose headers differ.
   const headersDiffer = tables.some((table) => table.names.join() !== names.join());
+  const subheader = classifySubheader(others);
+  const skipsSubheader =
+    (subheader === 'dashes' || subheader === 'units') &&
+    !headersDiffer &&
+    files.every(({ records }) => classifySubheader(records.slice(1)) === subheader);
+  const countThrough = (at: number): number =>
+    countLinesAbove({ ...file, records: file.records.slice(at) }) + 1;
+  if (skipsSubheader) {
+    const byPosition = nameByPosition(names);
+    return {
+      tables: files.map((each) => createTable(each, byPosition, each.records.slice(2))),
+      header: false,
+      dialect: { ...dialect, skipLines: countThrough(1) },
+      notes: [
+        `The row below the header has only ${subheader}. So the call skips both, and reads the columns by position.`,
+      ],
+    };
+  }
   if (headersDiffer || (areDistinct(names) && !endInDelimiter)) {
     const notes = [...noteTitles(file), ...noteDoubtfulHeader(names, rows)];
+    if (subheader !== null)
+      notes.push(
+        `The row below the header may have only ${subheader === 'dashes' ? 'dashes' : 'units'}. If so, skip both with \`header: false\` and \`skipLines: ${countThrough(1)}\`, and declare the columns in the order of the file.`,
+      );
     return { tables, header: true, dialect, notes };
   }
 
@@ -98,7 +124,7 @@ function nameColumns(
   return {
     tables: tables.map((table) => ({ ...table, names: byPosition })),
     header: false,
-    dialect: { ...dialect, skipLines: countLinesAbove(file) + 1 },
+    dialect: { ...dialect, skipLines: countThrough(0) },
     notes: [`${reason}. So the call skips the header, and reads the columns by position.`],
   };
 }

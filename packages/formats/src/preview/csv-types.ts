@@ -92,7 +92,7 @@ function mixesPlaces(texts: Fields): boolean {
 
 function areGrouped(texts: Fields): boolean {
   return (
-    texts.some((text) => /^[+-]?\d+[,\s]\d/.test(text)) &&
+    texts.some((text) => /[,\s'’]/.test(text)) &&
     guessSpelled(texts, { decimalMark: '.' }) !== guessSpelled(texts, {})
   );
 }

@@ -4,7 +4,7 @@
 // It does not make a type of what is usually text, even if the reader would accept it: the country
 // `NO`, the version `2026.1.2`, or the address `192.168.100.200`.
 import type { ScalarName } from '../types/declaration.ts';
-import { toPlainNumeral, type DecimalMark } from '../types/number-spellings.ts';
+import { toPlainNumeral, toPlainSign, type DecimalMark } from '../types/number-spellings.ts';
 import type { SpellingOptions } from '../types/spellings.ts';
 import { isWholeDay, toIsoParts } from '../types/time-spellings.ts';
 import { guessFromText, guessNumeric, guessTime } from './guess.ts';
@@ -17,6 +17,7 @@ const SPELLINGS: readonly SpellingOptions[] = [
 ];
 const VERSION = /^\d{4}\.(?:\d\.\d+|\d+\.\d)$/;
 const DIGIT_GROUPS = /^\d+(?:[. ]\d+){2,}$/;
+const DOTTED_DAY = /^\d\d?\.\d\d?\.(?:1[89]|20)\d\d$/;
 /** The cells that show whether a column is mostly typed. */
 const COMPARED_CELLS = 100;
 
@@ -24,7 +25,10 @@ const COMPARED_CELLS = 100;
 export function guessSpelled(texts: readonly string[], options: SpellingOptions): ScalarName {
   if (texts.length === 0) return 'string';
   const { decimalMark } = options;
-  const numeric = decimalMark === undefined ? guessNumeric(texts) : guessMarked(texts, decimalMark);
+  const numeric =
+    decimalMark === undefined
+      ? guessNumeric(texts.map(toPlainSign))
+      : guessMarked(texts, decimalMark);
   if (numeric !== undefined) return numeric;
   if (/^[tf]/i.test(texts[0] ?? '') && guessFromText(texts) === 'boolean') return 'boolean';
   return guessQuoted(texts, options) ?? 'string';
@@ -56,7 +60,7 @@ function guessMarked(texts: readonly string[], mark: DecimalMark): ScalarName | 
 /** Returns true for addresses and phone numbers, which all have the same number of groups. */
 export function areCodes(texts: readonly string[]): boolean {
   return (
-    texts.every((text) => DIGIT_GROUPS.test(text)) &&
+    texts.every((text) => DIGIT_GROUPS.test(text) && !DOTTED_DAY.test(text)) &&
     new Set(texts.map((text) => text.split(/[. ]/).length)).size === 1
   );
 }

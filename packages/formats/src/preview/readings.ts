@@ -6,6 +6,7 @@ import {
   DECIMAL_MARKS,
   hasTwoReadings,
   toPlainNumeral,
+  toPlainSign,
   type DecimalMark,
 } from '../types/number-spellings.ts';
 import { DATE_ORDERS, toIsoParts, type DateOrder } from '../types/time-spellings.ts';
@@ -30,7 +31,7 @@ export interface Proof<V extends string> {
 export const DECIMAL_MARK: Choice<DecimalMark> = {
   option: 'decimalMark',
   values: DECIMAL_MARKS,
-  pattern: /^[+-]?\d*[.,\s][\d.,\s]*\d(?:e[+-]?\d+)?$/i,
+  pattern: /^ {0,20}[+−-]?\d*[.,\s'’][\d.,\s'’]*\d(?:e[+-]?\d+)? *$/i,
   read: toPlainNumeral,
 };
 
@@ -82,7 +83,7 @@ export function listReadings<V extends string>(
 /** Returns true if the texts are numerals with either decimal mark, and the mark matters. */
 export function haveTwoReadings(texts: readonly string[]): boolean {
   return (
-    texts.some((text) => hasTwoReadings(text)) &&
+    texts.some((text) => hasTwoReadings(toPlainSign(text))) &&
     texts.every((text) => listReadings(DECIMAL_MARK, text).length === 2)
   );
 }

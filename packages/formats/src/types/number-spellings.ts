@@ -16,18 +16,29 @@ const UNGROUPED: Readonly<Record<DecimalMark, RegExp>> = {
  * the groups keeps a long field from overflowing the stack of the regular expression.
  */
 const GROUPED: Readonly<Record<DecimalMark, RegExp>> = {
-  '.': /^[+-]?[1-9]\d{0,2}([, \u00a0\u202f])\d{3}(?:\1\d{3}){0,101}(?:\.\d+)?$/,
-  ',': /^[+-]?[1-9]\d{0,2}([. \u00a0\u202f])\d{3}(?:\1\d{3}){0,101}(?:,\d+)?$/,
+  '.': /^[+-]?[1-9]\d{0,2}([,'’ \u00a0\u202f])\d{3}(?:\1\d{3}){0,101}(?:\.\d+)?$/,
+  ',': /^[+-]?[1-9]\d{0,2}([.'’ \u00a0\u202f])\d{3}(?:\1\d{3}){0,101}(?:,\d+)?$/,
 };
 
+const MINUS_SIGN = 0x2212;
 const TWO_READINGS = /^[+-]?[1-9]\d{0,2}[.,]\d{3}$/;
 const ZERO_FRACTION = /^([+-]?\d+)\.0+$/;
 
-/** Returns undefined if the text is not a numeral with this decimal mark. */
+/** Replaces the typographic minus sign of `−8.4` with a hyphen. */
+export function toPlainSign(text: string): string {
+  return text.charCodeAt(0) === MINUS_SIGN ? `-${text.slice(1)}` : text;
+}
+
+/**
+ * Returns undefined if the text is not a numeral with this decimal mark. It may be padded, as in
+ * Excel's accounting format.
+ */
 export function toPlainNumeral(text: string, mark: DecimalMark): string | undefined {
   if (UNGROUPED[mark].test(text)) return text.replace(',', '.');
   const separator = GROUPED[mark].exec(text)?.[1];
-  return separator === undefined ? undefined : text.replaceAll(separator, '').replace(',', '.');
+  if (separator !== undefined) return text.replaceAll(separator, '').replace(',', '.');
+  const bare = toPlainSign(text.trim());
+  return bare === text ? undefined : toPlainNumeral(bare, mark);
 }
 
 /** Returns true for a numeral such as `1.200` or `1,200`, which is either 1200 or 1.2. */

@@ -77,7 +77,7 @@ function suggestDecimalMark(
     return `If the file's decimal mark is ${MARK_NAMES[first.mark]}, this is ${show(first)}: ${stepsTo(first, field)}.`;
   }
   if (first.numeral === second.numeral)
-    return `Spaces between groups of digits need the file's decimal mark. If it writes a half as 0,5, ${stepsTo(first, field)}. If it writes 0.5, ${stepsTo(second, field)}.`;
+    return `Spaces or apostrophes in a number need the file's decimal mark. If it writes a half as 0,5, ${stepsTo(first, field)}. If it writes 0.5, ${stepsTo(second, field)}.`;
   const [fraction, whole] = text.includes(first.mark) ? [first, second] : [second, first];
   return `The number has two readings. If ${MARK_NAMES[fraction.mark]} separates thousands, it is ${show(whole)}: ${stepsTo(whole, field)}. If that is the decimal mark, it is ${Number(fraction.numeral)}: ${stepsTo(fraction, field)}.`;
 }

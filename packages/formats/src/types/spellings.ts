@@ -11,15 +11,17 @@ import {
   dropZeroFraction,
   hasTwoReadings,
   toPlainNumeral,
+  toPlainSign,
 } from './number-spellings.ts';
 import { DATE_ORDERS, isWholeDay, toIsoParts } from './time-spellings.ts';
 
 /** The options that say how the input spells numbers and days. They need a schema. */
 export interface SpellingOptions {
   /**
-   * The character before a fraction. The other one, or a space, may then separate groups of three
-   * digits: `','` reads `1.299,50`, and `'.'` reads `1,299.50`. In JSON, it applies only to numbers
-   * in quotes. [default: a point, and no groups]
+   * The character before a fraction. The other one, a space or an apostrophe may then separate
+   * groups of three digits: `','` reads `1.299,50`, and `'.'` reads `1,299.50`. Spaces around a
+   * number are then ignored. In JSON, it applies only to numbers in quotes.
+   * [default: a point, and no groups]
    */
   readonly decimalMark?: '.' | ',' | undefined;
   /**
@@ -130,5 +132,6 @@ function respell(text: string, kind: SpellingKind, rules: SpellingRules): string
 
 function respellNumeral(text: string, { decimalMark }: SpellingOptions): string | undefined {
   if (decimalMark !== undefined) return toPlainNumeral(text, decimalMark);
-  return hasTwoReadings(text) ? undefined : text;
+  const numeral = toPlainSign(text);
+  return hasTwoReadings(numeral) ? undefined : numeral;
 }

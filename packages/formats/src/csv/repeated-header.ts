@@ -1,0 +1,37 @@
+// Recognizes the headers within a file that was joined from several. Each of those files may have
+// started with a byte order mark.
+import type { FoundHeader } from './header.ts';
+import { textOfRow } from './parser.ts';
+import type { CsvFields } from './rows.ts';
+
+const BOM = '\uFEFF';
+
+/** Returns true if the fields of a row are the names of the columns, whatever their quotes. */
+export function hasNames(fields: readonly string[], names: readonly string[]): boolean {
+  const last = names.length - 1;
+  if (last !== 0 && fields[last] !== names[last]) return false; // decides most rows
+  return names.every((name, at) => fields[at] === name || fields[at] === BOM + name);
+}
+
+/** Returns true if a record is spelled as the header is. */
+export function repeatsHeader(text: string, header: FoundHeader | null): boolean {
+  const row = findRepeatable(header);
+  if (header === null || row === null) return false;
+  const own = textOfRow(row, header.options);
+  return text === own || text === BOM + own;
+}
+
+/** Returns true if a row is the header with its first bare field quoted, as the writer does it. */
+export function isQuotedAsRow(row: CsvFields, header: FoundHeader | null): boolean {
+  const names = findRepeatable(header);
+  if (names === null) return false;
+  const first = names.fields.findIndex((_, at) => !names.isQuoted(at));
+  const isQuoted = (at: number): boolean => at === first || names.isQuoted(at);
+  return first >= 0 && row.fields.every((_, at) => row.isQuoted(at) === isQuoted(at));
+}
+
+/** Returns the fields of a header with several columns. A single name may also be a value. */
+function findRepeatable(header: FoundHeader | null): CsvFields | null {
+  const row = header?.row;
+  return typeof row === 'object' && row.fields.length > 1 ? row : null;
+}
