@@ -62,7 +62,7 @@ test('a child process or a logger neither reads the input nor writes into the da
 
 test.each([
   // The first part is empty, and the last row looks like the header.
-  ['table.ts', ['--reduces', '4'], 'a\nwörd\n', 'wörd,n\na,n\nwörd,n\n'],
+  ['table.ts', ['--reduces', '4'], 'a\nwörd\n', 'wörd,n\na,n\n"wörd",n\n'],
   ['rows.ts', ['--split-bytes', '2'], 'a\nb\nc\n', 'word\na\nb\nc\n'],
 ])('prints one header for the parts of %s', async (job, flags, input, stdout) => {
   const { process: child, result } = start(job, '--input', '-', '--output', '-', ...flags);
