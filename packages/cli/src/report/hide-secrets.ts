@@ -15,6 +15,7 @@ const KEPT_FIELDS = new Set([
   'status',
   'role',
   'kind',
+  'what',
   'node',
   'nodes',
   'shapes',

@@ -37,6 +37,7 @@ export function simulationReport(
       verdict === 'passed' ? null : { ...reportedFailure(reply, invocation, inputs), commands },
     headline: verdict === 'passed' ? simHeadline(reply) : undefined,
     scheduleTimes,
+    lost: { maps: reply.tasks.map.lost, reduces: reply.tasks.reduce.lost },
     warnings: [
       ...properties
         .filter(({ status }) => status === 'warning')

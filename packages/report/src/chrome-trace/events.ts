@@ -163,6 +163,8 @@ class ChromeWriter {
         });
       case 'dropped':
         return instant(event.effect, { subject: event.subject });
+      case 'lost':
+        return instant(`lost ${event.what}`, { subject: event.subject });
       case 'executed':
         return instant('executed', { attempt: event.attempt, failed: event.failed });
       case 'store':

@@ -23,6 +23,8 @@ export interface Report {
   readonly headline?: string | undefined;
   /** Present if several schedules ran without a violation, and the job has succeeded in one. */
   readonly scheduleTimes?: ScheduleTimes | undefined;
+  /** The terminal's counts of lost work, over all schedules. Absent for a real run. */
+  readonly lost?: LostCounts;
   readonly warnings: readonly ReportedProblem[];
   /** The checks of all passes, as the terminal counts them. */
   readonly checks: readonly ReportedCheck[];
@@ -172,6 +174,8 @@ export interface EncodedRun {
   /** What the side panel shows about each node and each bar of a real run. */
   readonly details?: Readonly<Record<'nodes' | 'bars', readonly (readonly LabeledText[])[]>>;
   readonly faults: readonly ReportedFault[];
+  /** In the order of time. Empty for a real run. */
+  readonly losses: readonly ReportedLoss[];
   /** The job's counters, including the built-in `lisping.*` ones. */
   readonly counters: Readonly<Record<string, number>>;
   /** The input of each reduce, by partition. Empty for a map-only job. */
@@ -213,6 +217,27 @@ export interface ReportedFault {
   readonly node: number | null;
   /** The two ends of a link. An empty list means every node. */
   readonly link: readonly [from: readonly number[], to: readonly number[]] | null;
+}
+
+export interface LostCounts {
+  readonly maps: number;
+  readonly reduces: number;
+}
+
+/** An attempt whose work did not count, or a map's output that was destroyed or given up. */
+export interface ReportedLoss {
+  readonly what: 'attempt' | 'output';
+  readonly at: number;
+  /** The index of the attempt's bar. */
+  readonly bar: number;
+  /** What has happened, such as `Its lease expired`. */
+  readonly reason: string;
+  /** An index in `faults`, or `null` if no fault explains the loss. */
+  readonly fault: number | null;
+  /** The index of the bar that has done the work again, or `null` if none has. */
+  readonly rerun: number | null;
+  /** Whether the terminal counts it as `lost`, which it does for what a crash has destroyed. */
+  readonly isCounted: boolean;
 }
 
 /** The outcomes of an attempt, in the order of their codes in `barRows`. */

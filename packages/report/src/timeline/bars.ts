@@ -68,6 +68,7 @@ class BarReader {
       case 'began':
         return this.#work(event.node, event.subject, event.effect);
       case 'sent':
+        if (event.message === 'location-request') this.#beginShuffle(event.node);
         if (event.message === 'report')
           this.#report(event.node, event.subject, outcomeOf(event.detail));
         if (event.message === 'report-ack' && event.detail === 'accepted') {
@@ -94,6 +95,7 @@ class BarReader {
       case 'executed':
       case 'fault':
       case 'healed':
+      case 'lost':
       case 'paused':
       case 'repaired':
       case 'resumed':
@@ -143,6 +145,13 @@ class BarReader {
     if (effect === 'run-map') bar.start = this.#now;
     if (effect === 'run-reduce') bar.shuffled = this.#now;
     bar.worked = true;
+  }
+
+  /** A replica that accepts a reduce asks at once for the locations of the map outputs. */
+  #beginShuffle(node: string): void {
+    for (const bar of this.#open.get(node)?.values() ?? []) {
+      if (bar.id.kind === 'reduce' && bar.start === this.#now) bar.worked = true;
+    }
   }
 
   #report(node: string, attempt: string, outcome: Outcome): void {

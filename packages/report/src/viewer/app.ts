@@ -16,6 +16,7 @@ import type { Report } from '../format/report.ts';
 import { laneOrder } from './lanes.ts';
 import { bindShortcuts, helpDialog, type Shortcut } from './shortcuts.ts';
 import { listedRecords, type Listed } from './listed.ts';
+import { lossesView } from './losses.ts';
 import { lowerBound, type Run } from './model.ts';
 import { NodeStates } from './node-state.ts';
 import { Overview } from './overview.ts';
@@ -24,7 +25,7 @@ import { nodePanel, realPanels, recordPanel } from './side-panel.ts';
 import { failureBanner, problemsView } from './problems.ts';
 import { RecordList } from './record-list.ts';
 import { search } from './search.ts';
-import { summaryView } from './summary.ts';
+import { summaryView, type SummaryEvents } from './summary.ts';
 import { readPalette } from './palette.ts';
 import {
   firstRun,
@@ -40,6 +41,9 @@ import { toolBar, updateToolBar } from './tool-bar.ts';
 
 /** How much of the run is shown on each side of a time that a link points to. */
 const LINK_MARGIN_MICROSECONDS = 1_500_000;
+
+/** The tabs that describe the whole report, and not the selected run. */
+const TABS_OF_ALL_RUNS: readonly Tab[] = ['problems', 'counters', 'losses'];
 
 /** The components and event lists of one run. */
 interface RunComponents {
@@ -205,8 +209,7 @@ export class App {
     for (const select of document.querySelectorAll('nav select')) {
       if (select instanceof HTMLSelectElement) select.value = String(view.run);
     }
-    // These two tabs describe the whole report, not the selected run.
-    updateHeader(this.#report, view.tab === 'problems' || view.tab === 'counters' ? null : run);
+    updateHeader(this.#report, TABS_OF_ALL_RUNS.includes(view.tab) ? null : run);
     this.#paintMain(this.#shown);
     this.#graph.show(view.tab === 'problems' ? null : run.pass);
     this.#paintSidePanel(this.#shown);
@@ -264,18 +267,18 @@ export class App {
   #mainContent({ run, diagram, overview }: RunComponents): HTMLElement[] {
     const report = this.#report;
     const { tab } = this.#view;
+    const eventsOf = (index: number): SummaryEvents => ({
+      onTime: (at, name) => this.#showTime(index, at, name),
+    });
     switch (tab) {
-      case 'problems': {
-        const onTime = (at: number, name: string): void => {
-          this.#change({ run: firstRun(this.#runs, report.verdict) });
-          this.#showTime(at, name);
-        };
-        return [problemsView(report, { onTime })];
-      }
+      case 'problems':
+        return [problemsView(report, eventsOf(firstRun(this.#runs, report.verdict)))];
+      case 'losses':
+        return [lossesView(report, this.#runs, eventsOf)];
       case 'counters':
         return [countersView(this.#runs, report.operators)];
       case 'summary':
-        return [summaryView(report, run, { onTime: (at, name) => this.#showTime(at, name) })];
+        return [summaryView(report, run, eventsOf(this.#view.run))];
       case 'compare':
         return [compareView(this.#runs, readPalette())];
       case 'timeline':
@@ -292,8 +295,9 @@ export class App {
     }
   }
 
-  /** Opens the timeline around a time, and selects the first record from then on. */
-  #showTime(at: number, nodeName: string): void {
+  /** Opens the timeline of a run around a time, and selects the first record from then on. */
+  #showTime(index: number, at: number, nodeName: string): void {
+    this.#change({ run: index });
     const run = this.#run;
     const record = Math.min(
       run.count - 1,
@@ -362,13 +366,16 @@ export class App {
     if (record !== null) this.#select(record);
   }
 
-  /** A printout has no tabs, so it shows the problems and the summary below the diagram. */
+  /** A printout has no tabs, so it shows the problems, the summary and the losses below the diagram. */
   #paintPrintout(): void {
     document.querySelector('.print-only')?.remove();
     if (!hasDiagram(this.#view.tab) || !matchMedia('print').matches) return;
     const events = { onTime: () => {} };
     const views = [problemsView(this.#report, events)];
-    if (!this.#isReal) views.push(summaryView(this.#report, this.#run, events));
+    if (!this.#isReal) {
+      views.push(summaryView(this.#report, this.#run, events));
+      views.push(lossesView(this.#report, this.#runs, () => events));
+    }
     document.body.append(h('div', { class: 'print-only' }, ...views));
   }
 
@@ -467,7 +474,7 @@ export class App {
       key('+ =', '+', 'zoom in', () => this.#zoom(0.5)),
       key('-', '−', 'zoom out', () => this.#zoom(2)),
       key('0', '0', 'whole run', () => this.#showWholeRun()),
-      key('1 2 3 4 5 6', '1–6', 'switch tabs', ({ key: name }) => this.#toTab(Number(name) - 1)),
+      key('1 2 3 4 5 6 7', '1–7', 'switch tabs', ({ key: name }) => this.#toTab(Number(name) - 1)),
       key('t', 't', 'theme', () => this.#cycleTheme()),
       key('?', '?', 'this help', () => this.#help.showModal()),
       key('Escape', 'Esc', 'leave the search', () => this.#input.blur()),

@@ -92,6 +92,7 @@ const NAMES: Readonly<Record<Tab, string>> = {
   summary: 'Summary',
   counters: 'Counters',
   compare: 'Minimal vs. original',
+  losses: 'Losses',
 };
 
 export function tabBar(
@@ -133,6 +134,7 @@ const WORK: readonly LegendItem[] = [
   ['superseded', 'superseded'],
   ['killed', 'killed'],
   ['lost', 'lost or failed'],
+  ['output-lost', 'output lost'],
   ['down', 'down'],
   ['arrow assign', 'assign'],
   ['arrow report', 'report'],

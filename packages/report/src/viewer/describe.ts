@@ -29,6 +29,8 @@ export function describeRecord(run: Run, record: number): string {
       return `${join(what, subject)}${what === 'fetch' ? ` from ${peer}` : ''} completed${suffix}`;
     case 'dropped':
       return `${what === 'abandon' ? 'abandons' : 'discards'} ${subject}`;
+    case 'lost':
+      return what === 'output' ? `has lost the output of ${subject}` : `has lost ${subject}`;
     case 'executed':
       return `executed ${subject}${suffix}`;
     case 'store':

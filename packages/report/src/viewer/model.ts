@@ -44,6 +44,7 @@ export interface Run extends Pick<
   | 'firstWorker'
   | 'journals'
   | 'attempts'
+  | 'losses'
 > {
   /** The names of the nodes. Node 0 is `world`, for events that belong to no node. */
   readonly nodes: readonly string[];

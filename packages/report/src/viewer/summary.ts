@@ -105,7 +105,7 @@ export function faultsSection(run: Run, events: SummaryEvents): HTMLElement {
   );
 }
 
-function timeLink(at: number, node: string, events: SummaryEvents): HTMLElement {
+export function timeLink(at: number, node: string, events: SummaryEvents): HTMLElement {
   const link = h('a', { href: '#' }, formatTime(at));
   link.addEventListener('click', (event) => {
     event.preventDefault();

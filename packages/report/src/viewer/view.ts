@@ -8,7 +8,15 @@ import type { Report } from '../format/report.ts';
 import { lowerBound, nodeName, outcomeOf, textOf, type Run } from './model.ts';
 import { describeRecord } from './describe.ts';
 
-const TABS = ['problems', 'timeline', 'scoreboard', 'summary', 'counters', 'compare'] as const;
+const TABS = [
+  'problems',
+  'timeline',
+  'scoreboard',
+  'summary',
+  'counters',
+  'compare',
+  'losses',
+] as const;
 export type Tab = (typeof TABS)[number];
 
 /** Above this many replicas, message lines would hide the tasks, so they start out hidden. */
@@ -24,6 +32,7 @@ export function tabsOf({ failure, warnings, runs }: Report): Tab[] {
     summary: isSimulated,
     counters: runs.some(({ counters }) => Object.keys(counters).length > 0),
     compare: runs.some(({ role }) => role === 'minimal'),
+    losses: isSimulated,
   };
   return TABS.filter((tab) => isShown[tab]);
 }

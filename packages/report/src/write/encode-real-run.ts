@@ -61,6 +61,7 @@ export function encodeRealRun(run: RealRun): EncodedRun {
     command: null,
     facts: null,
     faults: [],
+    losses: [],
     timeline:
       ending === 'succeeded' ? [] : [{ at: markAt, node: RUN, text: ending, isViolation: true }],
     slots: bars.reduce((most, { slot }) => Math.max(most, slot + 1), 1),

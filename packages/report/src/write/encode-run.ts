@@ -17,6 +17,7 @@ import {
 import { arrowEnds } from '../timeline/arrows.ts';
 import { taskBars, type Bar } from '../timeline/bars.ts';
 import { faultSpans, linkOf, type FaultSpan } from '../timeline/fault-spans.ts';
+import { findLosses } from '../timeline/losses.ts';
 import { compareNodes, FIXED_NODES } from '../timeline/nodes.ts';
 import { Varints } from './varints.ts';
 
@@ -57,6 +58,8 @@ export function encodeRun(run: ReportRun): EncodedRun {
     before = event.at;
     if (event.event === 'delivered' && event.id) attempts[names.string(subject)] = event.id;
   });
+  const bars = taskBars(events);
+  const spans = faultSpans(events);
   return {
     ...unchanged,
     nodes: names.nodes,
@@ -66,8 +69,9 @@ export function encodeRun(run: ReportRun): EncodedRun {
     shapes: names.shapes,
     records: events.length,
     recordRows: records.base64(),
-    ...encodeBars(taskBars(events), names),
-    faults: faultSpans(events).map((span) => reportedFault(span, names)),
+    ...encodeBars(bars, names),
+    faults: spans.map((span) => reportedFault(span, names)),
+    losses: findLosses(events, bars, spans),
     strings: names.strings,
   };
 }
@@ -118,6 +122,8 @@ function fieldsOf(event: TraceEvent): Fields {
       return fields([name, event.effect, ''], event.peer ?? '', event.subject, event.result);
     case 'dropped':
       return fields([name, event.effect, ''], '', event.subject, '');
+    case 'lost':
+      return fields([name, event.what, ''], '', event.subject, '');
     case 'executed':
       return fields([name, '', ''], '', event.attempt, event.failed ? 'failed' : '');
     case 'store':

@@ -51,6 +51,9 @@ function drawBars(scene: Scene): void {
   const { bars } = run;
   const shown = new Set(shownLanes(scene));
   const selected = run.role === 'real' ? barOf(run, scene.record) : -1;
+  const lostOutputs = new Set(
+    run.losses.filter(({ what }) => what === 'output').map(({ bar }) => bar),
+  );
   context.font = SMALL;
   context.textBaseline = 'middle';
   for (let bar = 0; bar < bars.count; bar++) {
@@ -71,6 +74,7 @@ function drawBars(scene: Scene): void {
     const isSolid = outcome === 'committed' || outcome === 'running' || outcome === 'duplicate';
     if (isSolid) fillBar(scene, shape);
     else outlineBar(scene, shape);
+    if (lostOutputs.has(bar)) strikeBar(scene, shape);
     if (bar === selected) {
       context.strokeStyle = palette.text;
       context.lineWidth = 2;
@@ -126,6 +130,15 @@ function outlineBar({ context, palette }: Scene, bar: Bar): void {
   context.setLineDash([]);
   if ((outcome === 'lost' || outcome === 'failed') && width > 8)
     cross(context, right - 4, y + height / 2, 2.5, palette.fault);
+}
+
+/** Marks a map whose output was lost after it had finished. */
+function strikeBar({ context, palette }: Scene, { x, y, width, height }: Bar): void {
+  context.strokeStyle = palette.fault;
+  context.lineWidth = 1;
+  context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
+  context.fillStyle = palette.fault;
+  context.fillRect(x, y + height / 2 - 1, width, 2);
 }
 
 function labelBar(

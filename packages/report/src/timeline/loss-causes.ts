@@ -1,0 +1,185 @@
+// Finds the cause of work that did not count, although no fault has destroyed it.
+//
+// For example, a partition cuts a replica off from the primary. The replica's lease expires, so it
+// aborts its attempts, and the primary runs them elsewhere. A fault is blamed only if the trace
+// shows such a consequence, and the fault is of a kind and in a place that can have it.
+import type { Microseconds } from '@lisping/protocol';
+import type { FaultKind, TraceEvent } from '@lisping/sim';
+import type { Bar } from './bars.ts';
+import { linkOf, type FaultSpan } from './fault-spans.ts';
+
+export interface Cause {
+  /** What has happened to the work, such as `Its lease expired`. */
+  readonly reason: string;
+  /** Undefined if no fault explains it. */
+  readonly span: FaultSpan | undefined;
+}
+
+const CRASHES: readonly FaultKind[] = ['crash', 'crash-at-write'];
+/** The faults of a node that make its peers time out. */
+const OUTAGES: readonly FaultKind[] = [...CRASHES, 'pause', 'clock'];
+/** The faults of a link that make its ends time out. */
+const LINK_OUTAGES: readonly FaultKind[] = ['cut', 'loss', 'hold', 'delay'];
+/** The faults that keep a primary from renewing leases. */
+const PRIMARY_OUTAGES: readonly FaultKind[] = [...OUTAGES, 'journal-cut', 'journal-full'];
+const PRIMARIES = ['primary', 'successor'];
+
+/** Something that happened to the work of a replica. */
+interface Incident {
+  readonly at: Microseconds;
+  readonly replica: string;
+}
+
+export class CauseFinder {
+  readonly #spans: readonly FaultSpan[];
+  readonly #declaredLost: Incident[] = [];
+  /** The fetches from `replica` that have timed out. */
+  readonly #failedFetches: (Incident & { readonly reader: string })[] = [];
+  readonly #jobOutcomes: { readonly at: Microseconds; readonly outcome: string }[] = [];
+  readonly #abortReasons = new Map<string, string>();
+
+  constructor(events: readonly TraceEvent[], spans: readonly FaultSpan[]) {
+    this.#spans = spans;
+    for (const event of events) {
+      const { at, node } = event;
+      if (event.event === 'sent' && event.abortReason !== undefined) {
+        this.#abortReasons.set(event.subject, event.abortReason);
+      } else if (event.event === 'completed' && event.result === 'unreachable') {
+        this.#failedFetches.push({ at, replica: event.peer ?? '', reader: node });
+      } else if (event.event === 'journal') {
+        for (const { kind, subject } of event.entries) {
+          if (kind === 'replica-lost') this.#declaredLost.push({ at, replica: subject });
+          if (kind === 'job-outcome') this.#jobOutcomes.push({ at, outcome: subject });
+        }
+      }
+    }
+  }
+
+  /** Explains an attempt whose result was not used. `winner` has finished the task before it. */
+  explainAttempt(bar: Bar, winner: Bar | undefined): Cause {
+    const { node, start, end, outcome, id } = bar;
+    const during = this.#spansBetween(start, end);
+    if (outcome === 'lost') {
+      return { reason: 'Its replica crashed', span: onNode(during, CRASHES, node) };
+    }
+    if (outcome === 'failed') {
+      const tasks = ['*', `${id.kind}-${id.task}`];
+      const spans = during.filter(({ fault }) => 'task' in fault && tasks.includes(fault.task));
+      return { reason: 'It failed', span: onNode(spans, ['task'], node) };
+    }
+    const abortReason = this.#abortReasons.get(bar.attempt);
+    if (abortReason !== undefined) return explainAbort(abortReason, during, node);
+    const declared = this.#explainDeclaredLost(node, start, end);
+    if (declared !== undefined) return declared;
+    if (winner !== undefined) {
+      return { reason: `Speculation: ${winner.attempt} finished first`, span: undefined };
+    }
+    const ending = this.#jobOutcomes.findLast(({ at }) => at >= start && at <= end)?.outcome;
+    if (ending === 'cancelling') {
+      const span = onNode(this.#spansBetween(0, end), ['cancel'], 'client');
+      return { reason: 'The job was canceled', span };
+    }
+    if (ending !== undefined) return { reason: 'The job ended first', span: undefined };
+    if (outcome === 'superseded') {
+      const span = onNode(this.#spansBetween(end, end), CRASHES, node);
+      return { reason: 'It finished, but the primary did not use its result', span };
+    }
+    const reason =
+      id.kind === 'reduce' ? 'Preempted, or killed after failed fetches' : 'The primary killed it';
+    return { reason, span: undefined };
+  }
+
+  /** Explains why the primary ran a map again at `until`, although no fault destroyed its output. */
+  explainOutput({ node, end }: Bar, until: Microseconds): Cause {
+    const crash = onNode(this.#spansBetween(end, until), CRASHES, node);
+    if (crash !== undefined) return { reason: 'Its replica was down', span: crash };
+    const declared = this.#explainDeclaredLost(node, end, until);
+    if (declared !== undefined) return declared;
+    const fetch = lastIncident(this.#failedFetches, node, end, until);
+    if (fetch === undefined) return { reason: 'The primary gave up on it', span: undefined };
+    const spans = this.#spansBetween(end, fetch.at);
+    const span = onLink(spans, node, [fetch.reader]) ?? onNode(spans, ['pause'], node);
+    return { reason: 'Fetches of it timed out', span };
+  }
+
+  #explainDeclaredLost(node: string, from: Microseconds, to: Microseconds): Cause | undefined {
+    const incident = lastIncident(this.#declaredLost, node, from, to);
+    if (incident === undefined) return undefined;
+    const span = findIsolation(this.#spansBetween(from, incident.at), node);
+    return { reason: 'The primary declared its replica lost', span };
+  }
+
+  #spansBetween(from: Microseconds, to: Microseconds): FaultSpan[] {
+    return this.#spans.filter(({ at, until }) => at <= to && (until ?? at) >= from);
+  }
+}
+
+/** Explains why a replica has aborted an attempt, during which the faults `spans` were active. */
+function explainAbort(reason: string, spans: readonly FaultSpan[], node: string): Cause {
+  switch (reason) {
+    case 'lease-expired':
+      return { reason: 'Its lease expired', span: findIsolation(spans, node) };
+    case 'disk-full':
+      return { reason: 'The disk was full', span: onNode(spans, ['disk-full'], node) };
+    case 'store-full':
+      return { reason: 'The store was full', span: onNode(spans, ['store-full'], 'store') };
+    case 'output-deleted': {
+      const span = onNode(spans, ['output-deleted'], 'store');
+      return { reason: 'The output directory was gone', span };
+    }
+    case 'upload-failed': {
+      const span = onLink(spans, node, ['store']) ?? onNode(spans, ['store-slow'], 'store');
+      return { reason: 'Its upload failed', span };
+    }
+    case 'stale-input':
+      return { reason: 'A map output that it had read was replaced', span: undefined };
+    default:
+      return { reason: `Its replica aborted it: ${reason}`, span: undefined };
+  }
+}
+
+/** Returns a fault that keeps a replica and the primary from hearing each other. */
+function findIsolation(spans: readonly FaultSpan[], node: string): FaultSpan | undefined {
+  return (
+    onNode(spans, OUTAGES, node) ??
+    onLink(spans, node, PRIMARIES) ??
+    onNode(spans, PRIMARY_OUTAGES, ...PRIMARIES, 'journal')
+  );
+}
+
+function onNode(
+  spans: readonly FaultSpan[],
+  kinds: readonly FaultKind[],
+  ...nodes: readonly string[]
+): FaultSpan | undefined {
+  return spans.findLast(
+    ({ fault: { kind, target } }) =>
+      kinds.includes(kind) && (target === '*' || nodes.includes(target)),
+  );
+}
+
+/** Returns an outage of the link between `node` and one of `peers`, in either direction. */
+function onLink(
+  spans: readonly FaultSpan[],
+  node: string,
+  peers: readonly string[],
+): FaultSpan | undefined {
+  const has = (end: string, name: string): boolean => end === '*' || end.split(',').includes(name);
+  return spans.findLast(({ fault }) => {
+    const link = linkOf(fault);
+    if (link === null || !LINK_OUTAGES.includes(fault.kind)) return false;
+    const { from, to } = link;
+    return peers.some(
+      (peer) => (has(from, node) && has(to, peer)) || (has(from, peer) && has(to, node)),
+    );
+  });
+}
+
+function lastIncident<T extends Incident>(
+  incidents: readonly T[],
+  node: string,
+  from: Microseconds,
+  to: Microseconds,
+): T | undefined {
+  return incidents.findLast(({ at, replica }) => replica === node && at >= from && at <= to);
+}

@@ -1,0 +1,81 @@
+import { createSwarm, parseFaults, type SimulationOptions } from '@lisping/sim';
+import { expect, test } from 'vitest';
+import { tracedRun } from '../../test/support/traced-run.ts';
+import { taskBars } from './bars.ts';
+import { faultSpans } from './fault-spans.ts';
+import { findLosses } from './losses.ts';
+
+const SECOND = 1_000_000;
+
+/** Returns the losses of a run, with their bars and the kinds of their faults. */
+function lossesOf(options: Partial<SimulationOptions>) {
+  const { events, result } = tracedRun(options);
+  const bars = taskBars(events);
+  const spans = faultSpans(events);
+  const losses = findLosses(events, bars, spans).map((loss) => ({
+    ...loss,
+    bar: bars[loss.bar]!,
+    rerun: bars[loss.rerun ?? -1],
+    fault: spans[loss.fault ?? -1]?.fault.kind,
+  }));
+  return { losses, tasks: result.tasks };
+}
+
+const withFaults = (...faults: object[]) => lossesOf({ faults: parseFaults(faults, 8) }).losses;
+const during = (from: number, to: number) => ({ at: from * SECOND, until: to * SECOND });
+
+test.each(['a', 'b', 'c', 'd'])(
+  "counts what the result counts, in the swarm's schedule %s",
+  (seed) => {
+    const { losses, tasks } = lossesOf({ seed, ...createSwarm(seed) });
+    for (const kind of ['map', 'reduce'] as const) {
+      const counted = losses.filter(({ isCounted, bar }) => isCounted && bar.id.kind === kind);
+      expect(counted).toHaveLength(tasks[kind].lost);
+    }
+  },
+);
+
+test('a wiped disk loses attempts and outputs, which run again', () => {
+  const crash = { ...during(12, 20), kind: 'crash', target: 'replica-1', disk: 'wiped' };
+  const { losses, tasks } = lossesOf({ faults: parseFaults([crash], 8) });
+  const counted = losses.filter(({ isCounted }) => isCounted);
+  expect(counted).toHaveLength(tasks.map.lost + tasks.reduce.lost);
+  expect(new Set(counted.map(({ what }) => what))).toEqual(new Set(['attempt', 'output']));
+  for (const { at, fault, bar, rerun } of counted) {
+    expect([at, fault, bar.node]).toEqual([crash.at, 'crash', 'replica-1']);
+    expect(rerun?.id).toMatchObject({ kind: bar.id.kind, task: bar.id.task });
+  }
+});
+
+test.each([
+  ['Its lease expired', 'attempt', { kind: 'cut', target: 'replica-1<->primary' }],
+  ['The primary declared its replica lost', 'output', { kind: 'cut', target: 'replica-1<->*' }],
+  ['The disk was full', 'attempt', { kind: 'disk-full', target: 'replica-1' }],
+  ['It failed', 'attempt', { kind: 'task', target: 'replica-1', task: '*', effect: 'throws' }],
+  ['Its replica was down', 'output', { kind: 'crash', target: 'replica-1', disk: 'kept' }],
+])('blames the fault for "%s"', (reason, what, fault) => {
+  expect(withFaults({ ...during(12, 60), ...fault })).toContainEqual(
+    expect.objectContaining({ reason, what, fault: fault.kind, isCounted: false }),
+  );
+});
+
+test('blames no fault for speculation, even if one is active', () => {
+  const losses = withFaults(
+    { ...during(0, 300), kind: 'slow', target: 'replica-1', factor: 20 },
+    { ...during(0, 300), kind: 'duplication', target: '*<->*', perMille: 100 },
+  );
+  expect(losses.some(({ reason }) => reason.startsWith('Speculation'))).toBe(true);
+  expect(losses.filter(({ fault }) => fault !== undefined)).toEqual([]);
+});
+
+test('a reduce that is lost before its first fetch has a bar', () => {
+  const { node, start, attempt } = taskBars(tracedRun({}).events).find(
+    ({ id }) => id.kind === 'reduce',
+  )!;
+  const crash = { at: start + 1, until: null, kind: 'crash', target: node, disk: 'kept' };
+  expect(withFaults(crash).find(({ bar }) => bar.attempt === attempt)).toMatchObject({
+    reason: 'Its replica crashed before its first fetch',
+    fault: 'crash',
+    bar: { outcome: 'lost' },
+  });
+});

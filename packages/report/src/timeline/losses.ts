@@ -1,0 +1,142 @@
+// Derives from a trace the work that did not count: each attempt that was lost, and each map output
+// that was. A loss names its cause, and the attempt that has done the work again.
+//
+// For example, replica-3 crashes and loses its disk while it runs one map and stores the outputs of
+// two others. That makes three losses with the same fault.
+import type { Microseconds } from '@lisping/protocol';
+import type { TraceEvent } from '@lisping/sim';
+import type { ReportedLoss } from '../format/report.ts';
+import type { Bar } from './bars.ts';
+import type { FaultSpan } from './fault-spans.ts';
+import { CauseFinder, type Cause } from './loss-causes.ts';
+
+/** A loss, with its bar and its fault instead of their indexes. */
+interface Loss extends Cause, Pick<ReportedLoss, 'what' | 'at' | 'isCounted'> {
+  readonly bar: Bar;
+}
+
+/** Returns the losses in the order of time. `bars` and `spans` are those of the same events. */
+export function findLosses(
+  events: readonly TraceEvent[],
+  bars: readonly Bar[],
+  spans: readonly FaultSpan[],
+): ReportedLoss[] {
+  const tasks = new Tasks(events, bars);
+  const causes = new CauseFinder(events, spans);
+  const destroyed = findDestroyed(events, bars, spans);
+  const explained = new Set(destroyed.map(({ bar }) => bar));
+  const others = bars
+    .filter((bar) => !explained.has(bar))
+    .flatMap((bar) => findUnused(bar, tasks, causes) ?? []);
+  const indexes = new Map(bars.map((bar, index) => [bar, index]));
+  return [...destroyed, ...others]
+    .sort((a, b) => a.at - b.at)
+    .map(({ bar, span, ...loss }) => {
+      const rerun = tasks.findRerun(bar, loss.at);
+      return {
+        ...loss,
+        bar: indexes.get(bar) ?? 0,
+        fault: span === undefined ? null : spans.indexOf(span),
+        rerun: (rerun && indexes.get(rerun)) ?? null,
+      };
+    });
+}
+
+/** Returns the work that a fault has destroyed. The trace has a `lost` event for each. */
+function findDestroyed(
+  events: readonly TraceEvent[],
+  bars: readonly Bar[],
+  spans: readonly FaultSpan[],
+): Loss[] {
+  const barsByName = new Map(bars.map((bar) => [bar.attempt, bar]));
+  const losses: Loss[] = [];
+  let faults = 0;
+  for (const event of events) {
+    if (event.event === 'fault') faults++;
+    if (event.event !== 'lost') continue;
+    const { what, at, subject } = event;
+    const bar = barsByName.get(subject);
+    if (bar === undefined) continue;
+    const span = spans[faults - 1];
+    const isCrash = span?.fault.kind !== 'corruption';
+    const outputReason = isCrash ? 'Its disk was wiped' : 'It was damaged on the disk';
+    const reason = what === 'attempt' ? 'Its replica crashed' : outputReason;
+    losses.push({ what, at, bar, span, reason, isCounted: isCrash });
+  }
+  return losses;
+}
+
+/** Returns the loss of a bar that no fault has destroyed, or undefined if its work has counted. */
+function findUnused(bar: Bar, tasks: Tasks, causes: CauseFinder): Loss | undefined {
+  if (bar.outcome === 'running') return undefined;
+  if (!isUsed(bar)) {
+    const cause = causes.explainAttempt(bar, tasks.findWinner(bar));
+    const isWaiting = bar.outcome === 'lost' && bar.id.kind === 'reduce';
+    const reason = isWaiting ? `${cause.reason} before its first fetch` : cause.reason;
+    return { ...cause, reason, what: 'attempt', at: bar.end, bar, isCounted: false };
+  }
+  const at = tasks.findReassignment(bar);
+  if (at === undefined) return undefined;
+  return { ...causes.explainOutput(bar, at), what: 'output', at, bar, isCounted: false };
+}
+
+function isUsed({ outcome }: Bar): boolean {
+  return outcome === 'committed' || outcome === 'duplicate';
+}
+
+/** Relates the attempts of each task to each other. */
+class Tasks {
+  /** The bars of each task, in the order in which they started. */
+  readonly #bars = new Map<string, Bar[]>();
+  readonly #assignedAt = new Map<string, Microseconds>();
+  readonly #acceptedAt = new Map<string, Microseconds>();
+
+  constructor(events: readonly TraceEvent[], bars: readonly Bar[]) {
+    for (const bar of bars) this.#bars.set(taskKey(bar), [...this.#barsOfTask(bar), bar]);
+    for (const event of events.toReversed()) {
+      if (event.event !== 'sent') continue;
+      const { at, message, subject, detail } = event;
+      if (message === 'assign') this.#assignedAt.set(subject, at);
+      if (message === 'report-ack' && detail === 'accepted') this.#acceptedAt.set(subject, at);
+    }
+  }
+
+  /** Returns the attempt that has finished the task while `bar` was running. */
+  findWinner(bar: Bar): Bar | undefined {
+    const start = this.#assignedAt.get(bar.attempt) ?? bar.start;
+    return this.#barsOfTask(bar).find(
+      (other) => isUsed(other) && other.end <= bar.end && this.#acceptance(other) >= start,
+    );
+  }
+
+  /** Returns when the primary assigned a map again, although it had accepted the output of `bar`. */
+  findReassignment(bar: Bar): Microseconds | undefined {
+    if (bar.id.kind !== 'map') return undefined;
+    const accepted = this.#acceptance(bar);
+    return this.#barsOfTask(bar)
+      .map(({ attempt }) => this.#assignedAt.get(attempt) ?? 0)
+      .find((assigned) => assigned > accepted);
+  }
+
+  /**
+   * Returns the next attempt of the task whose work `bar` has lost at the time `at`. It may have
+   * started earlier, since the primary does not wait for a replica that it cannot reach.
+   */
+  findRerun(bar: Bar, at: Microseconds): Bar | undefined {
+    return this.#barsOfTask(bar).find(
+      (other) => other.start > bar.start && (other.end > at || isUsed(other)),
+    );
+  }
+
+  #acceptance({ attempt, end }: Bar): Microseconds {
+    return this.#acceptedAt.get(attempt) ?? end;
+  }
+
+  #barsOfTask(bar: Bar): readonly Bar[] {
+    return this.#bars.get(taskKey(bar)) ?? [];
+  }
+}
+
+function taskKey({ id: { job = '', kind, task } }: Bar): string {
+  return `${job} ${kind} ${task}`;
+}
