@@ -57,8 +57,16 @@ interface Totals {
 interface JobTimes {
   /** By the index of each schedule in which the job has succeeded. */
   readonly bySchedule: ReadonlyMap<number, Microseconds>;
-  /** The mean time of the first 20 schedules, when they run without their faults. */
-  readonly faultFree: Microseconds;
+  /**
+   * The mean time of the first 20 schedules, when they run without their faults. Null if each
+   * schedule draws its own knobs, since their times are then not comparable.
+   */
+  readonly faultFree: Microseconds | null;
+  /**
+   * Present if `faultFree` is null. Runs one schedule with its knobs and without its faults, and
+   * returns undefined unless the job succeeds.
+   */
+  readonly timeWithoutFaults?: (schedule: number) => Microseconds | undefined;
 }
 
 /** The statistics of the schedules that have run. */
