@@ -12,9 +12,15 @@ export interface JobTime {
   /** The longest of them. */
   readonly slowestMicroseconds: number;
   /**
-   * The mean time of the first 20 schedules, or of all if there are fewer, without their faults.
+   * The time without faults of the schedules that `baseline` names. Null if the job does not
+   * succeed without them, which the swarm's settings can cause.
    */
-  readonly faultFreeMicroseconds: number;
+  readonly faultFreeMicroseconds: number | null;
+  /**
+   * `mean`: the mean of the first 20 schedules, or of all if there are fewer. `slowest`: the slowest
+   * schedule alone, with its own settings, because the swarm draws other settings for each.
+   */
+  readonly baseline: 'mean' | 'slowest';
 }
 
 /**
@@ -30,7 +36,7 @@ export function programTimes(results: readonly Figures[]): NonNullable<Figures['
     schedule,
     sum(passes.map(({ bySchedule }) => bySchedule.get(schedule) ?? 0)),
   ]);
-  const faultFree = Math.round(sum(passes.map((pass) => pass.faultFree)));
+  const faultFree = sumIfKnown(passes.map((pass) => pass.faultFree));
   return { bySchedule: new Map(times), faultFree };
 }
 
@@ -42,7 +48,10 @@ export function findSlowestSchedule(results: readonly Figures[]): number | undef
   return schedule;
 }
 
-/** Summarizes the {@link programTimes}. Returns null if there are none. */
+/**
+ * Summarizes the {@link programTimes}. Returns null if there are none. It runs no schedule, so a
+ * swarm gets no time without faults.
+ */
 export function sumJobTimes(results: readonly Figures[]): JobTime | null {
   const program = programTimes(results);
   if (program === null) return null;
@@ -52,31 +61,50 @@ export function sumJobTimes(results: readonly Figures[]): JobTime | null {
     meanMicroseconds: Math.round(sum(times) / times.length),
     slowestMicroseconds: times.reduce((a, b) => Math.max(a, b)),
     faultFreeMicroseconds: program.faultFree,
+    baseline: program.faultFree === null ? 'slowest' : 'mean',
   };
+}
+
+/** Like {@link sumJobTimes}, but runs the slowest schedule of a swarm again without its faults. */
+export function measureJobTime(results: readonly Figures[]): JobTime | null {
+  const time = sumJobTimes(results);
+  if (time?.baseline !== 'slowest') return time;
+  const slowest = findSlowestSchedule(results) ?? 0;
+  const times = results.map(({ jobTimes }) => jobTimes?.timeWithoutFaults?.(slowest) ?? null);
+  return { ...time, faultFreeMicroseconds: sumIfKnown(times) };
 }
 
 /**
  * Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.59×)` and
  * `27.0 s without faults`. If no fault was injected, it leaves out the ratios, which would show
- * only how the seeds differ.
+ * only how the seeds differ. In a swarm, only the slowest schedule has a ratio.
  */
 export function describeJobTime(
   time: JobTime,
   { schedules, faults }: Pick<SimulationResult, 'schedules' | 'faults'>,
 ): string[] {
+  const { meanMicroseconds, slowestMicroseconds, faultFreeMicroseconds: faultFree } = time;
   const hasFaults = sum(Object.values(faults)) > 0;
-  const describe = (microseconds: number): string => {
-    const ratio = (microseconds / time.faultFreeMicroseconds).toFixed(2);
-    return hasFaults ? `${seconds(microseconds)} (${ratio}×)` : seconds(microseconds);
-  };
-  const mean = describe(time.meanMicroseconds);
-  const baseline = `${seconds(time.faultFreeMicroseconds)} without faults`;
-  if (schedules === 1) return [mean, baseline];
+  const withRatio = (microseconds: number): string =>
+    hasFaults && faultFree !== null
+      ? `${seconds(microseconds)} (${(microseconds / faultFree).toFixed(2)}×)`
+      : seconds(microseconds);
+  const isOwn = time.baseline === 'slowest';
+  const condition = isOwn ? 'with its settings and no faults' : 'without faults';
+  const baseline = faultFree === null ? [] : [`${seconds(faultFree)} ${condition}`];
+  if (schedules === 1) return [withRatio(meanMicroseconds), ...baseline];
   const label =
     time.schedules < schedules
       ? `mean of the ${formatCount(time.schedules)} that succeeded`
       : 'mean';
-  return [`${label} ${mean}`, `slowest ${describe(time.slowestMicroseconds)}`, baseline];
+  const mean = isOwn ? seconds(meanMicroseconds) : withRatio(meanMicroseconds);
+  return [`${label} ${mean}`, `slowest ${withRatio(slowestMicroseconds)}`, ...baseline];
+}
+
+/** Returns the rounded sum, or null if a value is null. */
+function sumIfKnown(values: readonly (number | null)[]): number | null {
+  const known = values.filter((value) => value !== null);
+  return known.length < values.length ? null : Math.round(sum(known));
 }
 
 function sum(values: readonly number[]): number {

@@ -5,7 +5,7 @@ import { passAt, type ErrorReport, type LispingError } from '@lisping/core';
 import { hintForMixedInput, reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
 import type { SimFaults } from './faults.ts';
-import { sumJobTimes } from './job-time.ts';
+import { measureJobTime } from './job-time.ts';
 import type { EvaluatedProgram, PreparedSimulation } from './prepare.ts';
 import type { SimHeader, SimReply, SimRequest } from './messages.ts';
 import type { PassesResult } from './engine.ts';
@@ -72,7 +72,7 @@ export function replyOf(
     ...figures,
     verdict: isInconclusive ? 'inconclusive' : figures.verdict,
     title: titleOf(request, prepared, faults),
-    jobTime: sumJobTimes(passes.map(({ result }) => result)),
+    jobTime: measureJobTime(passes.map(({ result }) => result)),
     counters: summary.counters,
     operators: figures.verdict === 'passed' ? summary.operators : [],
     passes: passes.map(({ plan }, step) => ({

@@ -6,6 +6,7 @@ const jobTime = {
   meanMicroseconds: 37e6,
   slowestMicroseconds: 37e6,
   faultFreeMicroseconds: 25e6,
+  baseline: 'mean' as const,
 };
 const CRASHED = {
   schedules: 1,
@@ -38,6 +39,17 @@ test.each([
   [
     { failedJobs: 1, jobTime: null },
     '5 crashes ended 8 running attempts, and the job failed, as expected.',
+  ],
+  [
+    {
+      schedules: 2,
+      jobTime: { ...jobTime, slowestMicroseconds: 50e6, baseline: 'slowest' as const },
+    },
+    '5 crashes in 2 schedules ended 8 running attempts, and the job took 37.0 s on average. The slowest took 50.0 s, or 2.00× its 25.0 s with the same settings and no faults.',
+  ],
+  [
+    { jobTime: { ...jobTime, faultFreeMicroseconds: null } },
+    '5 crashes ended 8 running attempts, and the job took 37.0 s.',
   ],
   [{ faults: {}, endedAttempts: 0 }, 'No fault was injected, and the job took 37.0 s.'],
 ])('says what the faults did and cost: %j', (change, sentence) => {

@@ -26,9 +26,13 @@ export function simHeadline(figures: Figures): string {
   else if (endedAttempts === 0) effect = ` ${count === 1 ? 'was' : 'were'} injected${scope}`;
   const statement = `${injected}${effect}, and the job ${describeEnd(figures)}`;
   if (jobTime === null) return `${statement}.`;
-  const { meanMicroseconds, faultFreeMicroseconds } = jobTime;
-  const ratio = (meanMicroseconds / faultFreeMicroseconds).toFixed(2);
-  return `${statement}, or ${ratio}× its ${seconds(faultFreeMicroseconds)} without faults.`;
+  const { meanMicroseconds, slowestMicroseconds, faultFreeMicroseconds, baseline } = jobTime;
+  if (faultFreeMicroseconds === null) return `${statement}.`;
+  const compare = (microseconds: number): string =>
+    `or ${(microseconds / faultFreeMicroseconds).toFixed(2)}× its ${seconds(faultFreeMicroseconds)}`;
+  if (baseline === 'mean') return `${statement}, ${compare(meanMicroseconds)} without faults.`;
+  const slowest = schedules === 1 ? '' : `. The slowest took ${seconds(slowestMicroseconds)}`;
+  return `${statement}${slowest}, ${compare(slowestMicroseconds)} with the same settings and no faults.`;
 }
 
 /** Returns the words after `the job`, such as `took 37.0 s on average`. */

@@ -44,10 +44,15 @@ export interface Report {
 export interface ScheduleTimes {
   /** By the index of the schedule. Null if the job was canceled or has failed. */
   readonly times: readonly (number | null)[];
-  /** The mean time of the first 20 schedules, when they run without their faults. */
-  readonly faultFree: number;
+  /**
+   * The mean time of the first 20 schedules, when they run without their faults. Null for a swarm,
+   * whose schedules have different settings.
+   */
+  readonly faultFree: number | null;
   /** The index of the schedule that the timeline draws. */
   readonly drawn: number;
+  /** The time without faults with which that schedule is compared, if there is one. */
+  readonly drawnFaultFree: number | null;
   /** The number of schedules in which a fault has canceled the job. */
   readonly canceled: number;
   /** The number of schedules in which the job has failed, as it must under their faults. */
@@ -145,6 +150,8 @@ export interface EncodedRun {
   readonly command: string | null;
   /** Overrides the report's `facts` for this run. */
   readonly facts: readonly string[] | null;
+  /** The cluster's settings that differ from the defaults, such as `speculation off`. */
+  readonly settings?: readonly string[];
   readonly timeline: readonly ReportedLine[];
   /** Node names by index. Index 0 is `world`, for events that belong to no node. */
   readonly nodes: readonly string[];

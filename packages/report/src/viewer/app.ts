@@ -69,6 +69,7 @@ export class App {
 
   readonly #tabs: HTMLElement;
   readonly #banner = h('div', { class: 'banner' });
+  readonly #settings = h('span', { class: 'settings' });
   readonly #graph: PassGraph;
   readonly #main = h('main', {});
   readonly #side = h('aside', { 'aria-label': 'Selected event' });
@@ -137,7 +138,7 @@ export class App {
       ),
       this.#report.headline === undefined
         ? this.#banner
-        : h('p', { class: 'headline' }, this.#report.headline),
+        : h('p', { class: 'headline' }, this.#report.headline, this.#settings),
       this.#graph.element,
       this.#main,
       this.#side,
@@ -232,6 +233,9 @@ export class App {
     this.#banner.replaceChildren(
       ...failureBanner(this.#report, run, () => this.#change({ tab: 'problems' })),
     );
+    const { settings = [] } = run;
+    this.#settings.textContent =
+      settings.length === 0 ? '' : `Settings of this schedule: ${settings.join(', ')}.`;
     this.#main.replaceChildren();
     return {
       run,

@@ -1,7 +1,8 @@
 /**
  * The plot of the job's time in each schedule. A schedule is a dot, with a stem to the time without
  * faults. The dots are sorted by time, so that a thousand of them merge into one readable curve. A
- * schedule without output has no time, and is a cross above the right end of the plot.
+ * schedule without output has no time, and is a cross above the right end of the plot. The schedules
+ * of a swarm share no time without faults, so their stems start at zero.
  *
  * Positions are percentages and sizes are pixels, so the plot fits any width without a repaint.
  */
@@ -18,6 +19,8 @@ const LABELED_MAX = 6;
 const COLUMN_PIXELS_MAX = 200;
 /** The vertical position of the crosses, which is above the time axis. */
 const NO_OUTPUT_Y = '-9%';
+const OWN_SETTINGS =
+  'The swarm draws other settings for each schedule, such as slow transfers. So these times differ by more than the faults cost.';
 const BELOW_THE_LINE =
   'The line is a mean. A schedule can lie below it, because each has its own seed, which decides how long the tasks take.';
 
@@ -30,7 +33,8 @@ interface Point {
 }
 
 export function jobTimesSection(data: ScheduleTimes): HTMLElement {
-  const { times, faultFree } = data;
+  const { times } = data;
+  const faultFree = data.faultFree ?? 0;
   const slowest = times.reduce<number>((most, time) => Math.max(most, time ?? 0), faultFree);
   const step = roundStep(slowest / INTERVALS_MAX);
   const intervals = Math.ceil(slowest / step);
@@ -61,7 +65,7 @@ export function jobTimesSection(data: ScheduleTimes): HTMLElement {
   plot.style.maxWidth = `${times.length * COLUMN_PIXELS_MAX}px`;
   for (const point of points) plot.append(scheduleMark(point, data, yOf(faultFree)));
   plot.append(
-    horizontalLine('fault-free', yOf(faultFree)),
+    data.faultFree === null ? '' : horizontalLine('fault-free', yOf(faultFree)),
     drawn === undefined ? '' : svg('circle', { class: 'drawn', cx: drawn.x, cy: drawn.y, r: 8 }),
   );
   const note = `simulated, in ${plural(times.length, 'schedule')}, fastest first`;
@@ -71,6 +75,7 @@ export function jobTimesSection(data: ScheduleTimes): HTMLElement {
     h('h2', {}, 'Job time', h('small', {}, note)),
     h('div', { class: 'frame' }, plot),
     legend(data),
+    data.faultFree === null ? h('p', { class: 'faint' }, OWN_SETTINGS) : '',
     times.some((time) => time !== null && time < faultFree)
       ? h('p', { class: 'faint' }, BELOW_THE_LINE)
       : '',
@@ -95,7 +100,7 @@ function axisLabel(text: string, y: string): SVGElement {
 function scheduleMark(point: Point, data: ScheduleTimes, faultFreeY: string): SVGElement {
   const { schedule, time, x, y } = point;
   const radius = Math.max(1.5, Math.min(4.5, 20 / Math.sqrt(data.times.length)));
-  const title = `Schedule ${formatCount(schedule + 1)}: ${describeTime(time, data)}`;
+  const title = `Schedule ${formatCount(schedule + 1)}: ${describeTime(time, data.faultFree)}`;
   const arm = Math.min(radius, 3.5);
   const cross = `M${-arm} ${-arm}L${arm} ${arm}M${-arm} ${arm}L${arm} ${-arm}`;
   return svg(
@@ -106,22 +111,23 @@ function scheduleMark(point: Point, data: ScheduleTimes, faultFreeY: string): SV
     // A path cannot be placed by percentages, but a nested `svg` can.
     svg('svg', { x, y }, time === null ? svg('path', { d: cross }) : svg('circle', { r: radius })),
     time !== null && data.times.length <= LABELED_MAX
-      ? svg('text', { x, y, dy: time < data.faultFree ? 17 : -17 }, formatTime(time, 1))
+      ? svg('text', { x, y, dy: time < (data.faultFree ?? 0) ? 17 : -17 }, formatTime(time, 1))
       : '',
   );
 }
 
 /** Returns text such as `37.0 s (1.48×)`. */
-function describeTime(time: number | null, { faultFree }: ScheduleTimes): string {
+function describeTime(time: number | null, faultFree: number | null): string {
   if (time === null) return 'no output';
+  if (faultFree === null) return formatTime(time, 1);
   return `${formatTime(time, 1)} (${(time / faultFree).toFixed(2)}×)`;
 }
 
 function legend(data: ScheduleTimes): HTMLElement {
-  const { times, faultFree, drawn, canceled, failed } = data;
+  const { times, faultFree, drawn, drawnFaultFree, canceled, failed } = data;
   const item = (name: string, text: string): HTMLElement =>
     h('li', {}, h('i', { class: name }), text);
-  const drawnTime = describeTime(times[drawn] ?? null, data);
+  const drawnTime = describeTime(times[drawn] ?? null, drawnFaultFree);
   const endings = Object.entries({ canceled, 'failed as expected': failed })
     .filter(([, count]) => count > 0)
     .map(([ending, count]) => `${formatCount(count)} ${ending}`);
@@ -129,7 +135,7 @@ function legend(data: ScheduleTimes): HTMLElement {
     'ul',
     { class: 'legend' },
     item('dot', 'one schedule'),
-    item('fault-free', `without faults: ${formatTime(faultFree, 1)}`),
+    faultFree === null ? '' : item('fault-free', `without faults: ${formatTime(faultFree, 1)}`),
     item('drawn', `schedule ${formatCount(drawn + 1)}, in the Timeline: ${drawnTime}`),
     endings.length === 0 ? '' : item('cross', `no output: ${endings.join(', ')}`),
   );

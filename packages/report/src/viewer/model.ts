@@ -37,6 +37,7 @@ export interface Run extends Pick<
   | 'pass'
   | 'command'
   | 'facts'
+  | 'settings'
   | 'timeline'
   | 'counters'
   | 'partitions'

@@ -1,5 +1,6 @@
-/** The summary tab: the job times of the schedules, the checks, the key events and the faults. */
-import { h } from '../page/dom.ts';
+/** The summary tab: the job times of the schedules, the checks, settings, key events and faults. */
+import { plural } from '@lisping/core/strings';
+import { h, type Child } from '../page/dom.ts';
 import type { Report, ReportedCheck, ReportedLine } from '../format/report.ts';
 import type { Run } from './model.ts';
 import { formatTime } from './describe.ts';
@@ -18,7 +19,7 @@ export function summaryView(report: Report, run: Run, events: SummaryEvents): HT
     'div',
     { class: 'summary' },
     report.scheduleTimes === undefined ? '' : jobTimesSection(report.scheduleTimes),
-    h('div', { class: 'column' }, checksSection(report)),
+    h('div', { class: 'column' }, checksSection(report), settingsSection(run), traceSection(run)),
     h(
       'div',
       { class: 'column' },
@@ -56,6 +57,21 @@ function checkItem({ status, title, detail }: ReportedCheck): HTMLElement {
     h('span', { class: 'mark', 'aria-label': status }, MARKS[status]),
     h('div', {}, title, detail === '' ? '' : h('span', { class: 'faint' }, `: ${detail}`)),
   );
+}
+
+function settingsSection({ settings = [] }: Run): Child {
+  if (settings.length === 0) return '';
+  return h(
+    'section',
+    { class: 'settings' },
+    h('h2', {}, 'Settings', h('small', {}, 'that differ from the defaults')),
+    h('ul', {}, ...settings.map((setting) => h('li', {}, setting))),
+  );
+}
+
+function traceSection({ count }: Run): HTMLElement {
+  const text = `The Timeline has ${plural(count, 'entry', 'entries')}. The terminal counts the simulator's events instead, and one event can make several entries: a message arrives, a task begins, and a reply is sent.`;
+  return h('section', {}, h('h2', {}, 'Trace'), h('p', { class: 'faint' }, text));
 }
 
 export function keyEventsSection(

@@ -24,7 +24,16 @@ import { Varints } from './varints.ts';
 /** A run to include in a report. */
 export interface ReportRun extends Pick<
   EncodedRun,
-  'role' | 'title' | 'pass' | 'command' | 'facts' | 'slots' | 'timeline' | 'counters' | 'partitions'
+  | 'role'
+  | 'title'
+  | 'pass'
+  | 'command'
+  | 'facts'
+  | 'settings'
+  | 'slots'
+  | 'timeline'
+  | 'counters'
+  | 'partitions'
 > {
   readonly events: readonly TraceEvent[];
 }

@@ -2,6 +2,7 @@
 import { describePass, formatCount, plural, publicCounters, type PassOutline } from '@lisping/core';
 import { encodeRun, type ReportRun, type ScheduleTimes } from '@lisping/report';
 import {
+  describeKnobs,
   formatLatency,
   simulate,
   type ShrinkResult,
@@ -72,7 +73,8 @@ export class RunCollector {
         passTime(result, events),
         null,
       ),
-      slots: options.slots,
+      settings: describeKnobs(knobs),
+      slots: knobs.slots ?? options.slots,
       events,
       timeline: result.resolved.timeline,
       ...totalsOf(result),
@@ -91,7 +93,8 @@ export class RunCollector {
         pass: reply.passes[pass]!.index,
         command: null,
         facts: null,
-        slots: SLOTS,
+        settings: describeKnobs(result.resolved.knobs),
+        slots: result.resolved.knobs.slots ?? SLOTS,
         events: this.#passes[pass] ?? [],
         timeline: result.resolved.timeline,
         ...totalsOf(result),
@@ -207,6 +210,7 @@ function scheduleTimes(reply: SimReply, run: PassesResult): ScheduleTimes | unde
     times: Array.from({ length: reply.schedules }, (_, index) => bySchedule.get(index) ?? null),
     faultFree,
     drawn: run.schedule,
+    drawnFaultFree: reply.jobTime?.faultFreeMicroseconds ?? null,
     canceled: reply.cancelled,
     failed: reply.failedJobs,
   };

@@ -49,6 +49,7 @@ const PASSED: SimReply = {
     meanMicroseconds: 33e6,
     slowestMicroseconds: 33e6,
     faultFreeMicroseconds: 30e6,
+    baseline: 'mean',
   },
   makespan: 30_000_000,
   checks: [{ name: 'nothing-left-behind', title: 'Nothing leaks', ok: true }],
