@@ -47,6 +47,8 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
   let browser: Browser;
   /** What the terminal showed for failed.html. */
   let printed: string;
+  /** What the terminal showed for passed.html. */
+  let printedPassed: string;
 
   const sim = (flags: string, ...more: string[]): ReturnType<Sandbox['lisping']> =>
     sandbox.lisping('sim', ...flags.split(' '), ...more);
@@ -63,7 +65,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
       'in/b.txt': `a b c\na b c\n${HOSTILE}\u200B\n`,
     });
     const input = '--input in --split-bytes 100 --reduces 3 --quiet';
-    const [failed] = await Promise.all([
+    const [failed, , passed] = await Promise.all([
       sim(`first.ts ${input} --replicas 5 --seed 1 --report failed.html`),
       sandbox.lisping(
         ...`run count.ts ${input} --output out --workers 2 --report real.html`.split(' '),
@@ -73,6 +75,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
       sim('count.ts --input in --replicas 2 --param typo=1 --report warned.html'),
     ]);
     printed = failed.stdout;
+    printedPassed = passed.stdout;
     browser = await launchChromium();
   }, 180_000);
 
@@ -128,16 +131,9 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     expect(timed).toHaveLength(jobTime.schedules);
     expect(timed.length).toBeLessThan(4);
     expect(timed.at(-1)).toContain(`: ${seconds(jobTime.slowestMicroseconds)}`);
-    expect(await page.innerText('.job-times .legend')).toContain(
-      `without faults: ${seconds(jobTime.faultFreeMicroseconds)}`,
-    );
-
-    const top = async (selector: string): Promise<number> =>
-      Number.parseFloat((await page.locator(selector).last().getAttribute('y2')) ?? '');
-    const slowest = 100 - (await top('.schedule .stem'));
-    expect(slowest / (100 - (await top('line.fault-free')))).toBeCloseTo(
-      jobTime.slowestMicroseconds / jobTime.faultFreeMicroseconds,
-    );
+    const ratio = (jobTime.slowestMicroseconds / jobTime.faultFreeMicroseconds).toFixed(2);
+    expect(await page.innerText('.job-times .legend')).toContain(`(${ratio}×)`);
+    expect(await page.locator('line.fault-free').count()).toBe(0);
     const drawn = /slowest schedule \((\d+) /.exec(await page.innerText('header .facts'))?.[1];
     expect(timed.at(-1)).toContain(`Schedule ${drawn}:`);
     const marked = page.locator('.schedule', { hasText: `Schedule ${drawn}:` }).locator('svg');
@@ -145,6 +141,94 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     await page.setViewportSize({ width: 360, height: 800 });
     await painted(page);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+  });
+
+  test('draws the time without faults as a line, if all schedules have the same settings', async () => {
+    const flags = '--replicas 3 --fail-rate 0.5 --schedules 3 --seed 3 --report line.html --json';
+    const { jobTime } = JSON.parse((await sim(`count.ts --input in ${flags}`)).stdout);
+    const page = await open('line.html', '#v=summary');
+    const height = async (selector: string): Promise<number> =>
+      100 - Number.parseFloat((await page.locator(selector).last().getAttribute('y2')) ?? '');
+    expect((await height('.schedule .stem')) / (await height('line.fault-free'))).toBeCloseTo(
+      jobTime.slowestMicroseconds / jobTime.faultFreeMicroseconds,
+    );
+  });
+
+  test("shows a swarm's settings, and the ratio that a replay of its schedule has", async () => {
+    const flags = '--replicas 3 --faults swarm --schedules 20 --seed 3 --report swarm.html --json';
+    const { jobTime, replay } = JSON.parse((await sim(`count.ts --input in ${flags}`)).stdout);
+    const replayed = await sandbox.lisping('replay', replay, 'count.ts', '--json');
+    const { slowestMicroseconds, faultFreeMicroseconds } = jobTime;
+    expect(JSON.parse(replayed.stdout).jobTime).toMatchObject({
+      slowestMicroseconds,
+      faultFreeMicroseconds,
+    });
+    const page = await open('swarm.html', '#v=summary');
+    const settings = await page.locator('.summary .settings li').allInnerTexts();
+    expect(settings).not.toEqual([]);
+    expect(await page.innerText('.headline .settings')).toContain(settings.join(', '));
+  });
+
+  test('lists as many losses as the terminal counts, and the search finds them', async () => {
+    const [maps = 0, reduces = 0] = ['Maps', 'Reduces'].map((label) =>
+      Number(new RegExp(`${label} .* (\\d+) lost`).exec(printedPassed)?.[1] ?? 0),
+    );
+    const page = await open('passed.html', '#v=losses');
+    const rows = await page.locator('.counted .loss').allInnerTexts();
+    expect(rows).toHaveLength(maps + reduces);
+    expect(rows.join('\n')).toMatch(/output of (map-\d+)\/.*\t\1\/\S+ on replica-\d+ at [\d.]+ s/);
+    expect(await page.innerText('.totals')).toMatch(
+      new RegExp(`^Crashes lost ${maps} maps? and ${reduces} reduces?\\.$`),
+    );
+    expect(await page.innerText('.counted tbody th')).toMatch(/^replica-\d+: crashes/);
+    await page.fill('.search input', 'has lost');
+    await painted(page);
+    expect(await page.textContent('.search output')).toBe(`${rows.length} found`);
+    expect(await page.innerText('.rows')).toContain('has lost');
+  });
+
+  test('follows a time with the keyboard, keeps a focus, and goes back', async () => {
+    const page = await open('passed.html', '#v=losses');
+    const replica = await page.innerText('.loss td:nth-child(3)');
+    await press(page, 'Tab', 'Enter');
+    expect(await page.textContent('.node h3')).toContain(`${replica} at`);
+    expect(await page.getAttribute(':focus', 'aria-label')).toBe('Events');
+    await page.focus('.filters button:nth-child(2)');
+    await press(page, 'Enter');
+    expect(await page.getAttribute(':focus', 'aria-pressed')).toBe('true');
+    await page.goBack();
+    await page.locator('.losses').waitFor();
+  });
+
+  test('shows the node of the next fault, and closes the help with Escape', async () => {
+    const page = await open('passed.html', '#e=0');
+    for (let fault = 0; fault < 2; fault++) {
+      await press(page, 'f');
+      const [target] = (await page.innerText('.description')).trim().split(':');
+      expect(await page.textContent('.node h3')).toContain(`${target} at`);
+    }
+    await press(page, '?');
+    expect(await page.isVisible('dialog')).toBe(true);
+    await press(page, 'Escape');
+    expect(await page.isVisible('dialog')).toBe(false);
+  });
+
+  test('leaves the arrow keys to a picker and to a page of text', async () => {
+    const page = await open('failed.html', '#v=timeline&r=0');
+    await page.focus('nav select');
+    await press(page, 'ArrowDown');
+    expect(await page.evaluate('location.hash')).toContain('&r=1&');
+    const summary = await open('passed.html');
+    await press(summary, '3', 'ArrowDown');
+    const scrolled = `document.querySelector('.summary').scrollTop`;
+    await expect.poll(() => summary.evaluate(scrolled)).toBeGreaterThan(0);
+  });
+
+  test.each(['begins', 'sends', 'receives'])('finds the word "%s" of the list', async (word) => {
+    const page = await open('passed.html', `#q=${word}`);
+    expect(await page.innerText('.rows .what')).toMatch(new RegExp(`^${word} `));
+    const clipped = `[...document.querySelectorAll('.rows .what')].filter((e) => e.scrollHeight > e.clientHeight).length`;
+    expect(await page.evaluate(clipped)).toBe(0);
   });
 
   test('steps through the events with the arrow keys', async () => {
@@ -330,7 +414,10 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
       'Output depends on the order of values',
       'LISPING_E_VALUE_ORDER',
     ]);
-    expect(await texts('.evidence dd')).toEqual(['2 of 2: first', 'first.ts:9:5']);
+    expect(await texts('.evidence dd')).toEqual([
+      '2 of 2: first',
+      expect.stringMatching(/^first\.ts:12:/),
+    ]);
     const position = expect.stringMatching(/^pass-1\/part-0000\d:\d$/);
     expect(await texts('.input th')).toEqual([position, position]);
     expect(await texts('.outputs th')).toEqual(['values in input order', 'values reversed']);
@@ -408,7 +495,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
 
   test('escapes text that comes from the user', async () => {
     const page = await open('hostile.html');
-    await press(page, '2', '3', '4', '5', '6', '1');
+    await press(page, '2', '3', '4', '5', '6', '7', '1');
     expect(await page.textContent('header')).toContain(HOSTILE);
     expect(await page.textContent('.reason')).toContain(HOSTILE);
     expect(await page.evaluate('window.hacked')).toBeUndefined();

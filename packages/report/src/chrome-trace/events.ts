@@ -186,7 +186,7 @@ class ChromeWriter {
       case 'threw':
         return instant('threw', { error: event.error });
       case 'healed':
-        return this.#add('i', 'all faults healed', node, 0, at, { s: 'g', cat: 'healed' });
+        return this.#add('i', 'fault injection ends', node, 0, at, { s: 'g', cat: 'healed' });
       case 'end':
         return this.#add('i', `end: ${event.verdict}`, node, 0, at, { s: 'g', cat: 'end' });
     }

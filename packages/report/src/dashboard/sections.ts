@@ -8,7 +8,7 @@ import type {
   JobView,
   ReplicaView,
 } from '../format/cluster.ts';
-import { h, type Child } from '../page/dom.ts';
+import { h, withInlineCode, type Child } from '../page/dom.ts';
 
 const MAX_SLOTS_DRAWN = 32;
 /** These counters name a dataset's operators by position, which means nothing to a reader. */
@@ -37,7 +37,7 @@ export function renderPage(
   );
   const banner = h('div', { role: 'alert' });
   if (error !== null) {
-    banner.append(h('strong', {}, error.message), h('p', {}, error.hint));
+    banner.append(h('strong', {}, error.message), h('p', {}, ...withInlineCode(error.hint)));
     if (status !== null)
       banner.append(h('p', {}, `Retrying. The status below is from ${updated}.`));
   }
@@ -104,7 +104,7 @@ function jobs(status: ClusterView, selected: JobView | undefined): Node {
         h('a', link, job.name),
         h('code', { class: 'faint id' }, job.id),
         h('div', { class: 'bad' }, job.error === null ? '' : describeError(job.error)),
-        h('div', { class: 'wait' }, job.wait?.message ?? ''),
+        h('div', { class: 'wait' }, ...withInlineCode(job.wait?.message ?? '')),
       ),
       h('span', { class: `status ${job.status}` }, job.status),
       meter('map', mapProgress, `${formatCount(mapsDone)}/${formatCount(maps)}`),
@@ -141,7 +141,11 @@ function replicas(status: ClusterView): Node {
   );
   const content =
     cards.length === 0
-      ? h('p', { class: 'bad' }, 'No replicas. Jobs wait until `lisping replica --join` adds one.')
+      ? h(
+          'p',
+          { class: 'bad' },
+          ...withInlineCode('No replicas. Jobs wait until `lisping replica --join` adds one.'),
+        )
       : h('ul', {}, ...cards);
   return section('replicas', 'Replicas', content, status.omitted.replicas);
 }
@@ -209,7 +213,9 @@ function failures(status: ClusterView): Node {
 }
 
 function describeHeartbeat({ heartbeatAgeMilliseconds: age }: ReplicaView): string {
-  return age === null ? 'no heartbeat yet' : `last heartbeat ${duration(age)} ago`;
+  return age === null
+    ? 'no heartbeat since the primary started'
+    : `last heartbeat ${duration(age)} ago`;
 }
 
 function describeError({ code, exhausted, where, record }: ErrorView): string {
@@ -236,7 +242,7 @@ function section(id: string, title: string, content: Node, omitted: number, note
 }
 
 function table(columns: readonly string[], rows: readonly Child[][], empty: string): Node {
-  if (rows.length === 0) return h('p', {}, empty);
+  if (rows.length === 0) return h('p', {}, ...withInlineCode(empty));
   const row = (tag: 'th' | 'td', cells: readonly Child[]): Node =>
     h('tr', {}, ...cells.map((cell) => h(tag, {}, cell)));
   const body = rows.map((cells) => row('td', cells));

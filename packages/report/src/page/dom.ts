@@ -37,6 +37,13 @@ export function term(name: string, ...content: readonly Child[]): HTMLElement[] 
   return [h('dt', {}, name), h('dd', {}, ...content)];
 }
 
+/** Renders the parts of a hint that are in backticks as code. */
+export function withInlineCode(text: string): Child[] {
+  return text
+    .split(/`([^`]+)`/)
+    .map((part, index) => (index % 2 === 0 ? part : h('code', {}, part)));
+}
+
 /**
  * Makes the children of `parent` equal to `children`. It keeps existing nodes where it can, so that
  * the focus, selected text and scroll positions survive. Nodes must not have event listeners.

@@ -17,7 +17,7 @@ import { laneOrder } from './lanes.ts';
 import { bindShortcuts, helpDialog, type Shortcut } from './shortcuts.ts';
 import { listedRecords, type Listed } from './listed.ts';
 import { lossesView } from './losses.ts';
-import { lowerBound, type Run } from './model.ts';
+import { lowerBound, ownerOf, type Run } from './model.ts';
 import { NodeStates } from './node-state.ts';
 import { Overview } from './overview.ts';
 import { PassGraph } from './pass-graph.ts';
@@ -66,6 +66,8 @@ export class App {
   #matches: Uint32Array | null = null;
   #searched = '';
   #isPaintScheduled = false;
+  /** True from a click on a time until the next paint, which adds an entry to the history. */
+  #hasFollowedLink = false;
 
   readonly #tabs: HTMLElement;
   readonly #banner = h('div', { class: 'banner' });
@@ -105,8 +107,12 @@ export class App {
     const keys = this.#keys();
     this.#help = helpDialog(keys);
     this.#tabs = tabBar(report, tabs, (tab) => this.#change({ tab }));
-    this.#input.addEventListener('input', () => this.#change({ query: this.#input.value }));
-    bindShortcuts(keys);
+    this.#input.addEventListener('input', () => {
+      // Only the tabs with a diagram list the matches.
+      const tab = hasDiagram(this.#view.tab) ? this.#view.tab : 'timeline';
+      this.#change({ query: this.#input.value, tab });
+    });
+    bindShortcuts(keys, () => hasDiagram(this.#view.tab));
     addEventListener('hashchange', () => {
       if (location.hash !== hashOf(this.#view, this.#run)) {
         this.#change(viewOfHash(location.hash, this.#view, this.#runs, tabs));
@@ -193,7 +199,7 @@ export class App {
     const length = view.to - view.from;
     const isShown = at >= view.from + length * 0.02 && at <= view.to - length * 0.02;
     const span = isShown ? {} : spanWithin(run, at - length / 2, at + length / 2);
-    const own = run.node[record] ?? 0;
+    const own = ownerOf(run, record);
     this.#change({ record, node: node ?? (own > 0 ? own : view.node), ...span });
   }
 
@@ -216,7 +222,11 @@ export class App {
     this.#paintSidePanel(this.#shown);
     this.#paintPrintout();
     const hash = hashOf(this.#view, run);
-    if (location.hash !== hash) history.replaceState(null, '', hash);
+    if (this.#hasFollowedLink) {
+      this.#hasFollowedLink = false;
+      history.pushState(null, '', hash);
+      this.#list.element.focus({ preventScroll: true });
+    } else if (location.hash !== hash) history.replaceState(null, '', hash);
   }
 
   /** Creates the components for the selected run. */
@@ -257,6 +267,7 @@ export class App {
     if (main.dataset['shown'] !== key || main.childElementCount === 0) {
       main.dataset['shown'] = key;
       main.replaceChildren(...this.#mainContent(shown));
+      if (!isDiagram) focusPage(main);
     }
     if (!isDiagram) return;
     updateToolBar(main, view);
@@ -301,6 +312,7 @@ export class App {
 
   /** Opens the timeline of a run around a time, and selects the first record from then on. */
   #showTime(index: number, at: number, nodeName: string): void {
+    this.#hasFollowedLink = true;
     this.#change({ run: index });
     const run = this.#run;
     const record = Math.min(
@@ -343,11 +355,13 @@ export class App {
       this.#matches === null
         ? []
         : [pick('matches', plural(this.#matches.length, 'match', 'matches'))];
+    const focused = [...this.#filters.children].findIndex((each) => each.matches(':focus'));
     this.#filters.replaceChildren(
       pick('all', 'All nodes'),
       pick('node', `${run.nodes[node] ?? ''} only`),
       ...found,
     );
+    this.#filters.querySelectorAll('button')[focused]?.focus();
     // A search finds internal events too.
     const recordsOf = ({ all, ofNode }: Listed): Uint32Array =>
       ({ all, node: ofNode[node], matches: this.#matches })[list] ?? all;
@@ -502,6 +516,13 @@ export class App {
     const tab = this.#tabs.children[index];
     if (tab instanceof HTMLElement) tab.click();
   }
+}
+
+/** Focuses the page of text in `main`, so that the arrow keys scroll it. A picker keeps its focus. */
+function focusPage({ firstElementChild: page }: HTMLElement): void {
+  if (!(page instanceof HTMLElement)) return;
+  page.tabIndex = 0;
+  if (!(document.activeElement instanceof HTMLSelectElement)) page.focus({ preventScroll: true });
 }
 
 function hasDiagram(tab: Tab): boolean {

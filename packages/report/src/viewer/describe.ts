@@ -2,6 +2,7 @@
  * Formats times and records for display. A record is one event of a run's trace, identified by its
  * index.
  */
+import type { Shape } from '../format/report.ts';
 import { nodeName, shapeOf, textOf, type Run } from './model.ts';
 
 /** Formats microseconds as seconds: `4.100 s`. */
@@ -11,10 +12,23 @@ export function formatTime(at: number, digits: number = 3): string {
 
 /** Describes a record without naming its node: `sends assign map-3/1.0 to replica-7`. */
 export function describeRecord(run: Run, record: number): string {
-  const [event, what, fate] = shapeOf(run, record);
   const peer = nodeName(run, run.peer[record]);
   const subject = textOf(run, run.subject[record]);
   const detail = textOf(run, run.detail[record]);
+  return describeEvent(shapeOf(run, record), peer, subject, detail);
+}
+
+/** Returns the words that the descriptions of all records of one kind share, such as `sends`. */
+export function describeShape(shape: Shape): string {
+  return describeEvent(shape, '', '', '');
+}
+
+function describeEvent(
+  [event, what, fate]: Shape,
+  peer: string,
+  subject: string,
+  detail: string,
+): string {
   const suffix = detail === '' ? '' : `: ${detail}`;
   switch (event) {
     case 'sent':
@@ -45,6 +59,8 @@ export function describeRecord(run: Run, record: number): string {
       return `${subject} ${what}${suffix}`;
     case 'journal':
       return `journals ${detail}`;
+    case 'healed':
+      return 'fault injection ends';
     case 'timer':
       return `timer ${detail} fires`;
     default:

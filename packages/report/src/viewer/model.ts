@@ -160,15 +160,23 @@ function decodeBars({ bars: count, barRows }: EncodedRun): Bars {
 
 type Columns = Pick<Run, 'count' | 'at' | 'node' | 'peer' | 'shape' | 'shapes' | 'link' | 'nodes'>;
 
-function byNode({ count, node, peer, shape, shapes, nodes }: Columns): Uint32Array[] {
-  const isFault = shapes.map(([event]) => event === 'fault' || event === 'repaired');
-  const ownerOf = (i: number): number => (isFault[shape[i] ?? 0] === true ? peer[i] : node[i]) ?? 0;
+/** Returns the node that a record concerns. For a fault that is its target, or 0 for a link. */
+export function ownerOf({ node, peer, shape, shapes }: Columns, record: number): number {
+  const event = shapes[shape[record] ?? 0]?.[0];
+  return (event === 'fault' || event === 'repaired' ? peer[record] : node[record]) ?? 0;
+}
+
+function byNode(run: Columns): Uint32Array[] {
+  const { count, nodes } = run;
   const counts = new Uint32Array(nodes.length);
-  for (let i = 0; i < count; i++) counts[ownerOf(i)] = (counts[ownerOf(i)] ?? 0) + 1;
+  for (let i = 0; i < count; i++) {
+    const own = ownerOf(run, i);
+    counts[own] = (counts[own] ?? 0) + 1;
+  }
   const lists = Array.from(counts, (length) => new Uint32Array(length));
   counts.fill(0);
   for (let i = 0; i < count; i++) {
-    const own = ownerOf(i);
+    const own = ownerOf(run, i);
     const index = counts[own] ?? 0;
     const list = lists[own];
     if (list !== undefined) list[index] = i;

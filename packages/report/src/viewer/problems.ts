@@ -8,7 +8,7 @@ import type {
   ReportedProblem,
   ReportedSchedule,
 } from '../format/report.ts';
-import { button, h, term, type Child } from '../page/dom.ts';
+import { button, h, term, withInlineCode, type Child } from '../page/dom.ts';
 import { copyableCommand, wrappedCommand } from './controls.ts';
 import type { Run } from './model.ts';
 import { keyEventsSection, type SummaryEvents } from './summary.ts';
@@ -148,11 +148,4 @@ function scheduleSection({ facts, faults }: ReportedSchedule): HTMLElement {
       : omission(`${formatCount(faults.length - items.length)} more`),
     factList(facts),
   );
-}
-
-/** Renders the parts of a hint that are in backticks as code. */
-function withInlineCode(text: string): Child[] {
-  return text
-    .split(/`([^`]+)`/)
-    .map((part, index) => (index % 2 === 0 ? part : h('code', {}, part)));
 }

@@ -4,7 +4,7 @@ import { lowerBound, nodeName, type Run } from './model.ts';
 import { describeRecord } from './describe.ts';
 
 /** The height of a row, in pixels. */
-const ROW = 21;
+const ROW = 36;
 /**
  * The most rows that the list shows, since browsers limit an element's height to about ten million
  * pixels.

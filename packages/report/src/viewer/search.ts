@@ -3,6 +3,7 @@
  * query, so `replica-2 assign` finds the assignments to that replica. A query that is a time, such
  * as `12.5` or `12.5s`, jumps to that time instead.
  */
+import { describeShape } from './describe.ts';
 import { lowerBound, type Run } from './model.ts';
 
 export interface Found {
@@ -53,7 +54,7 @@ class SearchTerm {
       Uint8Array.from(texts, (text) => Number(match(text.toLowerCase())));
     this.#strings = flags(run.strings);
     this.#nodes = flags(run.nodes);
-    this.#shapes = flags(run.shapes.map((shape) => shape.join(' ')));
+    this.#shapes = flags(run.shapes.map((shape) => `${shape.join(' ')} ${describeShape(shape)}`));
   }
 
   isIn(record: number): boolean {

@@ -10,10 +10,17 @@ export interface Shortcut {
   run(event: KeyboardEvent): void;
 }
 
-export function bindShortcuts(keys: readonly Shortcut[]): void {
+/** The keys with which the browser scrolls a page of text, or changes a picker. */
+const MOVEMENT_KEYS = ['ArrowUp', 'ArrowDown', 'ArrowLeft', 'ArrowRight', 'Home', 'End'];
+
+/** `showsDiagram` tells whether the page has a diagram for the arrow keys to move in. */
+export function bindShortcuts(keys: readonly Shortcut[], showsDiagram: () => boolean): void {
   document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
+    if (document.querySelector('dialog[open]') !== null) return;
     const { target } = event;
+    const isPicker = target instanceof HTMLSelectElement;
+    if (MOVEMENT_KEYS.includes(event.key) && (isPicker || !showsDiagram())) return;
     const isTyping = target instanceof HTMLInputElement && target.type !== 'checkbox';
     if (isTyping && event.key !== 'Escape' && event.key !== 'Enter') return;
     const isButton = target instanceof HTMLElement && target.closest('button, a, select') !== null;

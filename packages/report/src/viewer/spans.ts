@@ -25,7 +25,7 @@ export interface Spans {
     readonly primary: number;
     readonly of: readonly (readonly ScoreboardInterval[])[];
   }[];
-  /** When all faults healed, if they did. */
+  /** When fault injection ended, if it did. Some faults stay active after that. */
   readonly healedAt: number | null;
   /**
    * The status that each node has after the last event, when all half-open intervals have ended.

@@ -268,7 +268,11 @@ function statusDot(
 /** Draws vertical markers for the end of the faults, violations and the selection. */
 export function drawMarkers(scene: Scene): void {
   const { run, spans, palette, record } = scene;
-  if (spans.healedAt !== null) flag(scene, spans.healedAt, palette.faint, 'healed', [2, 3]);
+  if (spans.healedAt !== null) {
+    const lasting = faultsAt(run, spans.healedAt).filter(({ until }) => until !== null).length;
+    const label = lasting === 0 ? 'healed' : `no new faults, ${lasting} still active`;
+    flag(scene, spans.healedAt, palette.faint, label, [2, 3]);
+  }
   for (const { at, text, title = text, isViolation } of run.timeline) {
     if (isViolation) flag(scene, at, palette.fault, `✗ ${title}`, []);
   }
