@@ -1,7 +1,13 @@
 // The output does not depend on the order in which `reduce` or the combiner receives a key's
 // values.
-import { ERRORS } from '@lisping/core';
-import { findDifference, type Comparisons, type Variant } from '../../harness/difference.ts';
+import { ERRORS, type AnyJob, type SourceRef } from '@lisping/core';
+import {
+  findDifference,
+  type Comparisons,
+  type Difference,
+  type Variant,
+} from '../../harness/difference.ts';
+import type { Subject } from '../../harness/harness.ts';
 import { fold } from '../../properties/fold.ts';
 import {
   judgeByFinalOutput,
@@ -58,9 +64,35 @@ export const valueOrder: Property = property(
     const difference = findDifference(subject, comparisons);
     if (difference === null) return passed('Output does not depend on the order of values');
     const code = 'LISPING_E_VALUE_ORDER';
-    return judgeByFinalOutput(subject, comparisons, difference, (each) =>
+    const finding = judgeByFinalOutput(subject, comparisons, difference, (each) =>
       report(each, code, { cause: 'the order of values', hint: ERRORS[code].hint }),
     );
+    const where = finding.where ?? locateReadOfValues(subject, difference);
+    return { ...finding, ...(where && { where }) };
   },
   [combinerTypes, combiner, fold, splits],
 );
+
+/**
+ * Returns the place at which `reduce` starts to read its values. It repeats one run of the
+ * difference, with values that capture the stack. Returns undefined if the combiner is at fault.
+ */
+function locateReadOfValues(
+  subject: Subject,
+  difference: Difference | 'unstable',
+): SourceRef | undefined {
+  if (difference === 'unstable') return undefined;
+  const [inOrder, other] = difference.variants;
+  if (other.valueOrder === undefined) return undefined;
+  let read: Error | undefined;
+  function* watch(values: Iterable<unknown>): Generator {
+    read ??= new Error();
+    yield* values;
+  }
+  const adapt = (job: AnyJob): AnyJob => ({
+    ...job,
+    reduce: (key, values, emit, context) => job.reduce?.(key, watch(values), emit, context),
+  });
+  subject.run({ ...inOrder, adapt });
+  return read && subject.locate(read);
+}
