@@ -30,24 +30,28 @@ export class Network {
   }
 
   /**
-   * Returns the direct connections, then those with one transfer, each ordered by number of stops.
-   * A pair of routes appears once, with its best transfer stop, and only if neither route is
-   * direct.
+   * Returns the direct connections and those with one transfer, ordered by number of stops. A pair
+   * of routes appears once, with its best transfer stop. It is left out if one of its routes gets
+   * there directly in as few stops. On a ring, a transfer can be far shorter than the direct ride.
    */
   connections(from: Stop, to: Stop): Leg[][] {
     if (from === to) return [];
     const direct = from.routes.flatMap((route) => this.#ride(route, from.id, to.id) ?? []);
-    const isIndirect = (route: string) => direct.every((leg) => leg.route !== route);
-    const indirect = from.routes.filter(isIndirect).flatMap((first) =>
-      to.routes.filter(isIndirect).flatMap((second) => {
+    const savesStops = (legs: Leg[]) =>
+      direct
+        .filter((ride) => legs.some((leg) => leg.route === ride.route))
+        .every((ride) => length(legs) < length([ride]));
+    const indirect = from.routes.flatMap((first) =>
+      to.routes.flatMap((second) => {
         const options = (this.#transfers.get(pairKey(first, second)) ?? []).flatMap((stop) => {
           const [a, b] = [this.#ride(first, from.id, stop), this.#ride(second, stop, to.id)];
           return a && b ? [[a, b]] : [];
         });
-        return options.sort(byLength).slice(0, 1);
+        return options.sort(byLength).slice(0, 1).filter(savesStops);
       }),
     );
-    return [...direct.map((leg) => [leg]).sort(byLength), ...indirect.sort(byLength)];
+    // The sort is stable, so a direct ride precedes a transfer of the same length.
+    return [...direct.map((leg) => [leg]), ...indirect].sort(byLength);
   }
 
   /** Returns the shortest ride on a trip of `route` that calls at `from`, and later at `to`. */
@@ -67,5 +71,5 @@ export class Network {
 }
 
 const pairKey = (a: string, b: string) => JSON.stringify(a < b ? [a, b] : [b, a]);
-const length = (legs: Leg[]) => legs.reduce((sum, leg) => sum + leg.stops.length, 0);
+const length = (legs: Leg[]) => legs.reduce((sum, leg) => sum + leg.stops.length - 1, 0);
 const byLength = (a: Leg[], b: Leg[]) => length(a) - length(b);

@@ -48,9 +48,10 @@ function bruteForce(feed: Feed, from: string, to: string): Record<string, number
     rides.filter((ride) => ride.end === to),
   ];
   for (const ride of firsts) if (ride.end === to) offer(ride.route, ride.length);
-  for (const a of firsts.filter((ride) => !(ride.route in best))) {
-    for (const b of seconds.filter((ride) => !(ride.route in best) && ride.start === a.end)) {
-      offer(`${a.route} ${b.route}`, a.length + b.length);
+  for (const a of firsts) {
+    for (const b of seconds.filter((ride) => ride.start === a.end)) {
+      const direct = Math.min(best[a.route] ?? Infinity, best[b.route] ?? Infinity);
+      if (a.length + b.length < direct) offer(`${a.route} ${b.route}`, a.length + b.length);
     }
   }
   return best;
@@ -154,7 +155,7 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
       expect(lengths.sort(), `${from} to ${to}`).toEqual(Object.entries(expected).sort());
 
       // Look at the page once for each kind of result.
-      const kind = [...new Set(found.map((legs) => legs.length))].join();
+      const kind = [...new Set(found.map((legs) => legs.length))].sort().join();
       if (kinds.has(kind)) continue;
       kinds.add(kind);
       await search(page, fromName, toName);
@@ -175,6 +176,18 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
     expect([...kinds].sort()).toEqual(['', '1', '1,2', '2']);
     expect((await fetch(`${url}api/connections`)).status).toBe(400);
     expect((await fetch(`${url}api/connections?from=0-9&to=nowhere`)).status).toBe(404);
+  });
+
+  test('takes the short way around a ring, and keeps the trip after a reload', async () => {
+    const page = await open();
+    const expectShortWay = () =>
+      expect
+        .poll(() => page.locator('.connection:has(:checked)').allInnerTexts(), WAIT)
+        .toEqual([expect.stringMatching(/Linden Road\s+1 stop[^]*Mill Road\s+1 stop/)]);
+    await search(page, 'Alder Gate', 'Mill Road');
+    await expectShortWay();
+    await page.reload();
+    await expectShortWay();
   });
 
   test('chooses the stop under a click on the map', async () => {

@@ -51,11 +51,14 @@ async function loadNetwork() {
   $('summary').textContent = `${count(stops.size, 'stop')} · ${count(routes.size, 'route')}`;
   $('warnings').textContent = network.warnings.join('\n');
   drawNetwork(stops, routes, choose);
+  const trip = new URLSearchParams(location.hash.slice(1));
+  for (const input of [from, to]) input.value ||= stops.get(trip.get(input.id))?.label ?? '';
   await search();
 }
 
 async function search() {
   const ends = [from, to].map(chosen);
+  rememberTrip();
   const thisSearch = ++latestSearch;
   const say = (text) => $('results').replaceChildren(element('p', {}, text));
   drawJourney(ends, []);
@@ -85,6 +88,12 @@ async function search() {
     );
   }
   $('results').querySelector('input').click();
+}
+
+/** Keeps the chosen stops in the address, so that the trip survives a reload and can be shared. */
+function rememberTrip() {
+  const ends = [from, to].filter(chosen).map((input) => [input.id, chosen(input).id]);
+  history.replaceState(null, '', `#${new URLSearchParams(ends)}`);
 }
 
 function card(ends, legs) {
