@@ -155,8 +155,8 @@ describe('a report opens', () => {
 
 test('the encoding is much smaller than the JSON trace', () => {
   const lines = events.reduce((sum, event) => sum + JSON.stringify(event).length, 0);
-  // The key events are prose, and no part of the trace.
-  expect(JSON.stringify({ ...encoded, timeline: [] }).length).toBeLessThan(lines / 7);
+  // The key events and the losses are prose, and no part of the trace.
+  expect(JSON.stringify({ ...encoded, timeline: [], losses: [] }).length).toBeLessThan(lines / 7);
 });
 
 /** Computes the map outputs on a replica's disk directly from the trace. */

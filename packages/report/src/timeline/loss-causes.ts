@@ -19,7 +19,7 @@ const CRASHES: readonly FaultKind[] = ['crash', 'crash-at-write'];
 /** The faults of a node that make its peers time out. */
 const OUTAGES: readonly FaultKind[] = [...CRASHES, 'pause', 'clock'];
 /** The faults of a link that make its ends time out. */
-const LINK_OUTAGES: readonly FaultKind[] = ['cut', 'loss', 'hold', 'delay'];
+const LINK_OUTAGES: readonly FaultKind[] = ['cut', 'loss', 'hold', 'delay', 'reorder'];
 /** The faults that keep a primary from renewing leases. */
 const PRIMARY_OUTAGES: readonly FaultKind[] = [...OUTAGES, 'journal-cut', 'journal-full'];
 const PRIMARIES = ['primary', 'successor'];

@@ -6,7 +6,7 @@ import { describeRecord } from './describe.ts';
 /** The height of a row, in pixels. */
 const ROW = 36;
 /**
- * The most rows that the list shows, since browsers limit an element's height to about ten million
+ * The most rows that the list shows, since browsers limit an element's height to about 17 million
  * pixels.
  */
 const ROWS_MAX = 400_000;

@@ -41,7 +41,7 @@ export function helpDialog(keys: readonly Shortcut[]): HTMLDialogElement {
       h('td', {}, about),
     ),
   );
-  const close = h('button', { type: 'button', autofocus: '' }, 'Close');
+  const close = h('button', { type: 'button' }, 'Close');
   const dialog = h(
     'dialog',
     { 'aria-label': 'Help' },

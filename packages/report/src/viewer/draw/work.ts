@@ -72,9 +72,9 @@ function drawBars(scene: Scene): void {
     const width = Math.max(1, right - x - 0.5);
     const shape: Bar = { x, y, width, height, middle, right, isReduce, outcome };
     const isSolid = outcome === 'committed' || outcome === 'running' || outcome === 'duplicate';
-    if (isSolid) fillBar(scene, shape);
-    else outlineBar(scene, shape);
-    if (lostOutputs.has(bar)) strikeBar(scene, shape);
+    if (!isSolid) outlineBar(scene, shape);
+    else if (lostOutputs.has(bar)) fillLostOutput(scene, shape);
+    else fillBar(scene, shape);
     if (bar === selected) {
       context.strokeStyle = palette.text;
       context.lineWidth = 2;
@@ -112,6 +112,12 @@ function fillBar({ context, palette }: Scene, bar: Bar): void {
   context.globalAlpha = 1;
 }
 
+/** Draws a map whose output was lost after it had finished. */
+function fillLostOutput({ context, palette }: Scene, { x, y, width, height }: Bar): void {
+  context.fillStyle = palette.fault;
+  context.fillRect(x, y, Math.max(1, width - 0.5), height);
+}
+
 /** Draws an attempt whose work was wasted. */
 function outlineBar({ context, palette }: Scene, bar: Bar): void {
   const { x, y, width, height, middle, right, isReduce, outcome } = bar;
@@ -130,15 +136,6 @@ function outlineBar({ context, palette }: Scene, bar: Bar): void {
   context.setLineDash([]);
   if ((outcome === 'lost' || outcome === 'failed') && width > 8)
     cross(context, right - 4, y + height / 2, 2.5, palette.fault);
-}
-
-/** Marks a map whose output was lost after it had finished. */
-function strikeBar({ context, palette }: Scene, { x, y, width, height }: Bar): void {
-  context.strokeStyle = palette.fault;
-  context.lineWidth = 1;
-  context.strokeRect(x + 0.5, y + 0.5, width - 1, height - 1);
-  context.fillStyle = palette.fault;
-  context.fillRect(x, y + height / 2 - 1, width, 2);
 }
 
 function labelBar(
