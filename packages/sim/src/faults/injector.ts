@@ -46,13 +46,18 @@ export class FaultInjector<P extends InjectableProtocol> {
   healTime: Microseconds = 0;
   /** The number of faults injected, by kind. */
   readonly applied: Map<P['fault']['kind'], number> = new Map();
-  /** The number of faults that had no effect. */
-  missed = 0;
   readonly active: ActiveFaults<P['fault']> = new ActiveFaults();
   /** The crash points that are armed and have not triggered. */
   readonly crashPoints: Map<P['fault'], CrashPoint> = new Map();
   /** The number of faults that are not due yet. */
   private pending = 0;
+  /** The number of faults that were not injected, for example because their node was down. */
+  private skipped = 0;
+  /**
+   * The crash points that have ended without a crash. One leaves this set again if a slow write,
+   * which began while it was armed, triggers it later.
+   */
+  private readonly unusedCrashPoints = new Set<CrashAtWriteFault>();
   private readonly targets: FaultTargets<P>;
   /** For each triggered crash point, when its process restarts. */
   private readonly restartTimes = new Map<FaultRecord, Microseconds>();
@@ -61,6 +66,11 @@ export class FaultInjector<P extends InjectableProtocol> {
 
   constructor(targets: FaultTargets<P>) {
     this.targets = targets;
+  }
+
+  /** The number of faults that had no effect. None of them is also counted in {@link applied}. */
+  get missed(): number {
+    return this.skipped + this.unusedCrashPoints.size;
   }
 
   /**
@@ -88,7 +98,7 @@ export class FaultInjector<P extends InjectableProtocol> {
 
   /** Skips all faults that are not due yet, and counts them as missed. */
   skipPending(): void {
-    this.missed += this.pending;
+    this.skipped += this.pending;
     this.pending = 0;
   }
 
@@ -99,7 +109,7 @@ export class FaultInjector<P extends InjectableProtocol> {
     if (isCrashAtWrite(fault)) return this.arm(fault);
     const isDown = this.needsRunningTarget(fault) && !this.process(fault).up;
     if (isDown || this.targets.isApplicable?.(fault) === false) {
-      this.missed++;
+      this.skipped++;
       return;
     }
     this.activate(fault);
@@ -111,7 +121,7 @@ export class FaultInjector<P extends InjectableProtocol> {
   end(fault: P['fault'], healing = false): void {
     const { world } = this.targets;
     if (isCrashAtWrite(fault)) {
-      if (this.disarm(fault)) this.missed++;
+      if (this.disarm(fault)) this.unusedCrashPoints.add(fault);
       // This fault can get two `repair` events: when it is no longer armed, and when the crashed
       // process restarts. Only the restart ends it.
       if (!healing && world.now < (this.restartTimes.get(fault) ?? 0)) return;
@@ -254,9 +264,10 @@ export class FaultInjector<P extends InjectableProtocol> {
     const process = this.process(fault);
     this.disarm(fault);
     if (!process.up) {
-      this.missed++;
+      this.unusedCrashPoints.add(fault);
       return;
     }
+    this.unusedCrashPoints.delete(fault);
     this.activate(fault);
     this.kill(process, 'kept', fault.down === null);
     const restartAt = world.now + (fault.down ?? Infinity);
