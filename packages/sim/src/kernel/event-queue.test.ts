@@ -10,8 +10,8 @@ describe('EventQueue', () => {
     const steps = fc.array(fc.option(item), { maxLength: 1200 });
     const lanes = fc.uniqueArray(wait, { maxLength: 3 });
     fc.assert(
-      fc.property(steps, lanes, (script, durations) => {
-        const queue = new EventQueue();
+      fc.property(steps, lanes, fc.nat(2), (script, durations, spareLanes) => {
+        const queue = new EventQueue(spareLanes);
         queue.reserveLanes(durations);
         const model: { time: number; sequence: number }[] = [];
         let sequence = 0;

@@ -110,7 +110,15 @@ export class EventQueue<P extends Protocol> {
   private readonly free: QueuedEvent<P>[] = [];
   /** Events due soon, mostly packets. Those too far out of order go into the heap instead. */
   private readonly soon = new FifoLane(0);
-  private lanes: readonly FifoLane[] = [this.soon];
+  /** The lanes that take any duration while they are empty. They are also in `lanes`. */
+  private readonly spareLanes: readonly FifoLane[];
+  private lanes: readonly FifoLane[];
+
+  /** Spare lanes are for a protocol whose common timer durations are not known in advance. */
+  constructor(spareLanes: number = 0) {
+    this.spareLanes = Array.from({ length: spareLanes }, () => new FifoLane(0));
+    this.lanes = [this.soon, ...this.spareLanes];
+  }
 
   /** The number of queued events, including cancelled ones. */
   get length(): number {
@@ -122,10 +130,10 @@ export class EventQueue<P extends Protocol> {
   reserveLanes(durations: readonly number[]): void {
     assert(this.length === 0, 'lanes are reserved while the queue is empty');
     // Consecutive runs usually ask for the same durations, so reuse the existing lanes.
+    const reserved = this.lanes.slice(1, this.lanes.length - this.spareLanes.length);
     const lane = (duration: number): FifoLane =>
-      this.lanes.find((old) => old !== this.soon && old.duration === duration) ??
-      new FifoLane(duration);
-    this.lanes = [this.soon, ...[...new Set(durations)].map(lane)];
+      reserved.find((old) => old.duration === duration) ?? new FifoLane(duration);
+    this.lanes = [this.soon, ...[...new Set(durations)].map(lane), ...this.spareLanes];
   }
 
   /** Adds an event at `time`, which must not be in the past. The caller fills in its fields. */
@@ -143,15 +151,28 @@ export class EventQueue<P extends Protocol> {
   /** Adds an event `duration` from now. The caller fills in its fields. */
   addAfter(duration: number, type: number, node: number): QueuedEvent<P> {
     if (this.order === 'first') {
-      for (let i = 1; i < this.lanes.length; i++) {
-        const lane = this.lanes[i]!;
-        if (lane.duration !== duration) continue;
+      const lane = this.laneFor(duration);
+      if (lane !== null) {
         const event = this.allocate(type, node);
         lane.push(this.now + duration, this.sequence++, event.slot);
         return event;
       }
     }
     return this.add(this.now + duration, type, node);
+  }
+
+  /** Returns the lane of this duration, or else a spare lane that is empty. */
+  private laneFor(duration: number): FifoLane | null {
+    for (let i = 1; i < this.lanes.length; i++) {
+      const lane = this.lanes[i]!;
+      if (lane.duration === duration) return lane;
+    }
+    for (const lane of this.spareLanes) {
+      if (lane.length > 0) continue;
+      lane.duration = duration;
+      return lane;
+    }
+    return null;
   }
 
   /**

@@ -12,8 +12,8 @@ const INITIAL_CAPACITY = 256;
 const MAX_OVERTAKE = 16;
 
 export class FifoLane {
-  /** The delay that all events in this lane share, or 0 if they differ. */
-  readonly duration: number;
+  /** The delay that all events in this lane share, or 0 if they differ. Change it only if empty. */
+  duration: number;
   /** The time and sequence of the first event. The time is infinite if the lane is empty. */
   time: number = Number.POSITIVE_INFINITY;
   sequence = 0;
