@@ -11,7 +11,15 @@ import type { StateMachine } from '../kernel/machine.ts';
 import type { World } from '../kernel/world.ts';
 import { triggeredCrashPoint, type CrashPoint } from '../faults/crash-point.ts';
 import type { DiskSlowFault } from '../faults/fault.ts';
-import type { UserProtocol, UserEffect, UserRequest, Names, RecordEffect } from './protocol.ts';
+import type {
+  InterruptedWrite,
+  UserProtocol,
+  UserEffect,
+  UserRequest,
+  Names,
+  RecordEffect,
+  Write,
+} from './protocol.ts';
 import type { MachineFactory, Machine, MachineEffectResult, NodeContext } from './machine.ts';
 import { deepCopy, digestOf } from './plain-data.ts';
 
@@ -31,12 +39,13 @@ interface HostContext {
   readonly crashes: Draws;
   /** Draws for `NodeContext.random`. */
   readonly userDraws: Draws;
+  /** False if each message is delivered at most once, and no observer keeps it. */
+  readonly sharesMessages: () => boolean;
   onRecord(node: string, effect: RecordEffect): void;
   onDiskChange(): void;
 }
 
 type UserOperation = Operation<UserProtocol>;
-type Write = Extract<UserRequest, { readonly kind: 'write' }>;
 
 export class MachineHost implements Host<UserProtocol> {
   readonly disk: Map<string, unknown> = new Map();
@@ -51,6 +60,8 @@ export class MachineHost implements Host<UserProtocol> {
   /** Disk I/O in progress, in request order, each with the crash point that it triggers. */
   private readonly pending = new Map<UserOperation, CrashPoint | null>();
   private busyUntil: Microseconds = 0;
+  /** The writes that the current crash has interrupted, until the observers are told of them. */
+  private readonly interrupted: InterruptedWrite[] = [];
 
   constructor(context: HostContext, factory: MachineFactory) {
     this.context = context;
@@ -60,7 +71,7 @@ export class MachineHost implements Host<UserProtocol> {
   boot(process: Process<UserProtocol>): StateMachine<UserProtocol> {
     const machine = requireMachine(this.factory(this.contextOf(process)));
     this.machine = machine;
-    return new MachineAdapter(machine, this.context.names);
+    return new MachineAdapter(machine, this.context);
   }
 
   private contextOf({ name, node, incarnation }: Process<UserProtocol>): NodeContext {
@@ -168,8 +179,10 @@ export class MachineHost implements Host<UserProtocol> {
     crashPoint: CrashPoint | null,
   ): void {
     operation.result = { kind: this.diskFull ? 'disk-full' : 'written' };
-    if (!this.diskFull)
-      this.persist(request, this.survivingCount(operation, request, crashPoint?.fault.when));
+    const end = crashPoint?.fault.when ?? 'after';
+    const persisted = this.survivingCount(operation, request, end);
+    this.persist(request, persisted);
+    if (end === 'torn') this.interrupted.push({ write: request, persisted });
     crashPoint?.trigger();
   }
 
@@ -177,8 +190,9 @@ export class MachineHost implements Host<UserProtocol> {
   private survivingCount(
     operation: UserOperation,
     { values }: Write,
-    end: 'before' | 'after' | DiskAfterCrash = 'after',
+    end: 'before' | 'after' | DiskAfterCrash,
   ): number {
+    if (this.diskFull) return 0;
     const all = Object.keys(values).length;
     const { crashes } = this.context;
     switch (end) {
@@ -201,7 +215,7 @@ export class MachineHost implements Host<UserProtocol> {
   }
 
   /** Decides how much of each unfinished write survives the crash. */
-  died(_now: Microseconds, { diskAfterCrash }: Process<UserProtocol>): void {
+  died(now: Microseconds, { node, diskAfterCrash }: Process<UserProtocol>): void {
     this.machine = null;
     this.busyUntil = 0;
     for (const operation of this.pending.keys()) {
@@ -209,10 +223,15 @@ export class MachineHost implements Host<UserProtocol> {
       operation.applied = true;
       const { request } = operation;
       if (request.kind !== 'write') continue;
-      if (!this.diskFull)
-        this.persist(request, this.survivingCount(operation, request, diskAfterCrash));
+      const persisted = this.survivingCount(operation, request, diskAfterCrash);
+      this.persist(request, persisted);
+      this.interrupted.push({ write: request, persisted });
     }
     this.pending.clear();
+    const observers = this.context.world.dispatcher.subscribers('writeInterrupted');
+    for (const interrupted of this.interrupted.splice(0)) {
+      for (const observer of observers) observer.writeInterrupted(now, node, interrupted);
+    }
   }
 
   serve(): void {
@@ -242,10 +261,12 @@ class MachineAdapter implements StateMachine<UserProtocol> {
   readonly effects: UserEffect[] = [];
   private readonly machine: Machine;
   private readonly names: Names;
+  private readonly sharesMessages: boolean;
 
-  constructor(machine: Machine, names: Names) {
+  constructor(machine: Machine, { names, sharesMessages }: HostContext) {
     this.machine = machine;
     this.names = names;
+    this.sharesMessages = sharesMessages();
   }
 
   start(now: Microseconds): void {
@@ -253,12 +274,9 @@ class MachineAdapter implements StateMachine<UserProtocol> {
   }
 
   receive(now: Microseconds, from: NodeId, envelope: UserProtocol['message']): void {
-    // Copy on every delivery: a duplicate and the observers share the envelope.
-    const returned = this.machine.receive?.(
-      now,
-      this.names.nameOf(from),
-      deepCopy(envelope.message),
-    );
+    // The envelope holds a copy, which the receiver may change unless somebody else needs it too.
+    const message = this.sharesMessages ? deepCopy(envelope.message) : envelope.message;
+    const returned = this.machine.receive?.(now, this.names.nameOf(from), message);
     this.collectEffects(returned, 'receive');
   }
 

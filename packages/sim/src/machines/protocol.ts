@@ -6,6 +6,7 @@ import { assert } from '@lisping/core';
 import { mixKey } from '@lisping/host/instruments';
 import type { CancelTimer, EffectId, Microseconds, NodeId, SetTimer } from '@lisping/protocol';
 import type { KeyReader, Protocol } from '../kernel/machine.ts';
+import type { WorldObserver } from '../kernel/observer.ts';
 import type { MachineEffectResult, MachineEffect } from './machine.ts';
 import { deepCopy, digestOf } from './plain-data.ts';
 import type { BaseFault } from '../faults/fault.ts';
@@ -40,6 +41,21 @@ export type RecordEffect = Extract<MachineEffect, { readonly kind: 'output' | 'c
 
 export type UserEffect = SendEffect | SetTimerEffect | CancelTimer | UserRequest | RecordEffect;
 
+export type Write = Extract<UserRequest, { readonly kind: 'write' }>;
+
+/** A write that was in progress when its node crashed. */
+export interface InterruptedWrite {
+  readonly write: Write;
+  /** The number of its properties that have reached the disk, counting from the first. */
+  readonly persisted: number;
+}
+
+/** An observer of a user's system, which has one hook in addition to the kernel's. */
+export interface UserObserver extends WorldObserver<UserProtocol> {
+  /** Follows the `faultApplied` of a crash, once for each write in progress, oldest first. */
+  writeInterrupted?(now: Microseconds, node: NodeId, interrupted: InterruptedWrite): void;
+}
+
 export interface UserProtocol extends Protocol {
   readonly message: Envelope;
   readonly effect: UserEffect;
@@ -47,6 +63,7 @@ export interface UserProtocol extends Protocol {
   readonly result: MachineEffectResult;
   readonly payload: null;
   readonly fault: BaseFault;
+  readonly hooks: UserObserver;
 }
 
 /** Keys a message by its whole content, so removing one leaves the draws of others unchanged. */

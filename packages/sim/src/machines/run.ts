@@ -9,13 +9,12 @@ import { FaultInjector, type FaultTargets } from '../faults/injector.ts';
 import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
 import type { ActiveFaults } from '../faults/active.ts';
 import { Network } from '../kernel/network.ts';
-import type { WorldObserver } from '../kernel/observer.ts';
 import { Process } from '../kernel/process.ts';
 import { EVENT, type QueuedEvent } from '../kernel/event-queue.ts';
 import { Dispatcher } from '../kernel/dispatch.ts';
 import { World, type Controller, type WorldMemory } from '../kernel/world.ts';
 import type { CrashPoint } from '../faults/crash-point.ts';
-import { Names, type RecordEffect, type UserProtocol } from './protocol.ts';
+import { Names, type RecordEffect, type UserObserver, type UserProtocol } from './protocol.ts';
 import type { MachineFactory, MachineOutput } from './machine.ts';
 import { MachineHost, type Latency } from './host.ts';
 import { digestOf } from './plain-data.ts';
@@ -61,7 +60,7 @@ export interface MachineOutcome {
 }
 
 export class MachineRun
-  implements Controller<UserProtocol>, WorldObserver<UserProtocol>, FaultTargets<UserProtocol>
+  implements Controller<UserProtocol>, UserObserver, FaultTargets<UserProtocol>
 {
   readonly world: World<UserProtocol>;
   readonly names: Names;
@@ -75,6 +74,9 @@ export class MachineRun
   private readonly history = new History();
   private readonly checks: Readonly<Record<CheckOption, readonly Check[]>>;
   private readonly reachedGoals = new Set<string>();
+  /** True if a fault can deliver a message twice. */
+  private readonly hasDuplicates: boolean;
+  private isObserved = false;
   private violation: Violation | null = null;
   /**
    * When the `eventually` checks begin: `duration` after healing, to let delayed packets arrive.
@@ -88,6 +90,7 @@ export class MachineRun
     faults: readonly BaseFault[],
   ) {
     this.config = config;
+    this.hasDuplicates = faults.some(({ kind }) => kind === 'duplication');
     this.checks = {
       always: startChecks(config.always),
       eventually: startChecks(config.eventually),
@@ -106,6 +109,7 @@ export class MachineRun
       steps: new Draws(seed, 'steps'),
       crashes: new Draws(seed, 'crashes'),
       userDraws: new Draws(seed, 'machines'),
+      sharesMessages: () => this.hasDuplicates || this.isObserved,
       onRecord: (node: string, effect: RecordEffect) => this.record(node, effect),
       onDiskChange: () => this.evaluate(),
     };
@@ -132,8 +136,9 @@ export class MachineRun
     }
   }
 
-  run(observers: readonly WorldObserver<UserProtocol>[]): MachineOutcome {
+  run(observers: readonly UserObserver[]): MachineOutcome {
     const { world } = this;
+    this.isObserved = observers.length > 0;
     world.dispatcher = new Dispatcher<UserProtocol>([...observers, this]);
     world.run(this.maxEvents);
     if (!world.stopped) {

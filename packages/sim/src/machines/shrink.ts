@@ -10,12 +10,22 @@ import {
   simplifyFaults,
   type Candidate,
 } from '../faults/shrink/list-passes.ts';
+import { removeDelayingFault } from './delaying-faults.ts';
 import type { MachineOutcome } from './run.ts';
+import type { Trigger } from './swarm/triggers.ts';
 
 type MachineCandidate = Candidate<BaseFault>;
 
+/** Runs a schedule of the user's system. */
+interface Runner {
+  readonly outcomeOf: (candidate: MachineCandidate) => MachineOutcome;
+  readonly triggersOf: (candidate: MachineCandidate) => readonly Trigger[];
+}
+
 /** In events. */
 const BUDGET = 3_000_000;
+/** The budget for removing faults that only delay the others, which is separate. In events. */
+const DELAYS_BUDGET = 1_000_000;
 /** The fixed cost of a run, in events. */
 const COST_OF_RUN = 500;
 const MAX_ROUNDS = 4;
@@ -63,20 +73,30 @@ class MachineTrials extends BudgetedRunner<MachineCandidate> {
 export function shrinkSchedule(
   first: MachineCandidate,
   check: string,
-  run: (candidate: MachineCandidate) => MachineOutcome,
+  { outcomeOf, triggersOf }: Runner,
   schema: FaultSchema<BaseFault>,
 ): MachineCandidate {
-  const trials = new MachineTrials(first, check, run, schema);
+  const trials = new MachineTrials(first, check, outcomeOf, schema);
   for (let round = 0; round < MAX_ROUNDS; round++) {
     const { best } = trials;
     removeFaults(trials, round === 0 ? 0 : 4);
     simplifyFaults(trials);
     if (trials.best === best) break;
   }
+  polish(trials);
+  for (;;) {
+    trials.budget = trials.spent + DELAYS_BUDGET;
+    if (!removeDelayingFault(trials, triggersOf)) return trials.best;
+    polish(trials);
+  }
+}
+
+/** Shortens the run, simplifies and minimizes the faults, and sorts them by time. */
+function polish(trials: MachineTrials): void {
   findShortestSeed(trials);
   simplifyFaults(trials);
   const { seed, faults } = makeMinimal(trials);
-  return { seed, faults: sortByTime(faults) };
+  trials.best = { seed, faults: sortByTime(faults) };
 }
 
 const SEEDS = 200;

@@ -1,6 +1,7 @@
 /**
- * Records a run of a user's system as one entry per event: a node's input and the effects that it
- * produced. The entries explain a failure, and locate the first difference between two runs.
+ * Describes a recorded run of a user's system as one entry per event: a node's input and the
+ * effects that it produced. The entries explain a failure, and locate the first difference between
+ * two runs.
  */
 import { assert } from '@lisping/core';
 import type { Microseconds, NodeId } from '@lisping/protocol';
@@ -11,9 +12,8 @@ import {
   formatSeconds,
 } from '../../faults/describe.ts';
 import type { BaseFault, BaseFaultKind } from '../../faults/fault.ts';
-import type { Fate, WorldObserver } from '../../kernel/observer.ts';
+import type { Fate } from '../../kernel/observer.ts';
 import type { TimelineLine } from '../../kernel/timeline.ts';
-import type { View } from '../checks.ts';
 import { formatError } from '../format-error.ts';
 import type { MachineEffectResult } from '../machine.ts';
 import { groupBy } from '../group-by.ts';
@@ -21,13 +21,14 @@ import { isPlainObject } from '../plain-data.ts';
 import {
   kindOf,
   type Envelope,
-  type UserProtocol,
+  type InterruptedWrite,
   type UserEffect,
   type UserRequest,
   type Names,
 } from '../protocol.ts';
 import type { Violation } from '../run.ts';
 import { excerpt, focusTime, lineOf, type Entry } from './excerpt.ts';
+import { describeInterruptedWrite } from './interrupted-write.ts';
 import { formatValue, ValueSeries } from './values.ts';
 
 /**
@@ -57,11 +58,10 @@ interface Origin {
   readonly content: string;
 }
 
-export class MachineTimeline implements WorldObserver<UserProtocol> {
+export class MachineTimeline {
   /** All entries, in order. */
   readonly entries: Entry[] = [];
   private readonly names: Names;
-  private readonly view: View;
   private readonly values = new ValueSeries();
   private readonly origins = new Map<Envelope | UserEffect, Origin>();
   /** In the order of sending. */
@@ -71,9 +71,8 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
   private hasFaults = false;
   private hasDelays = false;
 
-  constructor(names: Names, view: View) {
+  constructor(names: Names) {
     this.names = names;
-    this.view = view;
   }
 
   /** Returns the lines that explain the violation. The last one states it. */
@@ -114,7 +113,7 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     }));
   }
 
-  // ------------------------------------------------------------------ WorldObserver
+  // ------------------------------------------------------------------ events
 
   faultApplied(now: Microseconds, fault: BaseFault): void {
     this.hasFaults = true;
@@ -131,17 +130,18 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
     if (this.hasFaults) this.add(now, 'world', 'all faults healed', 'fault');
   }
 
-  processStarted(
+  started(now: Microseconds, node: NodeId, effects: readonly UserEffect[]): void {
+    this.addEvent(now, node, { text: 'starts', category: 'idle' }, effects);
+  }
+
+  /** The disk shows which of the writes before the crash have survived. */
+  restarted(
     now: Microseconds,
     node: NodeId,
-    incarnation: number,
+    disk: ReadonlyMap<string, unknown>,
     effects: readonly UserEffect[],
   ): void {
-    if (incarnation === 1)
-      return this.addEvent(now, node, { text: 'starts', category: 'idle' }, effects);
-    // The disk shows which of the writes before the crash have survived.
     const name = this.names.nameOf(node);
-    const disk = this.view.disk(name);
     const stored = Object.fromEntries(disk);
     const content =
       disk.size === 0 ? 'an empty disk' : `the disk ${formatValue(stored, this.written.get(name))}`;
@@ -201,6 +201,12 @@ export class MachineTimeline implements WorldObserver<UserProtocol> {
       result.kind === 'disk-full' ? 'write fails (disk full)' : resultText(request, content);
     const category = request.kind === 'write' ? 'write' : 'idle';
     this.addEvent(now, node, { text, category, cause: entry }, effects);
+  }
+
+  writeInterrupted(now: Microseconds, node: NodeId, interrupted: InterruptedWrite): void {
+    const { entry, content } = this.originOf(interrupted.write);
+    const text = describeInterruptedWrite(interrupted, content);
+    this.addEvent(now, node, { text, category: 'fault', cause: entry }, []);
   }
 
   machineThrew(now: Microseconds, node: NodeId, error: unknown): void {
