@@ -20,6 +20,7 @@ const PROGRAMS = {
     compare: benchmark('compare/main'),
     cluster: benchmark('cluster'),
     hadoop: benchmark('hadoop/main'),
+    machines: benchmark('machines/main'),
     profile: benchmark('profile', YOUNG_SPACE),
     scale: {
       ...benchmark('scale/benchmarks/scale', YOUNG_SPACE, '--max-old-space-size=600'),
