@@ -100,7 +100,8 @@ test('the slowest schedule is reported with any number of threads, unless one fa
   const times = [...(alone.jobTimes?.bySchedule.values() ?? [])];
   expect(alone.resolved.completedAt).toBe(Math.max(...times));
   expect(alone.resolved.schedule).toBeLessThan(SCHEDULES - 1);
-  expect(simulate(options, runAhead(options))).toEqual(alone);
+  const jobTimes = { ...alone.jobTimes, timeWithoutFaults: expect.any(Function) };
+  expect(simulate(options, runAhead(options))).toEqual({ ...alone, jobTimes });
 
   const failed = simulate(optionsFor(failsOnRetry, { reportsSlowest: true, keepGoing: true }));
   expect(failed.verdict).toBe('failed');
