@@ -17,8 +17,8 @@ export interface JobTime {
    */
   readonly faultFreeMicroseconds: number | null;
   /**
-   * `mean`: the mean of the first 20 schedules, or of all if there are fewer. `slowest`: the slowest
-   * schedule alone, with its own settings, because the swarm draws other settings for each.
+   * `mean`: the mean of the first 20 schedules, or of all if there are fewer. `slowest`: the
+   * slowest schedule alone, with its own settings, because the swarm draws other settings for each.
    */
   readonly baseline: 'mean' | 'slowest';
 }

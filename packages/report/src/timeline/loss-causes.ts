@@ -35,6 +35,9 @@ export class CauseFinder {
   readonly #declaredLost: Incident[] = [];
   /** The fetches from `replica` that have timed out. */
   readonly #failedFetches: (Incident & { readonly reader: string })[] = [];
+  /** The fetches from `replica` that a fault of their reader has corrupted. */
+  readonly #corruptFetches: (Incident & { readonly attempt: string; readonly span: FaultSpan })[] =
+    [];
   readonly #jobOutcomes: { readonly at: Microseconds; readonly outcome: string }[] = [];
   readonly #abortReasons = new Map<string, string>();
 
@@ -46,6 +49,10 @@ export class CauseFinder {
         this.#abortReasons.set(event.subject, event.abortReason);
       } else if (event.event === 'completed' && event.result === 'unreachable') {
         this.#failedFetches.push({ at, replica: event.peer ?? '', reader: node });
+      } else if (event.event === 'completed' && event.peer !== undefined && event.peer !== node) {
+        const span = onNode(this.#spansBetween(at, at), ['corrupt-reads'], node);
+        if (span)
+          this.#corruptFetches.push({ at, replica: event.peer, attempt: event.subject, span });
       } else if (event.event === 'journal') {
         for (const { kind, subject } of event.entries) {
           if (kind === 'replica-lost') this.#declaredLost.push({ at, replica: subject });
@@ -68,6 +75,10 @@ export class CauseFinder {
       return { reason: 'It failed', span: onNode(spans, ['task'], node) };
     }
     const abortReason = this.#abortReasons.get(bar.attempt);
+    if (abortReason === 'output-deleted') {
+      const span = onNode(this.#spansBetween(0, end), ['output-deleted'], 'store');
+      return { reason: 'The output directory was gone', span };
+    }
     if (abortReason !== undefined) return explainAbort(abortReason, during, node);
     const declared = this.#explainDeclaredLost(node, start, end);
     if (declared !== undefined) return declared;
@@ -84,17 +95,22 @@ export class CauseFinder {
       const span = onNode(this.#spansBetween(end, end), CRASHES, node);
       return { reason: 'It finished, but the primary did not use its result', span };
     }
+    const corrupt = this.#corruptFetches.findLast(({ attempt }) => attempt === bar.attempt);
+    if (corrupt !== undefined) return { reason: 'It fetched corrupt segments', span: corrupt.span };
     const reason =
       id.kind === 'reduce' ? 'Preempted, or killed after failed fetches' : 'The primary killed it';
     return { reason, span: undefined };
   }
 
-  /** Explains why the primary ran a map again at `until`, although no fault destroyed its output. */
+  /** Explains why the primary ran a map again at `until`, although its output still existed. */
   explainOutput({ node, end }: Bar, until: Microseconds): Cause {
     const crash = onNode(this.#spansBetween(end, until), CRASHES, node);
     if (crash !== undefined) return { reason: 'Its replica was down', span: crash };
     const declared = this.#explainDeclaredLost(node, end, until);
     if (declared !== undefined) return declared;
+    const corrupt = lastIncident(this.#corruptFetches, node, end, until);
+    if (corrupt !== undefined)
+      return { reason: 'A reader reported it corrupt', span: corrupt.span };
     const fetch = lastIncident(this.#failedFetches, node, end, until);
     if (fetch === undefined) return { reason: 'The primary gave up on it', span: undefined };
     const spans = this.#spansBetween(end, fetch.at);
@@ -123,10 +139,6 @@ function explainAbort(reason: string, spans: readonly FaultSpan[], node: string)
       return { reason: 'The disk was full', span: onNode(spans, ['disk-full'], node) };
     case 'store-full':
       return { reason: 'The store was full', span: onNode(spans, ['store-full'], 'store') };
-    case 'output-deleted': {
-      const span = onNode(spans, ['output-deleted'], 'store');
-      return { reason: 'The output directory was gone', span };
-    }
     case 'upload-failed': {
       const span = onLink(spans, node, ['store']) ?? onNode(spans, ['store-slow'], 'store');
       return { reason: 'Its upload failed', span };

@@ -59,6 +59,13 @@ test.each([
   );
 });
 
+test('blames a corrupt reader for the intact outputs that it has reported', () => {
+  const reader = taskBars(tracedRun({}).events).find(({ id }) => id.kind === 'reduce')?.node;
+  expect(withFaults({ ...during(0, 90), kind: 'corrupt-reads', target: reader })).toContainEqual(
+    expect.objectContaining({ what: 'output', fault: 'corrupt-reads' }),
+  );
+});
+
 test('blames no fault for speculation, even if one is active', () => {
   const losses = withFaults(
     { ...during(0, 300), kind: 'slow', target: 'replica-1', factor: 20 },

@@ -109,7 +109,7 @@ class Tasks {
     );
   }
 
-  /** Returns when the primary assigned a map again, although it had accepted the output of `bar`. */
+  /** Returns when the primary assigned a map again, after it had accepted `bar`. */
   findReassignment(bar: Bar): Microseconds | undefined {
     if (bar.id.kind !== 'map') return undefined;
     const accepted = this.#acceptance(bar);

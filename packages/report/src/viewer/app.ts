@@ -384,7 +384,7 @@ export class App {
     if (record !== null) this.#select(record);
   }
 
-  /** A printout has no tabs, so it shows the problems, the summary and the losses below the diagram. */
+  /** A printout has no tabs, so the problems, the summary and the losses follow the diagram. */
   #paintPrintout(): void {
     document.querySelector('.print-only')?.remove();
     if (!hasDiagram(this.#view.tab) || !matchMedia('print').matches) return;
@@ -518,7 +518,7 @@ export class App {
   }
 }
 
-/** Focuses the page of text in `main`, so that the arrow keys scroll it. A picker keeps its focus. */
+/** Focuses the page of text in `main` for the arrow keys to scroll, unless a picker has focus. */
 function focusPage({ firstElementChild: page }: HTMLElement): void {
   if (!(page instanceof HTMLElement)) return;
   page.tabIndex = 0;

@@ -1,8 +1,8 @@
 /**
  * The plot of the job's time in each schedule. A schedule is a dot, with a stem to the time without
  * faults. The dots are sorted by time, so that a thousand of them merge into one readable curve. A
- * schedule without output has no time, and is a cross above the right end of the plot. The schedules
- * of a swarm share no time without faults, so their stems start at zero.
+ * schedule without output has no time, and is a cross above the right end of the plot. The
+ * schedules of a swarm share no time without faults, so their stems start at zero.
  *
  * Positions are percentages and sizes are pixels, so the plot fits any width without a repaint.
  */
