@@ -66,6 +66,12 @@ describe('the page', { tags: 'needs-chromium' }, () => {
     await page.getByRole('alert').getByText('does not answer').waitFor();
   });
 
+  test('shows the commands in its hints as code', async () => {
+    const server = await serveCluster({ ...busyCluster(20), jobs: [] });
+    const page = await open(server.url);
+    expect(await page.innerText('#jobs code')).toBe('lisping run --on');
+  });
+
   test('shows hostile names as text, within the width of the window', async () => {
     const page = await open((await serveCluster(busyCluster(3, HOSTILE, HOSTILE))).url);
     for (const section of ['#jobs', '#counters', '#tasks', '#failures']) {
