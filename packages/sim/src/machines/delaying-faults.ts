@@ -80,7 +80,7 @@ function isAlike(one: Trigger, other: Trigger): boolean {
   return kindOf(one.content) === kindOf(other.content);
 }
 
-/** Returns the length of the removed fault, and the distances from its start to the other starts. */
+/** Returns the length of the removed fault, and the time from its start to each other one. */
 function guessDelays(removed: BaseFault, others: readonly BaseFault[]): Microseconds[] {
   const length = (removed.until ?? removed.at) - removed.at;
   return [length, ...others.map(({ at }) => at - removed.at)];
