@@ -36,7 +36,7 @@ const PROGRAMS = {
   soak: {
     swarm: {
       project: 'packages/test-support',
-      command: ['node', 'tools/scripts/swarm.mjs', '100000', '--seed', NEW_SEED],
+      command: ['node', 'tools/scripts/swarm.mjs', '50000', '--seed', NEW_SEED],
     },
     exhaustive: {
       // A reference to test-support would keep the search from compiling its own copy of sim.

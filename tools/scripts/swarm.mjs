@@ -1,5 +1,6 @@
 // Runs the protocol under the fault swarm on a range of clusters, and exits with 1 on a violation.
 // The schedules depend on their number and on the seed, but not on the number of threads.
+import { on } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
@@ -13,6 +14,7 @@ import {
 } from '@lisping/sim';
 import { CLUSTERS, optionsFor, withStragglersFromStart } from '@lisping/test-support/clusters';
 import { Marks, MARKS, noMarks } from '@lisping/test-support/marks';
+import { runCommandBatch } from './swarm-commands.mjs';
 
 const USAGE = 'Usage: npm run -s swarm -- [SCHEDULES] [--seed TEXT] [--threads N]';
 
@@ -26,16 +28,26 @@ const BATCH = 100;
 const [small] = CLUSTERS;
 const reference = { ...referenceWorkload(), slots: 2, memo: true };
 
+const command = (name, ...replicas) => ({ name, replicas, isCommand: true });
+
 /**
  * Each cluster with its percentage of the schedules. The slowest come first, to balance the
- * threads.
+ * threads. The commands take most of the time, since their schedules are far longer. The small
+ * clusters reach rare states more cheaply, and count the marks.
  */
 const PLAN = [
-  [0.5, { ...reference, name: 'reference, 200 replicas', replicas: 200, reduces: 64 }],
-  [1.5, { ...reference, name: 'reference, 50 replicas', replicas: 50, reduces: 16 }],
-  [5, { ...small, name: 'eight replicas', replicas: 8, reduces: 6, splitBytes: 90 }],
+  [1, command('word count', 200, 200)],
+  [1, command('word count', 41, 199)],
+  [3, command('word count', 11, 40)],
+  [5, command('word count', 5, 10)],
+  [5, command('word count', 2, 4)],
+  [1, command('word count', 1, 1)],
+  [4, command('dataset', 2, 12)],
+  [0.25, { ...reference, name: 'reference, 200 replicas', replicas: 200, reduces: 64 }],
+  [0.75, { ...reference, name: 'reference, 50 replicas', replicas: 50, reduces: 16 }],
+  [4, { ...small, name: 'eight replicas', replicas: 8, reduces: 6, splitBytes: 90 }],
   [3, { ...small, name: 'one replica', replicas: 1, reduces: 1, splitBytes: 1 << 20 }],
-  ...CLUSTERS.map((cluster) => [90 / CLUSTERS.length, cluster]),
+  ...CLUSTERS.map((cluster) => [72 / CLUSTERS.length, cluster]),
 ];
 
 function emptyTotals() {
@@ -47,8 +59,9 @@ function addCounts(totals, counts) {
 }
 
 /** Runs in a worker. A violation is recorded and the batch continues. */
-function runBatch({ planIndex, seed, schedules }) {
+async function runBatch({ planIndex, seed, schedules }) {
   const [, cluster] = PLAN[planIndex];
+  if (cluster.isCommand) return await runCommandBatch(cluster, seed, schedules);
   const totals = emptyTotals();
   while (totals.schedules < schedules) {
     const result = simulate({
@@ -165,4 +178,6 @@ async function main() {
 }
 
 if (isMainThread) await main();
-else parentPort.on('message', (batch) => parentPort.postMessage(runBatch(batch)));
+else
+  for await (const [batch] of on(parentPort, 'message'))
+    parentPort.postMessage(await runBatch(batch));

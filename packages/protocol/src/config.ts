@@ -25,13 +25,11 @@ export interface Timing {
   readonly maxFetchBackoff: Microseconds;
   /** Consecutive failed fetches by one attempt after which the source's outputs are dropped. */
   readonly fetchFailuresPerSource: number;
-  /** The number of distinct failing sources at which the reporter is blamed instead. */
+  /** The least number of distinct failing sources at which the reporter is blamed instead. */
   readonly failedSourcesPerReporter: number;
   /** The maximum number of concurrent fetch requests per reduce attempt. */
   readonly fetchesInFlight: number;
-  /**
-   * A job fails when the fetches of a reduce have failed for this long, and it has got no further.
-   */
+  /** Failed fetches can fail a job only after its shuffle has not progressed for this long. */
   readonly shuffleTimeout: Microseconds;
   /** The delay before an unsuccessful store operation is retried. */
   readonly storeRetryDelay: Microseconds;

@@ -138,7 +138,7 @@ export interface SimHeader {
 /** The result of a simulation, in a form that can cross threads. */
 export interface SimReply extends Omit<
   SimulationResult,
-  'verdict' | 'output' | 'error' | 'resolved' | 'jobTimes'
+  'verdict' | 'output' | 'error' | 'resolved' | 'jobTimes' | 'failureGroups'
 > {
   /**
    * `inconclusive`: the job failed with an error that may come from reading only a part of the
@@ -182,6 +182,11 @@ export interface SimReply extends Omit<
   readonly warnings: readonly Warning[];
   readonly error: ErrorReport | null;
   readonly shrunk: ShrunkReply | null;
+  /**
+   * With `keepGoing`, the schedules that have failed, grouped by check. They have all failed in the
+   * last of `passes`, since no pass runs after one that has failed.
+   */
+  readonly failures?: readonly FailedSchedules[] | undefined;
   /** A few lines that show where two executions of the schedule diverge. */
   readonly divergence?: readonly string[];
   /**
@@ -196,6 +201,18 @@ export interface SimReply extends Omit<
   readonly isSplittable: boolean;
   /** Present in the final reply if the request asks for it. The caller writes the report. */
   readonly recording?: Recording;
+}
+
+/** The schedules that have failed the same check. */
+export interface FailedSchedules {
+  /** The name of the check that has failed first. If none has, the code of the job's error. */
+  readonly check: string;
+  /** The number of schedules. */
+  readonly count: number;
+  /** The number of the first one, counted from 1. */
+  readonly first: number;
+  /** The id of the first one, for `lisping replay ID PROGRAM`. It is not minimized. */
+  readonly replay: string;
 }
 
 /** How far the test of the properties has come. */

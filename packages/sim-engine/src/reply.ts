@@ -4,6 +4,7 @@ import { locatePass } from '@lisping/check';
 import { passAt, type ErrorReport, type LispingError } from '@lisping/core';
 import { hintForMixedInput, reducesOf } from '@lisping/driver';
 import type { SimulationResult } from '@lisping/sim';
+import { describeFailureGroups } from './failure-groups.ts';
 import type { SimFaults } from './faults.ts';
 import { measureJobTime } from './job-time.ts';
 import type { EvaluatedProgram, PreparedSimulation } from './prepare.ts';
@@ -56,7 +57,14 @@ export function replyOf(
   run: PassesResult,
 ): Omit<SimReply, 'simulationMilliseconds'> {
   const { passes, last, summary, outputs } = run;
-  const { output, error, resolved: _, jobTimes: _ofLastPass, ...figures } = sumResults(run);
+  const {
+    output,
+    error,
+    resolved: _,
+    jobTimes: _ofLastPass,
+    failureGroups: _withoutIds,
+    ...figures
+  } = sumResults(run);
   const outputAt = (step: number): SimulationResult['output'] =>
     passes[step]?.result.output ?? output;
   const hinted = error?.replacing({ hint: hintForMixedInput(error, prepared.mixed) });
@@ -97,6 +105,7 @@ export function replyOf(
     }),
     stack: named?.stack ?? '',
     shrunk: null,
+    ...(request.keepGoing && { failures: describeFailureGroups(request, prepared, faults, run) }),
     replay: encodeReplayId(recordOf(request, prepared, faults, run)),
     properties: [],
     inputShare: prepared.share,

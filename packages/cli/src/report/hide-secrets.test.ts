@@ -7,7 +7,7 @@ const ENV = { TOKEN: 'hunter2 "x"', STATE: 'failed', LEVEL: '1', TZ: 'Europe/Osl
 function reportWith(message: string): Report {
   const failure = { code: '', message, hint: '' };
   const lists = { facts: [], warnings: [], checks: [], graph: [], runs: [] };
-  return { version: '', job: '', verdict: 'failed', command: '', failure, lease: 0, ...lists };
+  return { version: '', job: '', verdict: 'failed', command: '', failure, ...lists };
 }
 
 test.each([

@@ -50,9 +50,8 @@ export function simulationReport(
       title: check.title,
       detail: check.detail ?? '',
     })),
-    lease: DEFAULT_TIMING.leaseDuration,
     graph: passGraph(outlines, steps, failedPass(reply)?.index),
-    runs,
+    runs: runs.map((run) => ({ ...run, lease: run.lease ?? DEFAULT_TIMING.leaseDuration })),
   };
   return renderReport(hideSecrets(report, invocation.settings.env));
 }

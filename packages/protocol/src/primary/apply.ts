@@ -171,7 +171,7 @@ function uncommittedProgress(running: ReadonlySet<LiveAttempt>): number {
   for (const live of running) {
     const { canonical, committed, live: attempts } = live.task;
     if (canonical !== null || committed !== null || attempts[0] !== live) continue;
-    sum += Math.max(...attempts.map(({ progress }) => progress));
+    sum += Math.max(...attempts.map(({ fraction }) => fraction));
   }
   return sum;
 }

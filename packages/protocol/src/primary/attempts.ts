@@ -7,6 +7,7 @@
  */
 import { sameAttempt, type AttemptId, type Microseconds } from '../ids.ts';
 import { without, withItem } from '../lists.ts';
+import { beginProgress, mayRestart } from './progress.ts';
 import { queueKill } from './replica-records.ts';
 import {
   findTask,
@@ -64,13 +65,14 @@ export function addAttempt(
     replica,
     startedAt: now,
     heartbeatSeen: replica.heartbeat,
-    progress: 0,
-    advancedAt: now,
+    fraction: 0,
+    progress: beginProgress(now),
     progressRate: 0,
     ended: false,
     failurePending: false,
-    fetchFailures: null,
-    excludedSources: null,
+    failedFetches: 0,
+    retryingSince: now,
+    isWithinBudget: task.job.stall === null || mayRestart(task.job.stall.restarts, task),
     waitingAt: null,
   };
   dequeue(state, task);
@@ -169,6 +171,15 @@ function hasFailed({ failures, processesLost }: Task, attempt: AttemptId): boole
 /** Returns true if the replica is a healthy member that receives responses and is not draining. */
 export function isActive(replica: ReplicaRecord): boolean {
   return replica.status === 'member' && replica.acceptsWork;
+}
+
+/** Returns true if some active replica passes a test. */
+export function hasActiveReplica(
+  { replicas }: PrimaryState,
+  suits: (replica: ReplicaRecord) => boolean = () => true,
+): boolean {
+  for (const replica of replicas.values()) if (isActive(replica) && suits(replica)) return true;
+  return false;
 }
 
 /** Returns true if the replica is active, is not backing off, and has a free slot. */

@@ -19,6 +19,7 @@ import { sendJobStatus } from './status.ts';
 import { assertJobInvariants } from './invariants.ts';
 import { propose, expectEffect } from './journal.ts';
 import { forgetJobOutputs } from './map-outputs.ts';
+import { queueEndOfJob } from './replica-records.ts';
 import {
   committingTasks,
   type Deletion,
@@ -272,8 +273,7 @@ function finalStatus(job: Job): JobEnded['status'] {
 export function onJobEnded(state: PrimaryState, now: Microseconds, job: Job): void {
   for (const replica of job.workers) {
     forgetJobOutputs(replica, job);
-    if (replica.status === 'lost') continue;
-    replica.endedJobs.push({ job: job.plan.job, firstSentIn: Number.POSITIVE_INFINITY });
+    if (replica.status !== 'lost') queueEndOfJob(replica, job.plan.job);
   }
   scheduleCleanup(state, now, job.plan.job);
   sendJobStatus(state, job.client, job.plan.job);

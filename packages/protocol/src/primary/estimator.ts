@@ -4,6 +4,7 @@
  * Performance in Heterogeneous Environments", OSDI 2008).
  */
 import type { Microseconds } from '../ids.ts';
+import { advance } from './progress.ts';
 import type { Job, LiveAttempt, PrimaryState, Task, TaskStats } from './state.ts';
 
 /**
@@ -26,13 +27,14 @@ export function workingSince({ task, startedAt }: LiveAttempt): Microseconds {
  * Records the progress that a heartbeat reports. The rate is a moving average, so that a node that
  * slows down in the middle of an attempt is noticed.
  */
-export function recordProgress(live: LiveAttempt, now: Microseconds, progress: number): void {
-  const gain = progress - live.progress;
-  live.progress = progress;
-  if (gain <= 0) return;
+export function recordProgress(live: LiveAttempt, now: Microseconds, fraction: number): void {
+  const { mark, advancedAt } = live.progress;
+  live.fraction = fraction;
+  if (!advance(live.progress, now, fraction)) return;
+  live.failedFetches = 0;
+  const gain = fraction - mark;
   const since = workingSince(live);
-  const previous = Math.max(since, live.advancedAt);
-  live.advancedAt = now;
+  const previous = Math.max(since, advancedAt);
   if (now <= previous) return;
   const window = (previous - since) * SMOOTHING_WINDOW;
   live.progressRate = (live.progressRate * window + gain) / (window + now - previous);
@@ -40,7 +42,7 @@ export function recordProgress(live: LiveAttempt, now: Microseconds, progress: n
 
 /** Returns the time since an attempt last made progress. */
 export function stalledFor(live: LiveAttempt, now: Microseconds): Microseconds {
-  return now - Math.max(workingSince(live), live.advancedAt);
+  return now - Math.max(workingSince(live), live.progress.advancedAt);
 }
 
 /**
@@ -50,7 +52,7 @@ export function stalledFor(live: LiveAttempt, now: Microseconds): Microseconds {
 export function remainingTime(live: LiveAttempt, now: Microseconds): Microseconds {
   if (live.progressRate === 0) return Number.POSITIVE_INFINITY;
   const stalled = stalledFor(live, now);
-  return Math.max(stalled, (1 - live.progress) / live.progressRate - stalled);
+  return Math.max(stalled, (1 - live.fraction) / live.progressRate - stalled);
 }
 
 /** Returns the mean duration of a kind of task, or 0 if no task of the job has finished. */

@@ -2,27 +2,39 @@
  * Handles fetch failures by deciding which of three things is at fault:
  * - The segment is missing or corrupt: re-run that map.
  * - The source sends heartbeats but is unreachable: re-run all the maps whose output it holds.
- * - The reporter fails with several sources: move its reduce to another replica.
+ * - The reporter cannot reach its sources, or corrupts what it reads: move its reduce.
  *
- * A fetch failure never counts toward a task's retry limit. If these remedies do not help,
- * shuffle-stall.ts fails the job.
+ * A fetch failure never counts toward a task's retry limit. Each remedy spends a restart of its
+ * tasks instead, and shuffle-stall.ts says when the remedies have not helped.
  */
-import { unreachable } from '@lisping/core';
-import { nodeId, sameAttempt, type AttemptId, type Microseconds, type NodeId } from '../ids.ts';
+import { nodeId, type AttemptId, type Microseconds, type NodeId } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
 import { withItem } from '../lists.ts';
 import { findAttempt, killAttempt } from './attempts.ts';
-import { unregisterAllOutputs, unregisterMapOutput } from './map-outputs.ts';
+import { recordBrokenLink, weighEvidence } from './broken-links.ts';
+import { unregisterMapOutput } from './map-outputs.ts';
+import { spendRestart } from './progress.ts';
 import { sendEpochNotice, NO_NODES, replicaRecord, queueKill } from './replica-records.ts';
-import { recordFailedFetch } from './shuffle-stall.ts';
+import { failStalledJob, hasAdvancingRival, isStuck, recordFailedFetch } from './shuffle-stall.ts';
 import {
   findTask,
-  taskOf,
   type LiveAttempt,
   type PrimaryState,
   type ReplicaRecord,
   type Task,
 } from './state.ts';
+
+/** What a report leads to. `avoid` are the replicas on which the restarted tasks should not run. */
+type Remedy =
+  | { readonly kind: 'retry' }
+  | { readonly kind: 'move-reduce'; readonly avoid: readonly NodeId[] }
+  | {
+      readonly kind: 'drop-outputs';
+      readonly outputs: readonly AttemptId[];
+      readonly avoid: readonly NodeId[];
+    };
+
+const RETRY: Remedy = { kind: 'retry' };
 
 export function onFetchFailure(
   state: PrimaryState,
@@ -40,33 +52,85 @@ export function onFetchFailure(
     message.problem === 'corrupt' && recordCorruption(state, reporter, message);
   const task = findTask(state, message.attempt);
   // Avoid a faulty reader even if its attempt has been preempted in the meantime.
-  if (isReaderCorrupt && task !== undefined) avoidReplica(task, reporter);
+  if (isReaderCorrupt && task !== undefined) task.avoid = withNode(task.avoid, reporter.id);
   const live = findAttempt(reporter, message.attempt);
   // Never drop map outputs on the report of an attempt that has been killed or has ended.
   if (live === undefined || live.ended) return;
-  if (source.status === 'member') {
-    const isFirstRepair = !isReaderCorrupt && reportsFirstDamage(state, message);
-    recordFailedFetch(state, now, live, source, message, isFirstRepair);
+  // Leave suspect and lost sources to the heartbeat failure detector.
+  if (message.problem === 'unreachable' && source.status !== 'member') return;
+
+  const stall = recordFailedFetch(now, live, source, message);
+  const remedy = isReaderCorrupt
+    ? { kind: 'move-reduce' as const, avoid: NO_NODES }
+    : chooseRemedy(state, now, live, source, message);
+  const restarted = findRestarted(state, live, remedy);
+  if (isStuck(state, now, live, stall, restarted)) {
+    if (hasAdvancingRival(live)) return moveReduce(state, live, NO_NODES);
+    return failStalledJob(state, now, live.task, stall);
   }
-  switch (message.problem) {
-    case 'corrupt':
-      return isReaderCorrupt ? killAttempt(state, live) : invalidateOutputs(state, source, message);
-    case 'missing':
-      return invalidateOutputs(state, source, message);
-    case 'unreachable':
-      return onUnreachable(state, live, source, message.failures);
-    default:
-      return unreachable(message.problem);
-  }
+  for (const each of restarted) spendRestart(stall.restarts, each);
+  if (remedy.kind === 'move-reduce') moveReduce(state, live, remedy.avoid);
+  else if (remedy.kind === 'drop-outputs') dropOutputs(state, source, remedy.outputs, remedy.avoid);
 }
 
-/** Returns true if a report lists damaged outputs, and no earlier output of their maps was. */
-function reportsFirstDamage(state: PrimaryState, { problem, outputs }: FetchFailure): boolean {
-  if (problem === 'unreachable') return false;
-  return outputs.every((output) => {
-    const first = findTask(state, output)?.firstDamagedOutput ?? output;
-    return sameAttempt(first, output);
-  });
+function chooseRemedy(
+  state: PrimaryState,
+  now: Microseconds,
+  { replica: reporter, failedFetches }: LiveAttempt,
+  source: ReplicaRecord,
+  { problem, outputs, failures }: FetchFailure,
+): Remedy {
+  if (problem !== 'unreachable') {
+    const held = outputs.filter((output) =>
+      findTask(state, output)?.copies.some((copy) => copy.replica === source),
+    );
+    // Re-run elsewhere: the source may corrupt the output again, and a different source also helps
+    // to expose a faulty reader.
+    const avoid = problem === 'corrupt' ? [source.id] : NO_NODES;
+    return { kind: 'drop-outputs', outputs: held, avoid };
+  }
+  recordBrokenLink(now, reporter, source);
+  const { fetchFailuresPerSource, fetchesInFlight } = state.timing;
+  // A short outage fails all requests in flight, but each of them only once.
+  if (failures === 1 && failedFetches <= fetchesInFlight + 1) return RETRY;
+  const { isReaderAtFault, unreachable, witnesses } = weighEvidence(state, now, reporter, source);
+  if (isReaderAtFault) return { kind: 'move-reduce', avoid: witnesses };
+  if (failures < fetchFailuresPerSource) return RETRY;
+  const all = source.outputs.flatMap(({ attempts }) => attempts);
+  return { kind: 'drop-outputs', outputs: all, avoid: unreachable };
+}
+
+/** Returns the tasks of the attempt's job that a remedy restarts. */
+function findRestarted(state: PrimaryState, { task }: LiveAttempt, remedy: Remedy): Task[] {
+  if (remedy.kind !== 'drop-outputs') return remedy.kind === 'retry' ? [] : [task];
+  const maps = remedy.outputs.flatMap((output) => findTask(state, output) ?? []);
+  return maps.filter(({ job }) => job === task.job);
+}
+
+/**
+ * Kills the reporting attempt and has its task scheduled elsewhere. It extends the avoid list, since
+ * replacing that would let the task alternate between two faulty replicas.
+ */
+function moveReduce(state: PrimaryState, live: LiveAttempt, avoid: readonly NodeId[]): void {
+  const { task, replica } = live;
+  task.avoid = [replica.id, ...avoid].reduce(withNode, task.avoid);
+  killAttempt(state, live);
+}
+
+/** Deletes map outputs, so that their maps run again. */
+function dropOutputs(
+  state: PrimaryState,
+  source: ReplicaRecord,
+  outputs: readonly AttemptId[],
+  avoid: readonly NodeId[],
+): void {
+  for (const attempt of outputs) {
+    const task = findTask(state, attempt);
+    if (task === undefined) continue;
+    queueKill(source, attempt);
+    if (avoid.length > 0) task.avoid = avoid;
+    unregisterMapOutput(state, source, attempt);
+  }
 }
 
 /**
@@ -102,124 +166,4 @@ function hasOtherTrustedReader(state: PrimaryState, reporter: ReplicaRecord): bo
     if (other !== reporter && other.status !== 'lost' && isTrustedReader(state, other)) return true;
   }
   return false;
-}
-
-function onUnreachable(
-  state: PrimaryState,
-  live: LiveAttempt,
-  source: ReplicaRecord,
-  failures: number,
-): void {
-  // Leave suspect and lost sources to the heartbeat failure detector.
-  if (source.status !== 'member') return;
-  live.fetchFailures ??= new Map();
-  live.fetchFailures.set(source.id, failures);
-  if (isReporterAtFault(state, live)) return blameReporter(state, live);
-  if (!isSourceAtFault(state, live, source)) return;
-  if (isMutualBlame(state, live.replica, source)) return blameReporter(state, live);
-  if (!isReportedByOthers(live, source.id)) (live.excludedSources ??= new Set()).add(source.id);
-  live.replica.sourcesBlamed = withNode(live.replica.sourcesBlamed, source.id);
-  excludeSource(state, source);
-}
-
-/** Kills the reporting attempt and has its task scheduled elsewhere. No failure is counted. */
-function blameReporter(state: PrimaryState, live: LiveAttempt): void {
-  avoidReplica(live.task, live.replica);
-  killAttempt(state, live);
-}
-
-/**
- * Extends the avoid list. Replacing it would let the task alternate between two faulty replicas.
- */
-function avoidReplica(task: Task, { id }: ReplicaRecord): void {
-  task.avoid = withNode(task.avoid, id);
-}
-
-/**
- * Returns true if the attempt has failed with several sources that no other replica has reported.
- */
-function isReporterAtFault(state: PrimaryState, live: LiveAttempt): boolean {
-  const { fetchFailures, excludedSources } = live;
-  let uncorroborated = excludedSources?.size ?? 0;
-  for (const [source, failures] of fetchFailures ?? []) {
-    // A single failure may be transient, and an excluded source has been counted already.
-    if (failures < 2 || excludedSources?.has(source) === true) continue;
-    if (state.replicas.get(source)?.status === 'member' && !isReportedByOthers(live, source))
-      uncorroborated++;
-  }
-  return uncorroborated >= state.timing.failedSourcesPerReporter;
-}
-
-/** Returns true if the attempt has reached the limit of consecutive failures with this source. */
-function isSourceAtFault(state: PrimaryState, live: LiveAttempt, source: ReplicaRecord): boolean {
-  const failures = live.fetchFailures?.get(source.id) ?? 0;
-  return failures >= state.timing.fetchFailuresPerSource;
-}
-
-/**
- * Detects two replicas that cannot reach each other while there is no third member. Their map
- * outputs would move back and forth forever, so the replica that reported first gets all the work.
- */
-function isMutualBlame(
-  state: PrimaryState,
-  reporter: ReplicaRecord,
-  source: ReplicaRecord,
-): boolean {
-  if (!source.sourcesBlamed.includes(reporter.id)) return false;
-  for (const other of state.replicas.values()) {
-    if (other !== reporter && other !== source && other.status === 'member') return false;
-  }
-  return true;
-}
-
-function isReportedByOthers(live: LiveAttempt, source: NodeId): boolean {
-  for (const task of live.task.job.reduces) {
-    for (const other of task.live) {
-      if (other.replica !== live.replica && other.fetchFailures?.has(source)) return true;
-    }
-  }
-  return false;
-}
-
-/** Drops all map outputs on an unreachable source, so that those maps are re-run elsewhere. */
-function excludeSource(state: PrimaryState, source: ReplicaRecord): void {
-  for (const { job, attempts } of source.outputs) {
-    for (const attempt of attempts) {
-      queueKill(source, attempt);
-      const task = taskOf(job, attempt);
-      if (task !== undefined) task.avoid = [source.id];
-    }
-  }
-  unregisterAllOutputs(state, source);
-  for (const job of state.jobs) {
-    for (const task of job.reduces) {
-      for (const live of task.live) live.fetchFailures?.delete(source.id);
-    }
-  }
-}
-
-/** Drops only the map outputs that the report lists as missing or corrupt. */
-function invalidateOutputs(
-  state: PrimaryState,
-  source: ReplicaRecord,
-  message: FetchFailure,
-): void {
-  const isCorrupt = message.problem === 'corrupt';
-  for (const attempt of message.outputs) invalidateOutput(state, source, attempt, isCorrupt);
-}
-
-function invalidateOutput(
-  state: PrimaryState,
-  source: ReplicaRecord,
-  attempt: AttemptId,
-  isCorrupt: boolean,
-): void {
-  const task = findTask(state, attempt);
-  if (task === undefined || !task.copies.some((copy) => copy.replica === source)) return;
-  task.firstDamagedOutput ??= attempt;
-  queueKill(source, attempt);
-  // Re-run elsewhere: the source may corrupt the output again, and a different source also helps to
-  // expose a faulty reader.
-  if (isCorrupt) task.avoid = [source.id];
-  unregisterMapOutput(state, source, attempt);
 }

@@ -42,13 +42,9 @@ import {
   checkEpochIfIdle,
   writeBatch,
 } from './journal.ts';
-import {
-  markLost,
-  onHeartbeat,
-  onRegister,
-  onMembershipChange,
-  expireReplicas,
-} from './membership.ts';
+import { onHeartbeat } from './heartbeats.ts';
+import { expireReplicas, markLost } from './membership.ts';
+import { onMembershipChange, onRegister } from './registration.ts';
 import { scoreboard, sendClusterStatus, sendJobStatus } from './status.ts';
 import { onLocationRequest, pushLocations } from './locations.ts';
 import { discountPause } from './pauses.ts';

@@ -30,7 +30,7 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
       inJournal: false,
       pendingMembership: null,
       lastHeardAt: 0,
-      lastAdvancedAt: 0,
+      registration: null,
       newerEpochAt: null,
       heartbeat: 0,
       acceptsWork: false,
@@ -48,7 +48,7 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
       attemptsToKill: [],
       endedJobs: [],
       corruptSources: NO_NODES,
-      sourcesBlamed: NO_NODES,
+      unreachable: null,
       inOfferQueue: false,
       older: null,
       newer: null,
@@ -77,7 +77,8 @@ export function pruneLostReplicas(state: PrimaryState, now: Microseconds): void 
     ids.length === 0 ? ids : ids.filter((id) => replicas.has(id));
   for (const replica of replicas.values()) {
     replica.corruptSources = remaining(replica.corruptSources);
-    replica.sourcesBlamed = remaining(replica.sourcesBlamed);
+    for (const id of replica.unreachable?.keys() ?? [])
+      if (!replicas.has(id)) replica.unreachable?.delete(id);
   }
   for (const job of state.jobs) {
     for (const task of [...job.maps, ...job.reduces]) task.avoid = remaining(task.avoid);
@@ -108,6 +109,12 @@ export function sendEpochNotice(state: PrimaryState, to: NodeId): void {
 export function queueKill(replica: ReplicaRecord, attempt: AttemptId): void {
   if (replica.attemptsToKill.some((entry) => sameAttempt(entry.attempt, attempt))) return;
   replica.attemptsToKill.push({ attempt, firstSentIn: Number.POSITIVE_INFINITY });
+}
+
+/** Queues a command for the replica to stop all attempts of a job, and to delete its outputs. */
+export function queueEndOfJob(replica: ReplicaRecord, job: JobId): void {
+  if (replica.endedJobs.some((entry) => entry.job === job)) return;
+  replica.endedJobs.push({ job, firstSentIn: Number.POSITIVE_INFINITY });
 }
 
 /**
@@ -146,6 +153,11 @@ export function dropAcknowledged(replica: ReplicaRecord, lastAcked: number): voi
     );
   }
   if (replica.endedJobs.length > 0) {
+    // The end of a job stops all its attempts. Their kills would only delay those of other jobs.
+    const told = replica.endedJobs.filter((entry) => lastAcked >= entry.firstSentIn);
     replica.endedJobs = replica.endedJobs.filter((entry) => lastAcked < entry.firstSentIn);
+    replica.attemptsToKill = replica.attemptsToKill.filter(({ attempt }) =>
+      told.every(({ job }) => job !== attempt.job),
+    );
   }
 }

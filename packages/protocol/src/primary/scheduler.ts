@@ -9,6 +9,7 @@ import { SHUFFLE_SHARE, type TaskSpec } from '../plan.ts';
 import {
   addAttempt,
   canAcceptWork,
+  hasActiveReplica,
   isActive,
   offerSlot,
   killAttempt,
@@ -154,10 +155,7 @@ function takeFrom(
 /** A task avoids the replicas on its avoid list, unless no other replica could run it. */
 function avoids(state: PrimaryState, task: Task, replica: ReplicaRecord): boolean {
   if (!task.avoid.includes(replica.id)) return false;
-  for (const other of state.replicas.values()) {
-    if (isActive(other) && !task.avoid.includes(other.id)) return true;
-  }
-  return false;
+  return hasActiveReplica(state, ({ id }) => !task.avoid.includes(id));
 }
 
 /** Creates a new attempt of a task and sends it to a replica. */
@@ -239,7 +237,7 @@ export function youngestReduce(
     for (const live of task.live) {
       if (live.ended || !isActive(live.replica) || live.replica.backoffUntil !== null) continue;
       // A reduce that has all its segments does not wait for the map, and will free its slot.
-      if (live.progress > SHUFFLE_SHARE) continue;
+      if (live.fraction > SHUFFLE_SHARE) continue;
       if (isEligible !== undefined && !isEligible(live.replica)) continue;
       if (map !== undefined && avoids(state, map, live.replica)) continue;
       if (youngest === null || live.startedAt >= youngest.startedAt) youngest = live;

@@ -1,78 +1,103 @@
 /**
- * Fails a job if the fetches of one of its reduces keep failing. The remedies of fetch-failures.ts
- * move maps and reduces between replicas, which never ends if too few of the replicas can reach
- * each other.
+ * Applies the rule of progress.ts to a job's shuffle. The remedies of fetch-failures.ts restart maps
+ * and reduces on other replicas, which never ends if too few replicas can reach each other.
  *
- * A successful fetch is no sign of progress, because a reduce that has moved fetches the same
- * segments again. Progress is a reduce that has more segments than any of its earlier attempts had.
- *
- * The first repair of a map's output does not count toward the timeout either. Suppose that one
- * corrupt disk holds 50 outputs. The reduces find them a page at a time, which can take long, but
- * each re-run leaves one damaged output fewer. A map that is damaged a second time does count.
+ * The shuffle progresses when a reduce holds more segments than any of its attempts has, or succeeds.
+ * A failed fetch begins a *stall*, which lasts until then. In a stall that has lasted for the shuffle
+ * timeout, an attempt is *stuck* if its remedy would exceed a task's budget of restarts, or if it
+ * has itself retried a fetch for that long. The job fails only if no other attempt of that reduce
+ * is advancing.
  */
 import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
 import { SHUFFLE_SHARE, type TaskError } from '../plan.ts';
 import { proposeOutcome } from './commit.ts';
+import { advance, beginProgress, mayRestart } from './progress.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord, ShuffleStall, Task } from './state.ts';
 import { describeFailingSources } from './wait-reason.ts';
 
-/**
- * The time between two reports counts in full if the reducer was retrying one source, and fetched
- * nothing else. Otherwise it counts for at most this fraction of the timeout, so that two failures
- * cannot fail a job whose maps take long to run again, or whose segments take long to fetch.
- */
-const MAX_GAP_FRACTION = 1 / 4;
-
-/** Ends the stall of a reduce if it has all its segments, or more than ever before. */
-export function recordShuffleProgress(task: Task, progress: number): void {
-  const shuffled = Math.min(progress, SHUFFLE_SHARE);
-  if (shuffled < SHUFFLE_SHARE && shuffled <= task.bestShuffleProgress) return;
-  task.bestShuffleProgress = shuffled;
-  task.job.shuffleStalls.delete(task);
+/** Records the fraction of its work that an attempt of a reduce has done. */
+export function recordShuffleProgress(
+  live: LiveAttempt,
+  now: Microseconds,
+  fraction: number,
+): void {
+  // A replica that has fetched every segment reaches all sources.
+  if (fraction >= SHUFFLE_SHARE) live.replica.unreachable = null;
+  advanceShuffle(live.task, now, Math.min(fraction, SHUFFLE_SHARE));
 }
 
-/**
- * Records a failed fetch, and fails the job if the stall has lasted for the shuffle timeout.
- *
- * @param isFirstRepair The remedy is the first re-run of the listed maps for a damaged output.
- */
+/** Records that a reduce has succeeded, which lies beyond any position in its shuffle. */
+export function recordReduceSuccess(task: Task, now: Microseconds): void {
+  advanceShuffle(task, now, 1);
+}
+
+function advanceShuffle(task: Task, now: Microseconds, position: number): void {
+  task.shuffle ??= beginProgress(now);
+  if (advance(task.shuffle, now, position)) task.job.stall = null;
+}
+
+/** Records a failed fetch. Returns the stall that it begins or continues. */
 export function recordFailedFetch(
-  state: PrimaryState,
   now: Microseconds,
-  { task, advancedAt }: LiveAttempt,
+  live: LiveAttempt,
   source: ReplicaRecord,
   { problem, failures }: FetchFailure,
-  isFirstRepair: boolean,
-): void {
-  const { shuffleTimeout } = state.timing;
-  const { job } = task;
-  const stall = job.shuffleStalls.get(task) ?? {
-    startedAt: now,
-    duration: 0,
-    reportedAt: now,
-    problem,
-    sources: [],
-  };
-  job.shuffleStalls.set(task, stall);
-  const gap = isFirstRepair ? 0 : Math.max(0, now - stall.reportedAt);
-  // An attempt that has advanced since the last report has fetched other segments in the gap.
-  const wasOnlyRetrying = failures > 1 && advancedAt <= stall.reportedAt;
-  stall.duration += wasOnlyRetrying ? gap : Math.min(gap, shuffleTimeout * MAX_GAP_FRACTION);
-  stall.reportedAt = now;
+): ShuffleStall {
+  const { job } = live.task;
+  job.stall ??= { startedAt: now, restarts: new Map(), problem, sources: [] };
+  const { stall } = job;
+  if (failures === 1 || live.failedFetches === 0) live.retryingSince = now;
+  live.failedFetches++;
   if (problem !== stall.problem) stall.sources = [];
   stall.problem = problem;
   if (!stall.sources.includes(source.endpoint)) stall.sources.push(source.endpoint);
-  if (stall.duration >= shuffleTimeout)
-    proposeOutcome(state, job, 'failing', stallError(task, stall));
+  return stall;
 }
 
-function stallError({ job, index }: Task, stall: ShuffleStall): TaskError {
-  const seconds = Math.floor((stall.reportedAt - stall.startedAt) / 1_000_000);
-  const message = `The shuffle of reduce task ${index} has made no progress for ${seconds} s. ${describeFailingSources(job, stall.problem)}`;
-  const code = 'LISPING_E_SHUFFLE_STALLED';
-  if (stall.problem === 'unreachable') return { code, message };
+/** @param restarted The tasks that the remedy for the attempt's failed fetch would restart. */
+export function isStuck(
+  { timing }: PrimaryState,
+  now: Microseconds,
+  live: LiveAttempt,
+  stall: ShuffleStall,
+  restarted: readonly Task[],
+): boolean {
+  if (now - stall.startedAt < timing.shuffleTimeout) return false;
+  // The attempt may have been waiting for the output that it now fails to fetch.
+  const retryingSince = Math.max(live.retryingSince, live.task.job.mapsAvailableAt);
+  if (now - retryingSince >= timing.shuffleTimeout) return true;
+  return restarted.some((task) => !mayRestart(stall.restarts, task));
+}
+
+/**
+ * Returns true if another attempt of the task has not failed since it last advanced. A younger one
+ * counts only if the task had budget left when it started. Otherwise speculative attempts could
+ * relieve each other forever.
+ */
+export function hasAdvancingRival(live: LiveAttempt): boolean {
+  return live.task.live.some(
+    (other) =>
+      other !== live &&
+      other.failedFetches === 0 &&
+      (other.startedAt < live.startedAt || other.isWithinBudget),
+  );
+}
+
+export function failStalledJob(
+  state: PrimaryState,
+  now: Microseconds,
+  { job, index }: Task,
+  stall: ShuffleStall,
+): void {
+  const seconds = Math.floor((now - stall.startedAt) / 1_000_000);
+  const message = `The shuffle of reduce task ${index} has made no progress for ${seconds} s. ${describeFailingSources(stall)}`;
   const hint =
     'Check the disks and the memory of the replicas, and that nothing else deletes files in their --data-dir.';
-  return { code, message, hint };
+  const error: TaskError = {
+    code: 'LISPING_E_SHUFFLE_STALLED',
+    message,
+    ...(stall.problem !== 'unreachable' && { hint }),
+  };
+  proposeOutcome(state, job, 'failing', error);
 }

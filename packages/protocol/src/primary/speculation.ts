@@ -4,7 +4,7 @@
  * first one to commit wins, and the other is killed.
  */
 import type { Microseconds } from '../ids.ts';
-import { killAttempt, offerSlot } from './attempts.ts';
+import { hasActiveReplica, killAttempt, offerSlot } from './attempts.ts';
 import {
   expectedDuration,
   meanDuration,
@@ -100,7 +100,7 @@ function wouldBeOvertaken({ timing }: PrimaryState, now: Microseconds, live: Liv
   // out.
   if (expected === 0) {
     // Progress measures neither the start of an attempt nor its final sort or upload.
-    if (live.progress === 0 || live.progress === 1) return false;
+    if (live.fraction === 0 || live.fraction === 1) return false;
     return stalledFor(live, now) > Math.max(timing.speculationDelay, elapsed / 2);
   }
   const remaining = remainingTime(live, now);
@@ -134,8 +134,8 @@ function takeOfferForSpeculation(
 
 /**
  * Returns true if a speculative attempt may run on `replica`. It never runs beside the original.
- * A task gets only one speculative attempt at a time, so that attempt runs on a replica that the
- * task should avoid only if there is no other.
+ * A task gets only one speculative attempt at a time, so that attempt runs on a slow or avoided
+ * replica only if no other one is active.
  */
 function suitsSpeculation(
   state: PrimaryState,
@@ -144,22 +144,7 @@ function suitsSpeculation(
   replica: ReplicaRecord,
 ): boolean {
   if (replica === original) return false;
-  if (!shouldAvoid(state, task, replica)) return true;
-  for (const other of state.replicas.values()) {
-    if (other.status === 'member' && other !== original && !shouldAvoid(state, task, other))
-      return false;
-  }
-  return true;
-}
-
-/**
- * Returns true if a replica is slow, or if the task is a reduce that was moved away from it.
- *
- * For example, a reduce leaves a replica that cannot fetch. That frees a slot there, so the replica
- * would get one speculative attempt of the reduce after another. The failed fetches of those
- * attempts would count as a stalled shuffle, although the original attempt is making progress.
- */
-function shouldAvoid(state: PrimaryState, task: Task, replica: ReplicaRecord): boolean {
-  if (state.slowReplicas.has(replica)) return true;
-  return task.kind === 'reduce' && task.avoid.includes(replica.id);
+  const isPreferred = (each: ReplicaRecord): boolean =>
+    each !== original && !state.slowReplicas.has(each) && !task.avoid.includes(each.id);
+  return isPreferred(replica) || !hasActiveReplica(state, isPreferred);
 }

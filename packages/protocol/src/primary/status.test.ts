@@ -36,7 +36,7 @@ function statusOf(replicas: number): { status: ClusterStatus; bytes: number } {
     apply(state, { kind: 'job-submitted', plan, client: nodeId(2) }, true);
     for (const task of state.jobsById.get(job)?.maps ?? []) {
       const live = assign(state, 0, task, replica);
-      live.progress = 1 / 3;
+      live.fraction = 1 / 3;
       recordFailure(state, live, ERROR);
       if (task.index > 0) continue;
       const output = { version: 1, checksums: [0], lengths: [0], counters: COUNTERS };

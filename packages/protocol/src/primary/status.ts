@@ -98,12 +98,12 @@ function scoreboardState(replica: ReplicaRecord): ScoreboardEntry['state'] {
   if (replica.isDraining) return 'draining';
   if (replica.status !== 'member') return replica.status;
   let state: ScoreboardEntry['state'] = 'idle';
-  for (const { task, ended, progress } of replica.live) {
+  for (const { task, ended, fraction } of replica.live) {
     if (ended) continue;
     if (task.kind === 'map') return 'mapping';
     // Only the reduce's own progress tells its phase. It may still be fetching although every map
     // output is available, and it goes on reducing if an output that it has fetched is lost.
-    state = progress < SHUFFLE_SHARE ? 'shuffling' : 'reducing';
+    state = fraction < SHUFFLE_SHARE ? 'shuffling' : 'reducing';
   }
   return state;
 }
@@ -152,10 +152,10 @@ function attemptSummaries(state: PrimaryState, now: Microseconds): AttemptSummar
   return state.jobs
     .flatMap(({ running }) => [...running.map, ...running.reduce])
     .filter(({ ended }) => !ended)
-    .map(({ attempt, replica, progress, startedAt }) => ({
+    .map(({ attempt, replica, fraction, startedAt }) => ({
       attempt,
       replica: replica.id,
-      progress,
+      progress: fraction,
       runningTime: now - startedAt,
     }));
 }

@@ -29,7 +29,7 @@ import { recordOutage } from './outages.ts';
 import { recordDuration } from './estimator.ts';
 import { registerMapOutput, unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, replicaRecord, queueKill } from './replica-records.ts';
-import { recordShuffleProgress } from './shuffle-stall.ts';
+import { recordReduceSuccess } from './shuffle-stall.ts';
 import { recordFailure } from './status.ts';
 import {
   findTask,
@@ -406,6 +406,6 @@ function sendReportAck(
  */
 function recordSuccess(state: PrimaryState, now: Microseconds, live: LiveAttempt): void {
   live.task.job.outage = null;
-  recordShuffleProgress(live.task, 1);
+  if (live.task.kind === 'reduce') recordReduceSuccess(live.task, now);
   recordDuration(state, now, live);
 }

@@ -2,13 +2,15 @@
 import { compareStrings } from '@lisping/core';
 import type { WaitReason } from '../cluster-status.ts';
 import type { Microseconds } from '../ids.ts';
-import { isActive, isDone } from './attempts.ts';
+import { SHUFFLE_SHARE } from '../plan.ts';
+import { hasActiveReplica, isDone } from './attempts.ts';
 import {
   findTask,
   type Job,
   type PrimaryState,
   type ReplicaRecord,
   type ShuffleStall,
+  type Task,
 } from './state.ts';
 
 const MAX_LISTED = 5;
@@ -20,19 +22,17 @@ export function waitReason(state: PrimaryState, now: Microseconds, job: Job): Wa
   }
   if (job.status !== 'running') return null;
   if (job.busySlots === 0 && !hasActiveReplica(state)) return withoutReplicas(state, now);
-  const [stall] = job.shuffleStalls.values();
-  if (stall !== undefined)
-    return reason('fetch-failures', describeFailingSources(job, stall.problem));
+  if (job.stall !== null && job.reduces.some(needsSegments))
+    return reason('fetch-failures', describeFailingSources(job.stall));
   return retrying(state, job) ?? queued(state, job);
+}
+
+function needsSegments({ committed, live }: Task): boolean {
+  return committed === null && live.every(({ fraction }) => fraction < SHUFFLE_SHARE);
 }
 
 function reason(kind: WaitReason['kind'], message: string): WaitReason {
   return { kind, message, error: null };
-}
-
-function hasActiveReplica({ replicas }: PrimaryState): boolean {
-  for (const replica of replicas.values()) if (isActive(replica)) return true;
-  return false;
 }
 
 function withoutReplicas(state: PrimaryState, now: Microseconds): WaitReason {
@@ -74,12 +74,9 @@ function queued(state: PrimaryState, job: Job): WaitReason | null {
   );
 }
 
-/** Names the addresses of the sources with which the job's stalled reduces have this problem. */
-export function describeFailingSources(job: Job, problem: ShuffleStall['problem']): string {
-  const stalls = [...job.shuffleStalls.values()].filter((stall) => stall.problem === problem);
-  const listed = listOf(
-    [...new Set(stalls.flatMap(({ sources }) => sources))].sort(compareStrings),
-  );
+/** Names the addresses of the sources that have had the latest problem of a stall. */
+export function describeFailingSources({ problem, sources }: ShuffleStall): string {
+  const listed = listOf(sources.toSorted(compareStrings));
   return problem === 'unreachable'
     ? `Other replicas cannot reach ${listed}`
     : `Map output from ${listed} is ${problem}`;

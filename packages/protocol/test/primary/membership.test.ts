@@ -124,6 +124,15 @@ describe('a replica that keeps registering', () => {
     expect(driver.primary.scoreboard()).toMatchObject([{ mapOutputs }]);
   });
 
+  test('gets no new mark from a new snapshot', () => {
+    const driver = withOneOutput();
+    const cycle = (index: number) => ({ snapshot: 9 + (index >> 1), page: index % 2, pages: 5 });
+    registerUntilTimeout(driver, cycle);
+    expect(driver.running()).toEqual(['map-1/3.0 on A']);
+    registerUntilTimeout(driver, (index) => cycle(index + 4));
+    expect(driver.running()).toEqual([]);
+  });
+
   test('keeps its attempts while it sends further pages', () => {
     const driver = withOneOutput();
     registerUntilTimeout(driver, (page) => ({ snapshot: 9, page, pages: 5 }));
@@ -201,8 +210,8 @@ describe('a heartbeat', () => {
     const page = ['kill map-0/3.0', 'kill map-1/3.0', 'drop a on A'];
     expect(driver.heartbeat('A', { number: 2, lastAcked: 1 })).toEqual(page);
     expect(driver.heartbeat('A', { number: 3, lastAcked: 1 })).toEqual(page);
-    expect(driver.heartbeat('A', { number: 4, lastAcked: 2 })).toEqual(['kill map-2/3.0']);
-    expect(driver.heartbeat('A', { number: 5, lastAcked: 4 })).toEqual([]);
+    // The end of the job makes the third kill needless.
+    expect(driver.heartbeat('A', { number: 4, lastAcked: 2 })).toEqual([]);
   });
 });
 

@@ -285,21 +285,38 @@ describe('a fetch failure', () => {
   });
 
   test.each([
-    { reporter: 'D', isMoved: true },
-    { reporter: 'C', isMoved: false },
-  ] as const)(
-    'does not count against a reduce if another replica has it too: %j',
-    ({ reporter, isMoved }) => {
-      const driver = new PrimaryDriver({ A: 1, B: 1 }, { failedSourcesPerReporter: 2 });
-      driver.submit('a', 2, 2);
-      driver.join('D', { slots: reporter === 'D' ? 2 : 1 });
-      driver.join('C');
-      driver.failFetch(reporter, 'reduce-1/3.0', 'A');
-      driver.failFetch('D', REDUCE, 'A', { failures: 2 });
-      driver.failFetch('D', REDUCE, 'B', { failures: 2 });
-      expect(driver.primary.isLive(attempt(REDUCE))).toBe(!isMoved);
-    },
-  );
+    { witnesses: [], isMoved: true },
+    { witnesses: ['F'], isMoved: true },
+    { witnesses: ['F', 'G', 'H'], isMoved: false },
+  ] as const)('moves a reduce unless most readers fail with the source too: %j', (row) => {
+    const slots = { A: 1, B: 1, C: 1, D: 1, E: 1, F: 1, G: 1, H: 1 };
+    const driver = new PrimaryDriver(slots, { failedSourcesPerReporter: 2 });
+    driver.submit('a', 4, 4);
+    for (const [map, source] of (['A', 'B', 'C', 'D'] as const).entries())
+      driver.finish(source, `map-${map}/3.0`);
+    for (const [at, witness] of row.witnesses.entries())
+      driver.failFetch(witness, `reduce-${at + 1}/3.0`, 'B');
+    driver.failFetch('E', REDUCE, 'A');
+    driver.failFetch('E', REDUCE, 'B', { failures: 2 });
+    expect(driver.primary.isLive(attempt(REDUCE))).toBe(!row.isMoved);
+  });
+
+  test('is charged to its attempt, and not to the job, while another attempt advances', () => {
+    const driver = shuffling({ speculationDelay: TIMING.speculationDelay });
+    driver.progress.set(REDUCE, 0.2);
+    driver.advance(1);
+    driver.report('D', REDUCE, aborted('lease-expired'));
+    driver.progress.set('reduce-0/3.1', 0.01);
+    driver.advance(3 * TIMING.speculationDelay);
+    const [original, speculative] = driver.running();
+    expect([original, speculative]).toEqual(['reduce-0/3.1 on A', 'reduce-0/3.2 on B']);
+    driver.failFetch('B', 'reduce-0/3.2', 'C');
+    driver.progress.set('reduce-0/3.1', 0.1);
+    driver.advance(shuffleTimeout);
+    driver.failFetch('B', 'reduce-0/3.2', 'C', { failures: 2 });
+    expect(driver.jobStatus().status).toBe('running');
+    expect(driver.running()).toEqual([original]);
+  });
 
   test('counts a source against the reduce even after its outputs have moved', () => {
     const driver = shuffling({ failedSourcesPerReporter: 2 });
@@ -395,17 +412,40 @@ describe('a fetch failure', () => {
   });
 
   test.each([
-    { source: 'A', output: 'map-0/3.0', expected: 'running' },
-    { source: 'C', output: 'map-2/3.0', expected: 'running' },
-    { source: 'A', output: 'map-0/3.1', expected: 'failed' },
-  ] as const)('counts toward the timeout only the second damaged output of a map: %j', (row) => {
+    { drops: 8, waits: shuffleTimeout, expected: 'running' },
+    { drops: 9, waits: shuffleTimeout, expected: 'failed' },
+    { drops: 9, waits: 0, expected: 'running' },
+  ])('fails the job once a map has spent its restarts, after the timeout: %j', (row) => {
     const driver = shuffling();
-    driver.failFetch('D', REDUCE, 'A', { problem: 'missing' });
-    driver.finish('A', 'map-0/3.1');
-    driver.advance(shuffleTimeout);
-    const outputs = [attempt(row.output)];
-    driver.failFetch('D', REDUCE, row.source, { problem: 'missing', failures: 2, outputs });
+    for (let number = 0; number < row.drops; number++) {
+      const output = `map-0/3.${number}`;
+      const source =
+        driver
+          .running()
+          .find((each) => each.startsWith(output))
+          ?.at(-1) ?? 'A';
+      if (number > 0) driver.finish(source as 'A', output);
+      if (number === 1) driver.advance(row.waits);
+      driver.failFetch('D', REDUCE, source as 'A', {
+        problem: 'missing',
+        outputs: [attempt(output)],
+      });
+    }
     expect(driver.jobStatus().status).toBe(row.expected);
+  });
+
+  test('forgets that a reader could not reach a source after the shuffle timeout', () => {
+    const isMovedAfter = (pause: number): boolean => {
+      const driver = shuffling({
+        failedSourcesPerReporter: 2,
+      });
+      driver.failFetch('D', REDUCE, 'A');
+      driver.advance(pause);
+      driver.failFetch('D', REDUCE, 'B');
+      driver.failFetch('D', REDUCE, 'B', { failures: 2 });
+      return !driver.primary.isLive(attempt(REDUCE));
+    };
+    expect([isMovedAfter(1), isMovedAfter(shuffleTimeout)]).toEqual([true, false]);
   });
 
   test('does not count a pause of the primary toward the timeout', () => {

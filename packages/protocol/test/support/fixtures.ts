@@ -59,6 +59,10 @@ export const NODES = {
   B: nodeId(12),
   C: nodeId(13),
   D: nodeId(14),
+  E: nodeId(21),
+  F: nodeId(22),
+  G: nodeId(23),
+  H: nodeId(24),
 } as const;
 export type NodeName = keyof typeof NODES;
 

@@ -28,8 +28,6 @@ export interface Report {
   readonly warnings: readonly ReportedProblem[];
   /** The checks of all passes, as the terminal counts them. */
   readonly checks: readonly ReportedCheck[];
-  /** How long a replica may work after sending a heartbeat that the primary has acknowledged. */
-  readonly lease: number;
   /** Empty for a single pass. */
   readonly graph: readonly GraphNode[];
   /**
@@ -152,6 +150,8 @@ export interface EncodedRun {
   readonly facts: readonly string[] | null;
   /** The cluster's settings that differ from the defaults, such as `speculation off`. */
   readonly settings?: readonly string[];
+  /** How long a replica may work after sending an acknowledged heartbeat. Absent in a real run. */
+  readonly lease?: number | undefined;
   readonly timeline: readonly ReportedLine[];
   /** Node names by index. Index 0 is `world`, for events that belong to no node. */
   readonly nodes: readonly string[];

@@ -251,7 +251,7 @@ export class App {
       run,
       diagram,
       overview,
-      states: new NodeStates(run, this.#report.lease),
+      states: new NodeStates(run, run.lease ?? 0),
       shortList: listedRecords(run, false),
       fullList: listedRecords(run, true),
     };

@@ -38,6 +38,7 @@ export interface Run extends Pick<
   | 'command'
   | 'facts'
   | 'settings'
+  | 'lease'
   | 'timeline'
   | 'counters'
   | 'partitions'

@@ -30,6 +30,7 @@ export interface ReportRun extends Pick<
   | 'command'
   | 'facts'
   | 'settings'
+  | 'lease'
   | 'slots'
   | 'timeline'
   | 'counters'

@@ -113,6 +113,7 @@ const KnobsSchema = v.strictObject({
   slots: v.optional(Positive),
   maxReplicas: v.optional(Positive),
   fetchesInFlight: v.optional(Positive),
+  lease: v.optional(Positive),
   heartbeat: v.optional(Positive),
   attemptsPerTask: v.optional(Positive),
   latency: v.optional(Positive),

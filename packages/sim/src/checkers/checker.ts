@@ -25,6 +25,8 @@ export interface CheckContext {
   readonly faults: readonly Fault[];
   /** Some replicas can never fetch from each other, so the job may fail for that reason. */
   readonly isPartitioned: boolean;
+  /** Faults keep most replicas from fetching for the shuffle timeout, so the job may fail. */
+  readonly hasShuffleOutage: boolean;
   /** The output of the sequential reference run, or the errors that the job may fail with. */
   readonly expected: Expected;
   /** How long the protocol may take to detect a fault and resume work, including long transfers. */

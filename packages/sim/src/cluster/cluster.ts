@@ -6,8 +6,8 @@
  * 2. The cluster heals, and every job must finish before a deadline (see `deadline.ts`).
  * 3. The run continues briefly, so that the protocol can delete its temporary data.
  */
-import { assert, formatCount } from '@lisping/core';
-import { Draws, mixKey } from '@lisping/host/instruments';
+import { assert } from '@lisping/core';
+import { Draws } from '@lisping/host/instruments';
 import {
   jobId,
   type AttemptId,
@@ -22,34 +22,28 @@ import {
   type StepDown,
   type Timing,
 } from '@lisping/protocol';
-import {
-  CLIENT,
-  nodeCount,
-  nodeName,
-  PRIMARY,
-  replicaNode,
-  roleOf,
-  STORE,
-  SUCCESSOR,
-} from './nodes.ts';
-import { journalOpenTime, recoveryDelay, ReplacedOutputs, ShuffleProgress } from './deadline.ts';
-import { ClientHost } from './client-host.ts';
+import { CLIENT, nodeCount } from './nodes.ts';
+import { journalOpenTime, recoveryDelay } from './deadline.ts';
+import { diagnose } from './diagnosis.ts';
+import { hasLeftovers } from './leftovers.ts';
+import { ClusterMembers } from './members.ts';
+import { RunLimits } from './run-limits.ts';
 import { ROUND_TRIP } from './codec.ts';
 import { ClusterTargets } from './faults/targets.ts';
 import { FaultInjector } from '../faults/injector.ts';
 import type { Fault, FaultKind } from './faults/fault.ts';
 import { ScheduleStats, type HostContext, type HostListener } from './context.ts';
 import { chooseMinority, NO_MINORITY, type Minority } from './liveness-mode.ts';
+import { OutputLosses } from './output-losses.ts';
 import { Journal } from './primary/journal.ts';
 import { Network } from '../kernel/network.ts';
 import type { ClusterEvent, MapReduce, Observer } from './protocol.ts';
 import type { ProcessView, ReplicaView, WorldView } from './observer.ts';
 import { PrimaryHost } from './primary/host.ts';
-import { Process, type Host } from '../kernel/process.ts';
+import type { Process } from '../kernel/process.ts';
 import { EVENT } from '../kernel/event-queue.ts';
-import { ReplicaHost } from './replica/host.ts';
-import { isPartitioned, type ClusterConfig } from './config.ts';
-import { StoreHost } from './store/host.ts';
+import type { ClusterConfig } from './config.ts';
+import type { StoreHost } from './store/host.ts';
 import { Dispatcher } from '../kernel/dispatch.ts';
 import type { WorkloadPort } from './workload-port.ts';
 import { World, type Controller } from '../kernel/world.ts';
@@ -104,17 +98,6 @@ export interface ScheduleOutcome {
   readonly diagnosis: string;
 }
 
-type Phase = { readonly kind: 'faults' } | HealedPhase;
-
-interface HealedPhase {
-  readonly kind: 'healed';
-  readonly healedAt: Microseconds;
-  /** The time that the jobs are allowed after healing. */
-  readonly timeAllowed: Microseconds;
-  /** The time by which all jobs must have finished. Progress may postpone it. */
-  deadline: Microseconds;
-}
-
 /** How often to check whether cleanup is complete, or whether a paused client has resumed. */
 const POLL_INTERVAL: Microseconds = 100_000;
 /**
@@ -123,11 +106,6 @@ const POLL_INTERVAL: Microseconds = 100_000;
  */
 const MAX_IDLE_TIME: Microseconds = 600_000_000;
 
-/** An upper bound on the journal reads of a primary that does nothing else. */
-const READS_PER_SECOND = 2_000;
-/** An upper bound on the timer, request and response events of one replica's heartbeats. */
-const HEARTBEAT_EVENTS_PER_SECOND = 10;
-
 export class Schedule implements Controller<MapReduce>, HostListener, WorldView {
   readonly timing: Timing;
   readonly replicas: number;
@@ -135,12 +113,8 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   readonly journal: Journal = new Journal();
   readonly world: World<MapReduce>;
   private readonly options: ScheduleOptions;
-  private readonly context: HostContext;
   private readonly stats = new ScheduleStats();
-  private readonly storeHost: StoreHost;
-  private readonly clientHost: ClientHost;
-  private readonly replicaHosts: ReplicaHost[] = [];
-  private readonly primaryHosts = new Map<number, PrimaryHost>();
+  private readonly members: ClusterMembers;
   private readonly faults: FaultInjector<MapReduce>;
   /**
    * The replicas and faults that do not heal until the jobs have finished. Empty outside liveness
@@ -150,12 +124,10 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   private readonly completions = new Map<JobId, JobCompletion>();
   private completedAt: Microseconds = 0;
   private end: ScheduleOutcome['end'] = 'stopped';
-  private phase: Phase = { kind: 'faults' };
   private readonly estimator: WorkEstimator;
-  private readonly shuffleProgress = new ShuffleProgress();
-  private readonly replacedOutputs = new ReplacedOutputs();
+  private readonly outputLosses: OutputLosses;
+  private readonly limits: RunLimits;
   private forcedRestarts = 0;
-  private maxEvents = 0;
 
   constructor(options: ScheduleOptions) {
     this.options = options;
@@ -163,6 +135,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     this.timing = timing;
     this.replicas = replicas;
     this.slots = slots;
+    this.outputLosses = new OutputLosses(recoveryDelay(timing, options.config));
     this.minority =
       options.livenessMode === true ? chooseMinority(options.faults, replicas) : NO_MINORITY;
     const network = new Network<MapReduce>(seed, options.config.network);
@@ -174,7 +147,8 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
       timing.tickInterval,
       options.config.fetchTimeout,
     ]);
-    this.context = {
+    this.limits = new RunLimits(this.world, options, this.outputLosses);
+    const context: HostContext = {
       world: this.world,
       listener: this,
       config: options.config,
@@ -185,23 +159,20 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
       stats: this.stats,
       effects: [],
     };
-    const { context } = this;
-    this.storeHost = new StoreHost(context);
-    this.clientHost = new ClientHost(context);
-    this.createProcesses(context);
+    this.members = new ClusterMembers(context, this.journal, options);
     this.faults = new FaultInjector<MapReduce>(
       new ClusterTargets({
         world: this.world,
         replicas,
-        hosts: this.replicaHosts,
-        primaries: this.primaryHosts,
-        store: this.storeHost,
-        client: this.clientHost,
+        hosts: this.members.replicas,
+        primaries: this.members.primaries,
+        store: this.members.store,
+        client: this.members.client,
         work,
       }),
     );
     this.estimator = new WorkEstimator(context, {
-      hosts: this.replicaHosts,
+      hosts: this.members.replicas,
       slots,
       store: this.store,
       faults: options.faults,
@@ -210,39 +181,11 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     this.queueStartup(new Draws(seed, 'arrivals'));
   }
 
-  private createProcesses(context: HostContext): void {
-    const { slots } = this.options;
-    const add = (node: NodeId, host: Host<MapReduce>): void => {
-      this.world.processes.push(new Process(node, host, nodeName(node), roleOf(node)));
-    };
-    add(CLIENT, this.clientHost);
-    add(STORE, this.storeHost);
-    for (const node of [PRIMARY, SUCCESSOR]) {
-      const host = new PrimaryHost(context, this.journal);
-      this.primaryHosts.set(node, host);
-      add(node, host);
-    }
-    for (let index = 0; index < this.replicas; index++) {
-      const host = new ReplicaHost(context, { slots });
-      this.replicaHosts.push(host);
-      add(replicaNode(index), host);
-    }
-  }
-
   /** Queues the process starts, job submissions, faults and healing. The primary starts first. */
   private queueStartup(draws: Draws): void {
     const { queue } = this.world;
     const { clientStart, replicaStartWindow } = this.options.config;
-    queue.add(0, EVENT.start, STORE);
-    queue.add(0, EVENT.start, PRIMARY);
-    const firstStarts = new Map<NodeId, Microseconds>([[CLIENT, clientStart]]);
-    for (let index = 0; index < this.replicas; index++) {
-      firstStarts.set(
-        replicaNode(index),
-        clientStart + draws.below(replicaStartWindow, mixKey(1, index)),
-      );
-    }
-    for (const [node, at] of firstStarts) queue.add(at, EVENT.start, node);
+    const firstStarts = this.members.queueStarts(draws);
     for (const { after } of this.options.work.jobs) {
       if (after > 0) queue.add(clientStart + after, EVENT.workload, CLIENT);
     }
@@ -257,21 +200,12 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     queue.add(healTime, EVENT.heal, CLIENT);
   }
 
-  /**
-   * The number of events allowed for the fault phase. It covers heartbeats, and the journal reads
-   * of a primary that restarts in a loop because the journal is full.
-   */
-  private faultPhaseEvents(): number {
-    const seconds = this.faults.healTime / 1_000_000;
-    return Math.ceil(seconds * (READS_PER_SECOND + HEARTBEAT_EVENTS_PER_SECOND * this.replicas));
-  }
-
   /** Runs the schedule to its end. */
   run(observers: readonly Observer[]): ScheduleOutcome {
     this.begin(observers);
     // Progress may raise the limit while the world runs.
-    for (let limit = 0; limit < this.maxEvents;) {
-      limit = this.maxEvents;
+    for (let limit = 0; limit < this.limits.maxEvents;) {
+      limit = this.limits.maxEvents;
       this.world.run(limit);
     }
     return this.outcome();
@@ -280,16 +214,19 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   /** Starts a stepwise run. Call {@link step} until it returns false, then {@link outcome}. */
   begin(observers: readonly Observer[]): void {
     const { world } = this;
-    world.dispatcher = new Dispatcher<MapReduce>(observers, INTEREST_FILTER);
+    world.dispatcher = new Dispatcher<MapReduce>(
+      [this.outputLosses, ...observers],
+      INTEREST_FILTER,
+    );
     for (const observer of world.dispatcher.subscribers('begin')) observer.begin(this);
-    this.maxEvents = this.options.eventLimit + this.faultPhaseEvents();
+    this.limits.limitEvents(this.faults.healTime);
   }
 
   /** Handles one event. Returns false if the run is over. */
   step(): boolean {
     const { world } = this;
     const before = world.events;
-    world.run(Math.min(before + 1, this.maxEvents));
+    world.run(Math.min(before + 1, this.limits.maxEvents));
     return !world.stopped && world.events > before;
   }
 
@@ -354,7 +291,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
 
   steppedDown(now: Microseconds, process: Process<MapReduce>, reason: StepDown['reason']): void {
     // Like a process supervisor, restart the primary, unless another one has taken over.
-    if (reason === 'superseded' && this.primariesUp() > 0) return;
+    if (reason === 'superseded' && this.members.livePrimaries().length > 0) return;
     this.world.queue.add(now + this.options.config.restartDelay, EVENT.start, process.node);
   }
 
@@ -367,28 +304,16 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     else this.world.queue.add(now + MAX_IDLE_TIME, EVENT.poll, CLIENT);
   }
 
-  /**
-   * Under a permanent partition, restarts the deadline if a reduce holds more segments than ever
-   * before.
-   */
   fetched(attempt: AttemptId, maps: number): void {
-    const { phase } = this;
-    if (!isPartitioned(this.options.config) || phase.kind === 'faults') return;
-    if (this.shuffleProgress.record(attempt, maps)) this.restartLimits(phase);
+    this.limits.recordFetch(attempt, maps);
   }
 
-  /** Restarts the deadline if a new version replaces a map's output for the first time. */
+  outputWritten(node: NodeId, attempt: AttemptId): void {
+    this.outputLosses.recordOutput(this.world.now, node, attempt);
+  }
+
   journaled(entry: JournalEntry): void {
-    const { phase } = this;
-    if (phase.kind === 'healed' && this.replacedOutputs.record(entry)) this.restartLimits(phase);
-  }
-
-  private restartLimits(phase: HealedPhase): void {
-    const { world } = this;
-    phase.deadline = world.now + phase.timeAllowed;
-    this.maxEvents = Math.max(this.maxEvents, world.events + this.options.eventLimit);
-    for (const observer of world.dispatcher.subscribers('progressed'))
-      observer.progressed(world.now);
+    this.limits.recordEntry(entry);
   }
 
   get allJobsCompleted(): boolean {
@@ -401,16 +326,12 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     const process = world.process(CLIENT);
     if (process.machine === null) return;
     if (process.paused) return void world.queue.add(now + POLL_INTERVAL, EVENT.workload, CLIENT);
-    this.clientHost.submitDue(process.clock(now), now);
+    this.members.client.submitDue(process.clock(now), now);
     world.drain(process, process.machine);
   }
 
   private get healed(): boolean {
-    return this.phase.kind === 'healed';
-  }
-
-  private primariesUp(): number {
-    return [PRIMARY, SUCCESSOR].filter((node) => this.world.process(node).up).length;
+    return this.limits.time !== null;
   }
 
   /**
@@ -420,30 +341,20 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   private heal(now: Microseconds): void {
     const { world } = this;
     this.faults.healAll(this.minority.faults);
-    const drainedAt = this.journalsFreeAt();
+    const drainedAt = this.members.journalsFreeAt();
     if (drainedAt > now + journalOpenTime(this.options.config)) {
       // Operations queued on a slow journal stay slow, so the cluster is not healthy until they
       // end.
       return void world.queue.add(drainedAt, EVENT.heal, CLIENT);
     }
-    if (this.primariesUp() === 0) this.forceRestart(PRIMARY);
-    if (!world.process(CLIENT).up) this.forceRestart(CLIENT);
-    const anyReplica = this.replicaHosts.some((_, index) => world.process(replicaNode(index)).up);
-    if (!anyReplica) this.forceRestart(replicaNode(0));
+    for (const node of this.members.missingNodes()) this.forceRestart(node);
     const timeAllowed = this.estimator.timeAllowed();
-    const deadline = now + timeAllowed;
-    this.phase = { kind: 'healed', healedAt: now, timeAllowed, deadline };
+    this.limits.limitTime(now, timeAllowed);
     for (const observer of world.dispatcher.subscribers('healed')) {
       observer.healed(now, timeAllowed);
     }
-    world.queue.add(deadline + 1, EVENT.poll, CLIENT);
+    world.queue.add(now + timeAllowed + 1, EVENT.poll, CLIENT);
     if (this.allJobsCompleted) this.poll(now);
-  }
-
-  private journalsFreeAt(): Microseconds {
-    let freeAt = 0;
-    for (const host of this.primaryHosts.values()) freeAt = Math.max(freeAt, host.journalFreeAt);
-    return freeAt;
   }
 
   /** A job needs the client, a primary and a replica, so healing overrides a permanent crash. */
@@ -455,47 +366,30 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
 
   /** Ends the run if the deadline has passed, or if the jobs and their cleanup are complete. */
   private poll(now: Microseconds): void {
-    const { world, phase } = this;
+    const { world } = this;
+    const { time } = this.limits;
     if (world.stopped) return;
-    if (phase.kind === 'faults') {
+    if (time === null) {
       this.faults.skipPending();
       return this.heal(now);
     }
     if (!this.allJobsCompleted) {
-      if (now > phase.deadline) return this.finish('stuck');
-      return void world.queue.add(phase.deadline + 1, EVENT.poll, CLIENT);
+      if (now > time.deadline) return this.finish('stuck');
+      return void world.queue.add(time.deadline + 1, EVENT.poll, CLIENT);
     }
     // In liveness mode, some replicas are still faulty. They must recover before they can delete
     // their data.
     this.faults.healAll();
     const cleanupTime = recoveryDelay(this.timing, this.options.config) + this.timing.maxStoreDelay;
-    const late = now > Math.max(this.completedAt, phase.healedAt) + cleanupTime;
-    if (late || !this.hasLeftovers()) return this.finish('converged');
+    const late = now > Math.max(this.completedAt, time.healedAt) + cleanupTime;
+    if (late || !hasLeftovers(world, this.members, this.completions))
+      return this.finish('converged');
     world.queue.add(now + POLL_INTERVAL, EVENT.poll, CLIENT);
   }
 
   private finish(end: ScheduleOutcome['end']): void {
     this.end = end;
     this.world.stopped = true;
-  }
-
-  /**
-   * Whether cleanup is incomplete: a request is in flight, or the store or a live replica has data
-   * to delete.
-   */
-  private hasLeftovers(): boolean {
-    if (this.storeHost.store.temporaries() > 0 || this.world.requestsInFlight > 0) return true;
-    if (this.store.outputs().some(({ job }) => this.isUnsuccessful(job))) return true;
-    return this.replicaHosts.some(
-      (host, index) => host.leftovers > 0 && this.world.process(replicaNode(index)).up,
-    );
-  }
-
-  /** Whether the job failed or was canceled, in which case its output must be deleted. */
-  private isUnsuccessful(job: JobId): boolean {
-    const end = this.completions.get(job);
-    if (end === undefined || end.result.error?.code === 'LISPING_E_JOB_EXPIRED') return false;
-    return end.result.status !== 'succeeded';
   }
 
   /** Before the run, lets a foreign job own the output directory or write one of its parts. */
@@ -510,28 +404,15 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     this.world.stopped = true;
   }
 
-  // ------------------------------------------------------------------ diagnosis
-
   private diagnose(): string {
-    const { maps, reduces, slots } = this.estimator.remainingWork();
-    const primaries = [PRIMARY, SUCCESSOR]
-      .map((node) => this.world.process(node))
-      .filter((process) => process.up)
-      .map((process) => process.name);
-    return (
-      `${this.describeWait()}. Remaining maps: ${maps}, remaining reduces: ${reduces}, ` +
-      `live slots: ${slots}, live primaries: ${primaries.join(', ') || 'none'}`
-    );
-  }
-
-  private describeWait(): string {
-    const { jobs } = this.options.work;
-    const { events } = this.world;
-    if (events >= this.maxEvents)
-      return `The run reached its limit of ${formatCount(events)} events, which suggests a livelock`;
-    if (this.allJobsCompleted) return 'The cluster did not finish cleaning up';
-    if (jobs.length === 1) return 'The job did not finish in time';
-    return `Only ${this.completions.size} of ${jobs.length} jobs finished in time`;
+    return diagnose({
+      events: this.world.events,
+      maxEvents: this.limits.maxEvents,
+      jobs: this.options.work.jobs.length,
+      completedJobs: this.completions.size,
+      remaining: this.estimator.remainingWork(),
+      primaries: this.members.livePrimaries().map(({ name }) => name),
+    });
   }
 
   // ------------------------------------------------------------------ exhaustive search
@@ -552,7 +433,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   }
 
   get store(): StoreHost['store'] {
-    return this.storeHost.store;
+    return this.members.store.store;
   }
 
   process(node: NodeId): ProcessView {
@@ -561,7 +442,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   }
 
   progress(job: JobId): JobProgress | undefined {
-    return this.clientHost.progress(job);
+    return this.members.client.progress(job);
   }
 
   scoreboard(node: NodeId): readonly ScoreboardEntry[] {
@@ -571,7 +452,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   }
 
   replica(index: number): ReplicaView {
-    const host = this.replicaHosts[index];
+    const host = this.members.replicas[index];
     assert(host !== undefined, 'the replica exists');
     return host;
   }

@@ -2,7 +2,8 @@
  * Computes the deadline of liveness invariant L1. After the cluster heals, the jobs must finish
  * within the recovery delay plus twice the fault-free makespan of the remaining work on the
  * surviving replicas. In two cases, that time starts again with each step of progress: under a
- * permanent partition (`ShuffleProgress`), and if a map's output changes (`ReplacedOutputs`).
+ * permanent partition (`ShuffleProgress`), and if a fault makes a map's output change
+ * (`ReplacedOutputs`).
  *
  * The makespan is the time from the start of the work to its end. For example, four maps of 10 s on
  * two slots take at most 10 + 30 / 2 = 25 s, so they are allowed 50 s plus the recovery delay.
@@ -175,17 +176,23 @@ export class ShuffleProgress {
  * some of the damaged maps run again. That work was part of the remaining work at healing, so a
  * round fits into the usual time. The deadline therefore starts again with each round.
  *
- * An output that is written after healing stays intact, so each map ends at most one round. A
- * further version of the same map therefore does not count, and a livelock runs out of progress.
+ * A new version counts only if an injected fault explains the loss of the old one. An output that
+ * is written after healing stays intact, so each map ends at most one round. A further version of
+ * the same map therefore does not count, and a livelock runs out of progress.
  */
 export class ReplacedOutputs {
   private readonly maps = new Set<string>();
+  private readonly isLossExplained: (rerun: AttemptId) => boolean;
+
+  constructor(isLossExplained: (rerun: AttemptId) => boolean) {
+    this.isLossExplained = isLossExplained;
+  }
 
   /** Records an entry that is journaled after healing. Returns true if it is progress. */
   record(entry: JournalEntry): boolean {
     if (entry.kind !== 'map-committed' || entry.version === 1) return false;
     const key = `${entry.attempt.job} ${entry.attempt.task}`;
-    if (this.maps.has(key)) return false;
+    if (this.maps.has(key) || !this.isLossExplained(entry.attempt)) return false;
     this.maps.add(key);
     return true;
   }

@@ -3,7 +3,13 @@
  * faults, they are plain data that can be generated, shrunk and replayed.
  */
 import { plural } from '@lisping/core';
-import { LIVE_SHUFFLE_TIMEOUT, type Microseconds, type Timing } from '@lisping/protocol';
+import {
+  DEFAULT_TIMING,
+  LIVE_SHUFFLE_TIMEOUT,
+  timingForLease,
+  type Microseconds,
+  type Timing,
+} from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
 
 /**
@@ -22,6 +28,11 @@ export interface Knobs {
   readonly maxReplicas?: number | undefined;
   /** The maximum number of concurrent fetch requests of one reduce. [default: 5] */
   readonly fetchesInFlight?: number | undefined;
+  /**
+   * Uses the timeouts of a live cluster with a lease of this length. `lisping primary` has a lease
+   * of 10,000,000. [default: the simulator's own timeouts, with a lease of 3,000,000]
+   */
+  readonly lease?: Microseconds | undefined;
   /** The interval between a replica's heartbeats. [default: 1,000,000] */
   readonly heartbeat?: Microseconds | undefined;
   /** The number of failed attempts at one task after which the job fails. [default: 4] */
@@ -74,7 +85,15 @@ export const NO_KNOBS: Knobs = {};
 /** A speculation delay that no schedule reaches: one year. */
 const NEVER: Microseconds = 365 * 86_400_000_000;
 
-export function timingWithKnobs(timing: Timing, knobs: Knobs): Timing {
+/** Returns the timing of a live cluster, with the values in which `timing` is not the default. */
+function liveTiming(timing: Timing, lease: Microseconds): Timing {
+  const defaults = new Map(Object.entries(DEFAULT_TIMING));
+  const overrides = Object.entries(timing).filter(([name, value]) => value !== defaults.get(name));
+  return { ...timingForLease(lease), ...Object.fromEntries(overrides) };
+}
+
+export function timingWithKnobs(base: Timing, knobs: Knobs): Timing {
+  const timing = knobs.lease === undefined ? base : liveTiming(base, knobs.lease);
   const { page = timing.pageSize, heartbeat = timing.heartbeatInterval } = knobs;
   const { fetchesInFlight = timing.fetchesInFlight } = knobs;
   const { attemptsPerTask = timing.attemptsPerTask } = knobs;
@@ -124,6 +143,7 @@ export function describeKnobs(knobs: Knobs): string[] {
   if (knobs.maxReplicas !== undefined)
     phrases.push(`at most ${plural(knobs.maxReplicas, 'replica')}`);
   if (fetchesInFlight !== undefined) phrases.push(`concurrent fetch limit ${fetchesInFlight}`);
+  if (knobs.lease !== undefined) phrases.push(`live timeouts with a lease of ${time(knobs.lease)}`);
   if (heartbeat !== undefined) phrases.push(`heartbeat interval ${time(heartbeat)}`);
   if (attemptsPerTask !== undefined) phrases.push(`attempt limit ${attemptsPerTask}`);
   if (latency !== undefined) phrases.push(`network latency ${time(latency)}`);

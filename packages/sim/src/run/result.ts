@@ -10,6 +10,7 @@ import type { Fault } from '../cluster/faults/fault.ts';
 import { combinedHash } from '../kernel/trace-hash.ts';
 import type { TimelineLine } from '../kernel/timeline.ts';
 import type { CommittedTotals } from '../trace/committed-totals.ts';
+import type { FailureGroup } from './failure-groups.ts';
 
 /** Counts for one kind of task, summed over all schedules. */
 export interface TaskTotals {
@@ -115,6 +116,8 @@ export interface SimulationResult extends Figures {
     /** The events that led to the failure, in a few readable lines. */
     readonly timeline: readonly TimelineLine[];
   };
+  /** The schedules that have failed, by check. Without `keepGoing`, that is at most one. */
+  readonly failureGroups: readonly FailureGroup[];
   /** Why the job failed or did not converge. An exception from user code is its `cause`. */
   readonly error?: LispingError;
   /** How many attempts were answered from the memo, and how many ran user code. */

@@ -73,6 +73,24 @@ const SUBJECTS = [
   ['a job that depends on the order of values', orderDependent, 'passed', true],
 ] as const;
 
+test('keepGoing counts the failed schedules by check, and names the first of each', () => {
+  const crashes = { keepGoing: true, faults: null, knobs: {}, failRate: 0.7 };
+  const options = optionsFor(failsOnRetry, crashes);
+  const all = Array.from({ length: SCHEDULES }, (_, index) => index);
+  const failed = all.filter((index) => {
+    const skipped = new Set(all.filter((other) => other !== index));
+    return simulate({ ...options, skipped }).verdict !== 'passed';
+  });
+  const { failureGroups } = simulate(options);
+  expect(failed.length).toBeGreaterThan(1);
+  expect(failureGroups.reduce((total, group) => total + group.count, 0)).toBe(failed.length);
+  expect(failureGroups[0]?.schedule).toBe(failed[0]);
+  expect(simulate(optionsFor(alwaysFails, crashes)).failureGroups).toEqual([
+    { check: 'LISPING_E_JOB_THREW', count: SCHEDULES, schedule: 0 },
+  ]);
+  expect(simulate(optionsFor(count, crashes)).failureGroups).toEqual([]);
+});
+
 test.each(SUBJECTS.slice(0, caseCount(SUBJECTS.length)))(
   '1, 2 and 7 threads agree on %s',
   (_name, subject, verdict, keepGoing) => {

@@ -11,8 +11,10 @@
  */
 import { LispingError } from '@lisping/core';
 import type { JobCompleted, Microseconds } from '@lisping/protocol';
+import type { Check } from '../checkers/index.ts';
 import type { ScheduleOutcome } from '../cluster/cluster.ts';
 import type { Memo } from '../workload/memo.ts';
+import { FailureGroups, firstFailedCheck, type FailureGroup } from './failure-groups.ts';
 import type { SimulationOptions } from './options.ts';
 import {
   scheduleStats,
@@ -24,6 +26,8 @@ import {
 /** What the loop needs to know about a schedule. It is plain data, so it can cross threads. */
 export interface ScheduleSummary extends ScheduleStats {
   readonly verdict: SimulationResult['verdict'];
+  /** What has failed first, or null if the schedule has passed. */
+  readonly failedCheck: string | null;
   readonly memo: SimulationResult['memo'];
   /** The signatures of the memoized task results that the schedule may have used. */
   readonly assumes: readonly string[];
@@ -45,6 +49,8 @@ interface ScheduleRun {
   readonly outcome: ScheduleOutcome;
   /** The final status of the first job, or null if the client never received one. */
   readonly completion: JobCompleted | null;
+  readonly checks: readonly Check[];
+  readonly error?: LispingError | null;
   readonly verdict: SimulationResult['verdict'];
 }
 
@@ -76,6 +82,7 @@ interface LoopResult<Run> extends Tally {
   readonly reported: Run & { readonly schedule: number };
   /** The last schedule in which the job succeeded. */
   readonly succeeded: Run | null;
+  readonly failureGroups: readonly FailureGroup[];
   readonly memo: SimulationResult['memo'];
 }
 
@@ -99,6 +106,7 @@ export function runSchedules<Run extends ScheduleRun>(
   let succeeded: Visited<Run> | null = null;
   let slowest: Visited<Run> | null = null;
   const successTimes = new Map<number, Microseconds>();
+  const failureGroups = new FailureGroups();
   let hasFailed = false;
   for (let schedule = 0; schedule < schedules; schedule++) {
     if (skipped?.has(schedule) === true) continue;
@@ -108,7 +116,8 @@ export function runSchedules<Run extends ScheduleRun>(
     totals.add(visited.summary);
     memo.hits += visited.summary.memo.hits;
     memo.misses += visited.summary.memo.misses;
-    const { status, completedAt } = visited.summary;
+    const { status, completedAt, failedCheck } = visited.summary;
+    if (failedCheck !== null) failureGroups.add(failedCheck, schedule);
     const hasOutput = status === 'succeeded' && completedAt !== undefined;
     if (hasOutput) {
       succeeded = visited;
@@ -128,6 +137,7 @@ export function runSchedules<Run extends ScheduleRun>(
     successTimes,
     hasFailed,
     memo,
+    failureGroups: failureGroups.list(),
     reported: { ...fullRun(runner, reported), schedule: reported.schedule },
     succeeded: succeeded === null ? null : fullRun(runner, succeeded),
   };
@@ -141,7 +151,9 @@ function visit<Run extends ScheduleRun>(
   const run = runner.runSchedule(schedule);
   const memo = { hits: runner.memo.hits - hits, misses: runner.memo.misses - misses };
   const stats = scheduleStats(run.outcome, run.completion);
-  return { schedule, run, summary: { verdict: run.verdict, memo, assumes: [], ...stats } };
+  const { verdict, checks, error = null } = run;
+  const failedCheck = verdict === 'passed' ? null : firstFailedCheck(checks, error);
+  return { schedule, run, summary: { verdict, failedCheck, memo, assumes: [], ...stats } };
 }
 
 /** Reruns a schedule that is known only by its summary. */

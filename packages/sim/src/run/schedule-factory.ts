@@ -15,6 +15,7 @@ import {
   speculationDelay,
 } from '../cluster/deadline.ts';
 import { createCheckers, type CheckContext, type Checks } from '../checkers/index.ts';
+import { hasShuffleOutage } from '../checkers/support/shuffle-outage.ts';
 import { MemoizingExecutor, type Memo } from '../workload/memo.ts';
 import {
   expectFailure,
@@ -195,6 +196,7 @@ export class ScheduleFactory {
       expected: this.expectedFor(knobs, jobIndex),
       nondeterministicMaps: this.variesMapOutput(knobs),
       isPartitioned: cluster.replicaGroups > 1,
+      hasShuffleOutage: hasShuffleOutage(knobs, faults, replicas),
       recovery: recoveryDelay(timing, cluster) + extraTransferBound(cluster, this.maps),
       latency: maxLatency(cluster),
       hasSlowTransfers: cluster.extraTransferTime > 0,

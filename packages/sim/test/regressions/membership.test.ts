@@ -1,5 +1,5 @@
 // Bugs in registration, leases and failover.
-import { DEFAULT_TIMING } from '@lisping/protocol';
+import { DEFAULT_TIMING, timingForLease } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
 import { nodeName, PRIMARY } from '../../src/cluster/nodes.ts';
@@ -239,6 +239,29 @@ test('a map is run again if its replica never completes its registration', () =>
         perMille: 1000,
       },
       { at: 4_000_000, kind: 'crash', target: 'primary', disk: 'kept', until: 4_100_000 },
+    ],
+  });
+  expect(statuses).toEqual(['succeeded']);
+});
+
+// Only the response to the first page came in time, and the second page of each new snapshot counted
+// as progress. So the replica's finished maps never ran again.
+test('a map is run again if its replica restarts its snapshot after the same page', () => {
+  const { statuses } = runSchedule('default', {
+    replicas: 5,
+    seed: 'x',
+    timing: { ...timingForLease(10_000_000), pageSize: 1 },
+    knobs: { livenessMode: true },
+    faults: [
+      {
+        at: 6_500_000,
+        kind: 'delay',
+        target: 'primary->replica-0',
+        until: 30_000_000,
+        by: 3_700_000,
+        perMille: 1000,
+      },
+      { at: 8_500_000, kind: 'crash', target: 'primary', disk: 'kept', until: 8_600_000 },
     ],
   });
   expect(statuses).toEqual(['succeeded']);

@@ -56,6 +56,7 @@ test('the swarm sets every knob sometimes, and often none', () => {
     'heartbeat',
     'jitter',
     'latency',
+    'lease',
     'livenessMode',
     'maxReplicas',
     'noInput',

@@ -45,7 +45,7 @@ export interface SimulateOptions extends SettingOptions, TestOptions<SimulatePro
   readonly workers?: number | undefined;
   /** Stops at a mistake that the compiler finds in a TypeScript job file. [default: true] */
   readonly types?: boolean | undefined;
-  /** Continues after a schedule fails. [default: false] */
+  /** Continues after a schedule fails, and counts the failures in `failures`. [default: false] */
   readonly keepGoing?: boolean | undefined;
   /** Minimizes a failure. [default: true] */
   readonly shrink?: boolean | undefined;
@@ -95,6 +95,7 @@ export interface SimulateResult extends Pick<
   | 'memo'
   | 'counters'
   | 'operators'
+  | 'failures'
 > {
   /** The passes that ran. Their counters are those of the last schedule that succeeded. */
   readonly passes: readonly PassSummary[];

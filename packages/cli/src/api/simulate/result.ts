@@ -85,6 +85,7 @@ export function simResult(
     output: reply.output,
     memo: reply.memo,
     failing: failingJson(reply),
+    failures: reply.failures,
     divergence: reply.divergence,
     shrunk: reply.shrunk ?? undefined,
     error: error ?? undefined,

@@ -13,7 +13,7 @@ export function simOutcome(
   { invocation, options }: SimCall,
   io: CommandIO,
 ): Outcome {
-  const reply = io.json ? workerReply : withPrintableId(workerReply);
+  const reply = io.json ? workerReply : withPrintableGroups(withPrintableId(workerReply));
   const wallMilliseconds = elapsedMilliseconds();
   const error = simError(reply);
   return {
@@ -24,6 +24,14 @@ export function simOutcome(
     },
     text: formatSimSummary(reply, { wallMilliseconds, error, invocation }, io.stdout),
   };
+}
+
+function withPrintableGroups(reply: SimReply): SimReply {
+  const failures = reply.failures?.map((group) => ({
+    ...group,
+    replay: printableReplayId(group.replay),
+  }));
+  return { ...reply, failures };
 }
 
 /**

@@ -93,6 +93,22 @@ function maxWidth(text: string): number {
   return Math.max(...lines.map((line) => stringWidth(line)));
 }
 
+test('counts the failed schedules of --keep-going, with a replay for each check', () => {
+  const failures = [
+    { check: 'finished-in-time', count: 3, first: 2, replay: 'r1.late' },
+    { check: 'nothing-left-behind', count: 1, first: 7, replay: 'r1.leak' },
+  ];
+  const lines = summarize({ verdict: 'failed', schedules: 10, failures }).trimEnd().split('\n');
+  expect(lines.slice(-5).map((line) => line.trim())).toEqual([
+    'Failed  4 of 10 schedules',
+    'Check  finished-in-time | 3 schedules | first in schedule 2',
+    'lisping replay r1.late',
+    'Check  nothing-left-behind | 1 schedule | first in schedule 7',
+    'lisping replay r1.leak',
+  ]);
+  expect(summarize({ failures: [] })).not.toContain('Failed');
+});
+
 test("gives the job's time with and without faults", () => {
   expect(summarize({})).toContain('Job time  33.0 s (1.10×) | 30.0 s without faults');
   expect(summarize({ schedules: 4, faults: {} })).toContain(

@@ -69,7 +69,6 @@ export function buildReport(recording: Recording, outcome: Finished | LispingErr
     failure,
     warnings: [...warnings, ...[...gapReasons].map(gapWarning)],
     checks: [],
-    lease: 0,
     graph,
     operators,
     runs,

@@ -82,7 +82,8 @@ export class OutputChecker extends BaseChecker {
     const code = error?.code ?? 'no error';
     // The client does not know the result. FinalStatusChecker checks that this is justified.
     if (code === 'LISPING_E_JOB_EXPIRED') return;
-    if (code === 'LISPING_E_SHUFFLE_STALLED' && this.context.isPartitioned) return;
+    const mayStall = this.context.isPartitioned || this.context.hasShuffleOutage;
+    if (code === 'LISPING_E_SHUFFLE_STALLED' && mayStall) return;
     const excuse = faultsCausing(error).find((kind) => this.hasFault(kind));
     if (excuse !== undefined) {
       if (excuse === 'task' && !this.hasExhaustedRetries(error)) {

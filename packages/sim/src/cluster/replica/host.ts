@@ -322,7 +322,10 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const crashPoint =
       crashPoints.length === 0 || this.isCrashing ? null : triggeredCrashPoint(crashPoints);
     const when = crashPoint?.fault.when;
-    if (when !== 'before') this.disk.add(output);
+    if (when !== 'before') {
+      this.disk.add(output);
+      this.context.listener.outputWritten(operation.issuer.node, output.attempt);
+    }
     if (when === 'torn') output.tear(this.context.crashes.bits(operation.key));
     const { checksums, lengths, counters } = output;
     operation.result = { kind: 'mapped', checksums, lengths, counters };

@@ -107,7 +107,7 @@ class ModelSimulation {
 
   run(): ModelResult {
     const { options } = this;
-    const { totals, reported, memo } = runSchedules(this, options, undefined);
+    const { totals, reported, memo, failureGroups } = runSchedules(this, options, undefined);
     const failing = reported.verdict === 'passed' ? null : reported;
     const { replicas, slots, workload } = options;
     const { clientStart } = DEFAULT_CLUSTER_CONFIG;
@@ -119,6 +119,7 @@ class ModelSimulation {
       ...totals.totals(this.maps, this.reduces),
       makespan: this.makespan,
       checks: reported.checks,
+      failureGroups,
       ...(failing === null
         ? {}
         : { failing: { ...failingSchedule(failing), scenarios, timeline } }),

@@ -14,8 +14,41 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: 'return failures >= state.timing.fetchFailuresPerSource;',
-        replacement: 'return failures >= state.timing.fetchFailuresPerSource * 20;',
+        anchor: 'if (failures < fetchFailuresPerSource) return RETRY;',
+        replacement: 'if (failures < fetchFailuresPerSource * 20) return RETRY;',
+      },
+    ],
+  },
+  {
+    name: 'restarts-are-free',
+    description: 'A remedy for a failed fetch spends no budget, so a stalled job never ends',
+    edits: [
+      {
+        file,
+        anchor: 'for (const each of restarted) spendRestart(stall.restarts, each);',
+        replacement: '',
+      },
+    ],
+  },
+  {
+    name: 'reader-never-blamed',
+    description: 'The source of a failed fetch is blamed even if the reader reaches no replica',
+    edits: [
+      {
+        file,
+        anchor: "if (isReaderAtFault) return { kind: 'move-reduce', avoid: witnesses };",
+        replacement: '',
+      },
+    ],
+  },
+  {
+    name: 'repeated-fetch-is-progress',
+    description: 'A reduce that fetches the same segments again ends the stall of its job',
+    edits: [
+      {
+        file: 'protocol/src/primary/shuffle-stall.ts',
+        anchor: 'if (advance(task.shuffle, now, position)) task.job.stall = null;',
+        replacement: 'if (position > 0) task.job.stall = null;',
       },
     ],
   },

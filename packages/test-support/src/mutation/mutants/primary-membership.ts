@@ -1,10 +1,12 @@
 /**
- * Deliberate bugs in `primary/membership.ts` for the simulator to find. Each edit replaces its
- * `anchor` text.
+ * Deliberate bugs in `primary/membership.ts`, `heartbeats.ts` and `registration.ts` for the
+ * simulator to find. Each edit replaces its `anchor` text.
  */
 import type { Mutant } from '../engine/mutant.ts';
 
 const file = 'protocol/src/primary/membership.ts';
+const heartbeats = 'protocol/src/primary/heartbeats.ts';
+const registration = 'protocol/src/primary/registration.ts';
 
 export const mutants: readonly Mutant[] = [
   {
@@ -12,7 +14,7 @@ export const mutants: readonly Mutant[] = [
     description: 'A registration is acknowledged before it is journaled',
     edits: [
       {
-        file,
+        file: registration,
         anchor:
           "if (!willBeInJournal(replica)) return proposeMembership(state, replica, 'replica-joined');",
         replacement: `if (!willBeInJournal(replica)) {
@@ -40,7 +42,7 @@ export const mutants: readonly Mutant[] = [
     description: 'A heartbeat never makes the primary send new map output locations',
     edits: [
       {
-        file,
+        file: heartbeats,
         anchor: 'if (!stale) sendUnreadLocations(state, replica, message.cursors);',
         replacement: '',
       },
@@ -51,7 +53,7 @@ export const mutants: readonly Mutant[] = [
     description: 'The primary accepts a heartbeat from an earlier incarnation',
     edits: [
       {
-        file,
+        file: heartbeats,
         anchor: `if (message.incarnation < replica.incarnation) return sendEpochNotice(state, from);
   const known`,
         replacement: 'const known',
@@ -63,7 +65,7 @@ export const mutants: readonly Mutant[] = [
     description: 'The primary accepts a registration from an earlier incarnation',
     edits: [
       {
-        file,
+        file: registration,
         anchor:
           'if (request.incarnation < replica.incarnation) return sendEpochNotice(state, from);',
         replacement: '',
@@ -87,9 +89,32 @@ export const mutants: readonly Mutant[] = [
     description: 'The primary never notices that an assignment did not reach its replica',
     edits: [
       {
-        file,
+        file: heartbeats,
         anchor:
           'else if (number >= live.heartbeatSeen + ASSIGN_TIMEOUT_HEARTBEATS) killAttempt(state, live);',
+        replacement: '',
+      },
+    ],
+  },
+  {
+    name: 'stalled-registration-keeps-work',
+    description: 'A replica that registers forever keeps its attempts and map outputs',
+    edits: [
+      {
+        file: registration,
+        anchor: 'checkProgress(state, now, replica, request.page);',
+        replacement: '',
+      },
+    ],
+  },
+  {
+    name: 'late-replica-not-told',
+    description: 'A replica that registers as a job ends is not told, and deletes a page at a time',
+    edits: [
+      {
+        file: registration,
+        anchor: `if (job === undefined) queueEndOfJob(replica, id);
+    else job.workers.add(replica);`,
         replacement: '',
       },
     ],

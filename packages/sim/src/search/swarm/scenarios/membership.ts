@@ -5,9 +5,44 @@
  * in microseconds.
  */
 import type { Fault } from '../../../cluster/faults/fault.ts';
+import type { SwarmOptions } from '../../../cluster/faults/draws.ts';
 import { restartPrimary, slowJournal, type Scenario } from './scenario.ts';
 
+/** A replica starts its registration again after this many heartbeats without a response. */
+const RESYNC_HEARTBEATS = 4;
+
+/** Whether a replica can start its registration again before it expires, as in a live cluster. */
+const hasLongLease = ({ timing }: SwarmOptions): boolean =>
+  timing.expiryTimeout > 2 * RESYNC_HEARTBEATS * timing.heartbeatInterval;
+
+/**
+ * Restarts the primary, and delays the messages of one replica from then on. Half of the delays are
+ * just below the time after which the replica starts its registration again, so that only some
+ * responses arrive in time. The others are anywhere below the expiry timeout.
+ */
+const slowRegistration: Scenario['make'] = (draws, { timing }) => {
+  const at = draws.at();
+  const replica = draws.replica();
+  const target = draws.pick(`primary->${replica}`, `primary->${replica}`, `${replica}->primary`);
+  const { heartbeatInterval, expiryTimeout } = timing;
+  const by = draws.pick(
+    RESYNC_HEARTBEATS * heartbeatInterval - draws.below(Math.ceil(0.6 * heartbeatInterval)),
+    draws.between(heartbeatInterval, expiryTimeout),
+  );
+  const until = at + draws.pick(draws.long(), draws.wholeRun());
+  return [restartPrimary(at), { at, kind: 'delay', target, until, by, perMille: 1000 }];
+};
+
 export const MEMBERSHIP_SCENARIOS: readonly Scenario[] = [
+  { name: 'slow-registration', weight: 4, applies: hasLongLease, make: slowRegistration },
+  {
+    // Few schedules have both a long lease and a snapshot of several pages, hence the weight.
+    name: 'slow-registration-in-pages',
+    weight: 40,
+    applies: (setting) =>
+      hasLongLease(setting) && setting.maps > setting.replicas * setting.timing.pageSize,
+    make: slowRegistration,
+  },
   {
     // A replica and the primary lose contact for about as long as one of the protocol's timeouts.
     name: 'outage-near-timeout',

@@ -41,6 +41,7 @@ export function createModelCheckers(options: ModelCheckOptions): Checks {
     jobIndex: 0,
     nondeterministicMaps: false,
     isPartitioned: false,
+    hasShuffleOutage: false,
     output: '',
     maps: 0,
     reduces: 0,

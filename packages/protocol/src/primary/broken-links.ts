@@ -1,0 +1,75 @@
+/**
+ * Decides which end of a broken link is at fault: the replica that reads, or the source.
+ *
+ * The evidence is which replicas have recently failed to reach which others. It belongs to replicas
+ * and not to attempts, since a faulty reader gets one attempt after another. The reader is at fault
+ * if the share of sources that it cannot reach exceeds the share of readers that cannot reach this
+ * source. For example, a reader fails with 8 of 19 sources, and only 2 of 16 readers fail with the
+ * source in question. The reader is then at fault, although another replica confirms its report.
+ */
+import type { Microseconds, NodeId } from '../ids.ts';
+import type { PrimaryState, ReplicaRecord } from './state.ts';
+
+/**
+ * The share of readers is computed as if this many more had reached the source. Otherwise a job's
+ * only reduce would always be all of the readers, and never be at fault.
+ */
+const ASSUMED_READERS = 2;
+
+/** What is known about the two ends of a broken link. */
+export interface LinkEvidence {
+  /** The members that the reader cannot reach. */
+  readonly unreachable: readonly NodeId[];
+  /** The members that cannot reach the source, including the reader. */
+  readonly witnesses: readonly NodeId[];
+  readonly isReaderAtFault: boolean;
+}
+
+export function recordBrokenLink(
+  now: Microseconds,
+  reader: ReplicaRecord,
+  source: ReplicaRecord,
+): void {
+  reader.unreachable ??= new Map();
+  reader.unreachable.set(source.id, now);
+}
+
+/** Weighs the failures of the last shuffle timeout. Older ones may be from a fault that has ended. */
+export function weighEvidence(
+  state: PrimaryState,
+  now: Microseconds,
+  reader: ReplicaRecord,
+  source: ReplicaRecord,
+): LinkEvidence {
+  const { shuffleTimeout, failedSourcesPerReporter } = state.timing;
+  const isBroken = (from: ReplicaRecord, to: ReplicaRecord): boolean =>
+    now - (from.unreachable?.get(to.id) ?? -Infinity) < shuffleTimeout;
+  const members = [...state.replicas.values()].filter(({ status }) => status === 'member');
+  const unreachable = members.filter((other) => isBroken(reader, other));
+  const witnesses = members.filter((other) => isBroken(other, source));
+  const sources = members.filter(
+    (other) => other !== reader && (other.outputs.length > 0 || isBroken(reader, other)),
+  );
+  const readers = members.filter(
+    (other) => other !== source && (runsReduce(other) || isBroken(other, source)),
+  );
+  const failsWithMore =
+    unreachable.length >= failedSourcesPerReporter &&
+    unreachable.length / sources.length > witnesses.length / (readers.length + ASSUMED_READERS);
+  // Between two replicas, there is no other evidence. Their map outputs could move back and forth
+  // forever, so the one that has more of them gets the work.
+  const isLesserOfTwo = members.length === 2 && countOutputs(reader) < countOutputs(source);
+  return {
+    unreachable: unreachable.map(({ id }) => id),
+    witnesses: witnesses.map(({ id }) => id),
+    isReaderAtFault: failsWithMore || isLesserOfTwo,
+  };
+}
+
+function runsReduce({ live }: ReplicaRecord): boolean {
+  return live.some(({ task }) => task.kind === 'reduce');
+}
+
+function countOutputs({ outputs }: ReplicaRecord): number {
+  return outputs.reduce((sum, { attempts }) => sum + attempts.length, 0);
+}
