@@ -34,7 +34,9 @@ export function recordBrokenLink(
   reader.unreachable.set(source.id, now);
 }
 
-/** Weighs the failures of the last shuffle timeout. Older ones may be from a fault that has ended. */
+/**
+ * Weighs the failures of the last shuffle timeout. Older ones may be from a fault that has ended.
+ */
 export function weighEvidence(
   state: PrimaryState,
   now: Microseconds,

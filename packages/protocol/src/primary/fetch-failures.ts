@@ -108,8 +108,8 @@ function findRestarted(state: PrimaryState, { task }: LiveAttempt, remedy: Remed
 }
 
 /**
- * Kills the reporting attempt and has its task scheduled elsewhere. It extends the avoid list, since
- * replacing that would let the task alternate between two faulty replicas.
+ * Kills the reporting attempt and has its task scheduled elsewhere. It extends the avoid list,
+ * since replacing that would let the task alternate between two faulty replicas.
  */
 function moveReduce(state: PrimaryState, live: LiveAttempt, avoid: readonly NodeId[]): void {
   const { task, replica } = live;

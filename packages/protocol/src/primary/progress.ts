@@ -1,11 +1,12 @@
 /**
  * The protocol's one definition of progress, after `tracker/progress.go` in etcd/raft.
  *
- * Work progresses when it beats its own high-water mark. Repeating earlier steps does not count. For
- * example, a replica that sends the pages 0, 1, 0, 1 of its snapshot last progressed at the first 1.
+ * Work progresses when it beats its own high-water mark. Repeating earlier steps does not count.
+ * For example, a replica that sends the pages 0, 1, 0, 1 of its snapshot last progressed at the
+ * first 1.
  *
- * A remedy may have to restart work, which then gets a new mark. That looks like progress, and could
- * go on forever. So each restart spends one unit of a finite budget.
+ * A remedy may have to restart work, which then gets a new mark. That looks like progress, and
+ * could go on forever. So each restart spends one unit of a finite budget.
  */
 import type { Microseconds } from '../ids.ts';
 

@@ -1,12 +1,12 @@
 /**
- * Applies the rule of progress.ts to a job's shuffle. The remedies of fetch-failures.ts restart maps
- * and reduces on other replicas, which never ends if too few replicas can reach each other.
+ * Applies the rule of progress.ts to a job's shuffle. The remedies of fetch-failures.ts restart
+ * maps and reduces on other replicas, which never ends if too few replicas can reach each other.
  *
- * The shuffle progresses when a reduce holds more segments than any of its attempts has, or succeeds.
- * A failed fetch begins a *stall*, which lasts until then. In a stall that has lasted for the shuffle
- * timeout, an attempt is *stuck* if its remedy would exceed a task's budget of restarts, or if it
- * has itself retried a fetch for that long. The job fails only if no other attempt of that reduce
- * is advancing.
+ * The shuffle progresses when a reduce holds more segments than any of its attempts has, or
+ * succeeds. A failed fetch begins a *stall*, which lasts until then. In a stall that has lasted for
+ * the shuffle timeout, an attempt is *stuck* if its remedy would exceed a task's budget of
+ * restarts, or if it has itself retried a fetch for that long. The job fails only if no other
+ * attempt of that reduce is advancing.
  */
 import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';

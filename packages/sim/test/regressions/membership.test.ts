@@ -244,8 +244,8 @@ test('a map is run again if its replica never completes its registration', () =>
   expect(statuses).toEqual(['succeeded']);
 });
 
-// Only the response to the first page came in time, and the second page of each new snapshot counted
-// as progress. So the replica's finished maps never ran again.
+// Only the response to the first page came in time, and the second page of each new snapshot
+// counted as progress. So the replica's finished maps never ran again.
 test('a map is run again if its replica restarts its snapshot after the same page', () => {
   const { statuses } = runSchedule('default', {
     replicas: 5,
