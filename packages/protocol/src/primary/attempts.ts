@@ -70,9 +70,9 @@ export function addAttempt(
     progressRate: 0,
     ended: false,
     failurePending: false,
-    failedFetches: 0,
+    failingSince: null,
     retryingSince: now,
-    isWithinBudget: task.job.stall === null || mayRestart(task.job.stall.restarts, task),
+    startedWithinBudget: task.job.stall === null || mayRestart(task.job.stall.restarts, task),
     waitingAt: null,
   };
   dequeue(state, task);

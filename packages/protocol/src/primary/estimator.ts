@@ -31,7 +31,7 @@ export function recordProgress(live: LiveAttempt, now: Microseconds, fraction: n
   const { mark, advancedAt } = live.progress;
   live.fraction = fraction;
   if (!advance(live.progress, now, fraction)) return;
-  live.failedFetches = 0;
+  live.failingSince = null;
   const gain = fraction - mark;
   const since = workingSince(live);
   const previous = Math.max(since, advancedAt);

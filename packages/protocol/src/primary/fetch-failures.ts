@@ -13,9 +13,14 @@ import { withItem } from '../lists.ts';
 import { findAttempt, killAttempt } from './attempts.ts';
 import { recordBrokenLink, weighEvidence } from './broken-links.ts';
 import { unregisterMapOutput } from './map-outputs.ts';
-import { spendRestart } from './progress.ts';
 import { sendEpochNotice, NO_NODES, replicaRecord, queueKill } from './replica-records.ts';
-import { failStalledJob, hasAdvancingRival, isStuck, recordFailedFetch } from './shuffle-stall.ts';
+import {
+  failStalledJob,
+  hasHealthyRival,
+  isStuck,
+  recordFailedFetch,
+  recordRestarts,
+} from './shuffle-stall.ts';
 import {
   findTask,
   type LiveAttempt,
@@ -65,10 +70,11 @@ export function onFetchFailure(
     : chooseRemedy(state, now, live, source, message);
   const restarted = findRestarted(state, live, remedy);
   if (isStuck(state, now, live, stall, restarted)) {
-    if (hasAdvancingRival(live)) return moveReduce(state, live, NO_NODES);
-    return failStalledJob(state, now, live.task, stall);
+    if (!hasHealthyRival(live)) return failStalledJob(state, now, live.task, stall);
+    recordRestarts(state, now, stall, [live.task]);
+    return moveReduce(state, live, NO_NODES);
   }
-  for (const each of restarted) spendRestart(stall.restarts, each);
+  recordRestarts(state, now, stall, restarted);
   if (remedy.kind === 'move-reduce') moveReduce(state, live, remedy.avoid);
   else if (remedy.kind === 'drop-outputs') dropOutputs(state, source, remedy.outputs, remedy.avoid);
 }
@@ -76,7 +82,7 @@ export function onFetchFailure(
 function chooseRemedy(
   state: PrimaryState,
   now: Microseconds,
-  { replica: reporter, failedFetches }: LiveAttempt,
+  { replica: reporter, failingSince }: LiveAttempt,
   source: ReplicaRecord,
   { problem, outputs, failures }: FetchFailure,
 ): Remedy {
@@ -90,12 +96,15 @@ function chooseRemedy(
     return { kind: 'drop-outputs', outputs: held, avoid };
   }
   recordBrokenLink(now, reporter, source);
-  const { fetchFailuresPerSource, fetchesInFlight } = state.timing;
-  // A short outage fails all requests in flight, but each of them only once.
-  if (failures === 1 && failedFetches <= fetchesInFlight + 1) return RETRY;
+  const { fetchFailuresPerSource, failedSourcesPerReporter, maxFetchBackoff } = state.timing;
+  // A brief outage may fail a request to every source, but each of them only once.
+  if (failures === 1 && now - (failingSince ?? now) < maxFetchBackoff) return RETRY;
+  const isAtLimit = failures >= fetchFailuresPerSource;
+  // Most reports are about one source, and need no look at the other replicas before the limit.
+  if (!isAtLimit && (reporter.unreachable?.size ?? 0) < failedSourcesPerReporter) return RETRY;
   const { isReaderAtFault, unreachable, witnesses } = weighEvidence(state, now, reporter, source);
   if (isReaderAtFault) return { kind: 'move-reduce', avoid: witnesses };
-  if (failures < fetchFailuresPerSource) return RETRY;
+  if (!isAtLimit) return RETRY;
   const all = source.outputs.flatMap(({ attempts }) => attempts);
   return { kind: 'drop-outputs', outputs: all, avoid: unreachable };
 }

@@ -8,6 +8,7 @@ import {
   type NodeId,
 } from '../ids.ts';
 import type { Heartbeat } from '../messages.ts';
+import { SHUFFLE_SHARE } from '../plan.ts';
 import { endAttempt, killAttempt, offerSlot } from './attempts.ts';
 import { recordProgress } from './estimator.ts';
 import { sendUnreadLocations } from './locations.ts';
@@ -20,7 +21,7 @@ import {
   sendEpochNotice,
 } from './replica-records.ts';
 import { recordShuffleProgress } from './shuffle-stall.ts';
-import type { PrimaryState, ReplicaRecord } from './state.ts';
+import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
 
 const NO_ATTEMPTS: readonly AttemptId[] = [];
 const NO_JOBS: readonly AttemptId['job'][] = [];
@@ -84,11 +85,19 @@ function reconcileAttempts(
     const index = indexOfAttempt(live.attempt, running);
     if (includesAttempt(live.attempt, ended)) endAttempt(state, live);
     else if (index >= 0) {
-      recordProgress(live, now, message.progress[index] ?? 0);
-      if (live.task.kind === 'reduce') recordShuffleProgress(live, now, live.fraction);
+      recordFraction(live, now, message.progress[index] ?? 0);
     } else if (live.ended || isTruncated) continue;
     else if (number >= live.heartbeatSeen + ASSIGN_TIMEOUT_HEARTBEATS) killAttempt(state, live);
   }
+}
+
+function recordFraction(live: LiveAttempt, now: Microseconds, fraction: number): void {
+  const wasShuffling = live.progress.mark < SHUFFLE_SHARE;
+  recordProgress(live, now, fraction);
+  if (live.task.kind === 'map') return;
+  recordShuffleProgress(live, now, fraction);
+  // A replica that has just fetched every segment reaches all sources.
+  if (wasShuffling && fraction >= SHUFFLE_SHARE) live.replica.unreachable = null;
 }
 
 /**

@@ -15,6 +15,8 @@ import type { Microseconds } from '../ids.ts';
  * task four attempts, but here a task may meet several faulty replicas before they are known.
  */
 const RESTARTS_MAX = 8;
+/** Fewer than `RESTARTS_MAX`, since an outage may touch one more period at each of its ends. */
+const PERIODS_PER_TIMEOUT = 6;
 
 /** How far some work has got. The unit is the work's own, such as a page or a fraction. */
 export interface Progress {
@@ -37,15 +39,27 @@ export function advance(progress: Progress, now: Microseconds, position: number)
   return true;
 }
 
-/** The number of times that each piece of work has been restarted. */
-export type Restarts<Work> = Map<Work, number>;
+/** For each piece of work, the number of periods in which it was restarted, and the last one. */
+export type Restarts<Work> = Map<Work, { count: number; period: number }>;
 
-/** Spends one unit of the work's budget. */
-export function spendRestart<Work>(restarts: Restarts<Work>, work: Work): void {
-  restarts.set(work, (restarts.get(work) ?? 0) + 1);
+/**
+ * Spends one unit of the work's budget. Restarts in quick succession count once, so that an outage
+ * that is shorter than `timeout` cannot spend it all.
+ *
+ * @param elapsed The time since the budget was full.
+ */
+export function spendRestart<Work>(
+  restarts: Restarts<Work>,
+  work: Work,
+  elapsed: Microseconds,
+  timeout: Microseconds,
+): void {
+  const period = Math.floor((elapsed * PERIODS_PER_TIMEOUT) / timeout);
+  const last = restarts.get(work);
+  if (last?.period !== period) restarts.set(work, { count: (last?.count ?? 0) + 1, period });
 }
 
 /** Returns true if the work has budget left for another restart. */
 export function mayRestart<Work>(restarts: Restarts<Work>, work: Work): boolean {
-  return (restarts.get(work) ?? 0) < RESTARTS_MAX;
+  return (restarts.get(work)?.count ?? 0) < RESTARTS_MAX;
 }

@@ -5,14 +5,14 @@
  * The shuffle progresses when a reduce holds more segments than any of its attempts has, or
  * succeeds. A failed fetch begins a *stall*, which lasts until then. In a stall that has lasted for
  * the shuffle timeout, an attempt is *stuck* if its remedy would exceed a task's budget of
- * restarts, or if it has itself retried a fetch for that long. The job fails only if no other
- * attempt of that reduce is advancing.
+ * restarts, or if it has itself retried a fetch for that long. The job then fails, unless
+ * another attempt of that reduce has had no failed fetch since it last progressed.
  */
 import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
 import { SHUFFLE_SHARE, type TaskError } from '../plan.ts';
 import { proposeOutcome } from './commit.ts';
-import { advance, beginProgress, mayRestart } from './progress.ts';
+import { advance, beginProgress, mayRestart, spendRestart } from './progress.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord, ShuffleStall, Task } from './state.ts';
 import { describeFailingSources } from './wait-reason.ts';
 
@@ -22,8 +22,6 @@ export function recordShuffleProgress(
   now: Microseconds,
   fraction: number,
 ): void {
-  // A replica that has fetched every segment reaches all sources.
-  if (fraction >= SHUFFLE_SHARE) live.replica.unreachable = null;
   advanceShuffle(live.task, now, Math.min(fraction, SHUFFLE_SHARE));
 }
 
@@ -47,15 +45,29 @@ export function recordFailedFetch(
   const { job } = live.task;
   job.stall ??= { startedAt: now, restarts: new Map(), problem, sources: [] };
   const { stall } = job;
-  if (failures === 1 || live.failedFetches === 0) live.retryingSince = now;
-  live.failedFetches++;
+  if (failures === 1 || live.failingSince === null) live.retryingSince = now;
+  live.failingSince ??= now;
   if (problem !== stall.problem) stall.sources = [];
   stall.problem = problem;
   if (!stall.sources.includes(source.endpoint)) stall.sources.push(source.endpoint);
   return stall;
 }
 
-/** @param restarted The tasks that the remedy for the attempt's failed fetch would restart. */
+/** Spends a restart of each task. */
+export function recordRestarts(
+  { timing }: PrimaryState,
+  now: Microseconds,
+  { restarts, startedAt }: ShuffleStall,
+  tasks: readonly Task[],
+): void {
+  for (const task of tasks) spendRestart(restarts, task, now - startedAt, timing.shuffleTimeout);
+}
+
+/**
+ * Returns true if the primary must give up on an attempt whose fetch has failed.
+ *
+ * @param restarted The tasks that the remedy would restart.
+ */
 export function isStuck(
   { timing }: PrimaryState,
   now: Microseconds,
@@ -75,12 +87,12 @@ export function isStuck(
  * counts only if the task had budget left when it started. Otherwise speculative attempts could
  * relieve each other forever.
  */
-export function hasAdvancingRival(live: LiveAttempt): boolean {
+export function hasHealthyRival(live: LiveAttempt): boolean {
   return live.task.live.some(
     (other) =>
       other !== live &&
-      other.failedFetches === 0 &&
-      (other.startedAt < live.startedAt || other.isWithinBudget),
+      other.failingSince === null &&
+      (other.startedAt < live.startedAt || other.startedWithinBudget),
   );
 }
 

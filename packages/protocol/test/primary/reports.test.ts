@@ -412,26 +412,41 @@ describe('a fetch failure', () => {
   });
 
   test.each([
-    { drops: 8, waits: shuffleTimeout, expected: 'running' },
-    { drops: 9, waits: shuffleTimeout, expected: 'failed' },
-    { drops: 9, waits: 0, expected: 'running' },
-  ])('fails the job once a map has spent its restarts, after the timeout: %j', (row) => {
+    { drops: 8, pause: shuffleTimeout / 4, expected: 'running' },
+    { drops: 9, pause: shuffleTimeout / 4, expected: 'failed' },
+    { drops: 12, pause: 0, expected: 'running' },
+  ])('fails the job once a map has spent its restarts, unless they were quick: %j', (row) => {
     const driver = shuffling();
     for (let number = 0; number < row.drops; number++) {
       const output = `map-0/3.${number}`;
-      const source =
-        driver
-          .running()
-          .find((each) => each.startsWith(output))
-          ?.at(-1) ?? 'A';
-      if (number > 0) driver.finish(source as 'A', output);
-      if (number === 1) driver.advance(row.waits);
-      driver.failFetch('D', REDUCE, source as 'A', {
-        problem: 'missing',
-        outputs: [attempt(output)],
-      });
+      const running = driver.running().find((each) => each.startsWith(output));
+      const source = (running?.at(-1) ?? 'A') as 'A';
+      if (number > 0) driver.finish(source, output);
+      driver.advance(number === 1 ? shuffleTimeout : row.pause);
+      driver.failFetch('D', REDUCE, source, { problem: 'missing', outputs: [attempt(output)] });
     }
     expect(driver.jobStatus().status).toBe(row.expected);
+  });
+
+  test('does not move a reduce whose requests have each failed once, in a brief outage', () => {
+    const driver = shuffling({ failedSourcesPerReporter: 2, fetchesInFlight: 1 });
+    for (const source of ['A', 'B', 'C'] as const) driver.failFetch('D', REDUCE, source);
+    expect(driver.primary.isLive(attempt(REDUCE))).toBe(true);
+  });
+
+  test('keeps its evidence while another reduce on the replica is past its shuffle', () => {
+    const timing = { ...NO_SPECULATION, failedSourcesPerReporter: 2 };
+    const driver = new PrimaryDriver({ A: 1, B: 1 }, timing);
+    driver.submit('a', 2, 2);
+    driver.join('D', { slots: 2 });
+    driver.finish('A', 'map-0/3.0');
+    driver.finish('B', 'map-1/3.0');
+    driver.progress.set('reduce-1/3.0', 0.9);
+    driver.advance(1);
+    driver.failFetch('D', REDUCE, 'A');
+    driver.advance(1);
+    driver.failFetch('D', REDUCE, 'B', { failures: 2 });
+    expect(driver.primary.isLive(attempt(REDUCE))).toBe(false);
   });
 
   test('forgets that a reader could not reach a source after the shuffle timeout', () => {

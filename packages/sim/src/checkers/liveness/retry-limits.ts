@@ -1,5 +1,5 @@
 /**
- * L2: attempts are bounded. The primary does not assign a task that has committed its part or has
+ * L2: retries are limited. The primary does not assign a task that has committed its part or has
  * used up its retries, and it charges only real failures to the retry limit. Retries after faults
  * and speculative attempts are policy: L1 bounds their duration and `cost.long.test.ts` counts
  * them.

@@ -19,3 +19,13 @@ test.each<[string, Fault[], boolean]>([
   expect(hasShuffleOutage({ lease: 10_000_000 }, faults, 3)).toBe(expected);
   expect(hasShuffleOutage({}, faults, 3)).toBe(false);
 });
+
+test.each<[Partial<Fault>, boolean]>([
+  [{ kind: 'delay', by: 2_000_000, perMille: 1000 }, true],
+  [{ kind: 'delay', by: 1, perMille: 1000 }, false],
+  [{ kind: 'loss', perMille: 1 }, false],
+  [{ kind: 'hold', message: 'report' }, false],
+])('only a fault that can fail a fetch counts: %j', (fields, expected) => {
+  const fault = { ...cut('*<->*', 0, 60), ...fields } as Fault;
+  expect(hasShuffleOutage({ lease: 10_000_000 }, [fault], 3)).toBe(expected);
+});

@@ -28,6 +28,10 @@ export function hasShuffleOutage(
   return duration >= LIVE_SHUFFLE_TIMEOUT;
 }
 
+/** A fetch times out after a second, which takes about this delay in each direction. */
+const DELAY_MIN = 400_000;
+const PER_MILLE_MIN = 100;
+
 const LINK_KINDS = ['cut', 'loss', 'delay', 'reorder', 'hold'] as const;
 type FetchFault = Extract<
   Fault,
@@ -35,6 +39,10 @@ type FetchFault = Extract<
 >;
 
 function breaksFetches(fault: Fault): fault is FetchFault {
+  // A fault of one kind of control message leaves fetches alone, and so does a slight one.
+  if ('message' in fault && fault.message !== undefined) return false;
+  if ('by' in fault && fault.by < DELAY_MIN) return false;
+  if ('perMille' in fault && fault.perMille < PER_MILLE_MIN) return false;
   if (fault.kind === 'corrupt-reads' || fault.kind === 'disk-slow') return true;
   const link = LINK_KINDS.some((kind) => kind === fault.kind) ? splitLink(fault.target) : null;
   const isReplica = (name: string): boolean => name === '*' || name.startsWith('replica-');

@@ -14,8 +14,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: 'if (failures < fetchFailuresPerSource) return RETRY;',
-        replacement: 'if (failures < fetchFailuresPerSource * 20) return RETRY;',
+        anchor: 'const isAtLimit = failures >= fetchFailuresPerSource;',
+        replacement: 'const isAtLimit = failures >= fetchFailuresPerSource * 20;',
       },
     ],
   },
@@ -25,7 +25,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: 'for (const each of restarted) spendRestart(stall.restarts, each);',
+        anchor: 'recordRestarts(state, now, stall, restarted);',
         replacement: '',
       },
     ],
@@ -49,6 +49,24 @@ export const mutants: readonly Mutant[] = [
         file: 'protocol/src/primary/shuffle-stall.ts',
         anchor: 'if (advance(task.shuffle, now, position)) task.job.stall = null;',
         replacement: 'if (position > 0) task.job.stall = null;',
+      },
+    ],
+  },
+  {
+    name: 'stuck-attempt-fails-job',
+    description: 'A stuck attempt fails the job, although another attempt of its task is healthy',
+    knownSurvivor: 'It needs a whole timeout without progress. A test of the primary covers it',
+    edits: [{ file, anchor: 'if (!hasHealthyRival(live)) return', replacement: 'return' }],
+  },
+  {
+    name: 'broken-link-never-expires',
+    description: 'A replica is blamed for links that were broken long ago',
+    knownSurvivor: 'The reduce only moves without need. A test of the primary covers it',
+    edits: [
+      {
+        file: 'protocol/src/primary/broken-links.ts',
+        anchor: '-Infinity) < shuffleTimeout;',
+        replacement: '-Infinity) < Infinity;',
       },
     ],
   },

@@ -119,4 +119,16 @@ export const mutants: readonly Mutant[] = [
       },
     ],
   },
+  {
+    name: 'new-snapshot-gets-new-mark',
+    description: 'The second page of each new snapshot counts as progress',
+    edits: [
+      {
+        file: registration,
+        anchor: 'replica.snapshot = request.snapshot;',
+        replacement: `replica.snapshot = request.snapshot;
+  if (replica.registration !== null) replica.registration.mark = 0;`,
+      },
+    ],
+  },
 ];
