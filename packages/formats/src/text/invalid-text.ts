@@ -57,7 +57,7 @@ export function acceptsInvalidText(
   const problem = `Invalid ${encoding ?? 'UTF-8'}`;
   const hint = UTF8_ONLY_HINTS[format] ?? describeRemedy(format, encoding);
   if (!allowsInvalidText(context)) {
-    const allowing = `To replace the invalid bytes by U+FFFD, pass \`--allow ${CODE}\`.`;
+    const allowing = 'To replace the invalid bytes by U+FFFD, pass `--allow LISPING_W_ENCODING`.';
     onMalformed({ ...found, problem, hint: `${hint} ${allowing}` });
     return false;
   }
