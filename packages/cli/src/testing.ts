@@ -43,4 +43,10 @@ export type {
 } from '@lisping/core';
 export type { OperatorSummary, PassSummary } from '@lisping/driver';
 export type { Check, Latency, TaskTotals, TimelineLine } from '@lisping/sim';
-export type { CheckedInput, JobTime, ShrunkInput, ShrunkReply } from '@lisping/sim-engine';
+export type {
+  CheckedInput,
+  FailedSchedules,
+  JobTime,
+  ShrunkInput,
+  ShrunkReply,
+} from '@lisping/sim-engine';

@@ -9,6 +9,7 @@ export {
   type SimReply,
   type SimRequest,
   type CheckedInput,
+  type FailedSchedules,
   type ShrunkInput,
 } from './messages.ts';
 export { readWhole } from './read-input.ts';

@@ -61,5 +61,11 @@ export type {
   TableCommit,
 } from '@lisping/io';
 export type { Check, Latency, TaskTotals, TimelineLine } from '@lisping/sim';
-export type { CheckedInput, JobTime, ShrunkInput, ShrunkReply } from '@lisping/sim-engine';
+export type {
+  CheckedInput,
+  FailedSchedules,
+  JobTime,
+  ShrunkInput,
+  ShrunkReply,
+} from '@lisping/sim-engine';
 export type { RetainedVersion, TableKind } from '@lisping/tables';

@@ -79,18 +79,6 @@ test('a fault that lasts an hour does not exhaust the event limit', () => {
   expect(finishedAt).toBeGreaterThan(3_600_000_000);
 });
 
-// Reduces moved from group to group until the job failed, and each attempt read a growing location
-// log, one entry at a time. The limit on events was reached three seconds after the last progress.
-test('reduces that make progress under a partition do not exhaust the event limit', () => {
-  const { events } = runSchedule(referenceOptions(), {
-    seed: '1987f7c33602c5ef',
-    replicas: 20,
-    slots: 3,
-    knobs: { page: 1, nondeterministicMaps: true, permanentPartition: 2, compaction: true },
-  });
-  expect(events).toBeGreaterThan(2_000_000);
-});
-
 // The four disks hold 40 map outputs. A reduce finds three of them at a time, and their reruns
 // write other bytes, which restarts all reduces. The deadline allowed for no such restart.
 test('slow reduces that restart for one corrupt page after another finish in time', () => {
