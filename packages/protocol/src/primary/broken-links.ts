@@ -56,15 +56,18 @@ export function weighEvidence(
     (other) => other !== source && (runsReduce(other) || isBroken(other, source)),
   );
   const failsWithMore =
-    unreachable.length >= failedSourcesPerReporter &&
     unreachable.length / sources.length > witnesses.length / (readers.length + ASSUMED_READERS);
+  // A reader outside the majority must not have the majority's outputs dropped. If there is no
+  // majority, each group would otherwise keep running the maps of the others again.
+  const isOutsideMajority = 2 * unreachable.length >= members.length;
+  const failsWithSeveral = unreachable.length >= failedSourcesPerReporter;
   // Between two replicas, there is no other evidence. Their map outputs could move back and forth
   // forever, so the one that has more of them gets the work.
   const isLesserOfTwo = members.length === 2 && countOutputs(reader) < countOutputs(source);
   return {
     unreachable: unreachable.map(({ id }) => id),
     witnesses: witnesses.map(({ id }) => id),
-    isReaderAtFault: failsWithMore || isLesserOfTwo,
+    isReaderAtFault: (failsWithSeveral && (failsWithMore || isOutsideMajority)) || isLesserOfTwo,
   };
 }
 

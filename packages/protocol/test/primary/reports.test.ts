@@ -301,6 +301,20 @@ describe('a fetch failure', () => {
     expect(driver.primary.isLive(attempt(REDUCE))).toBe(!row.isMoved);
   });
 
+  test('moves a reduce that cannot reach half of the cluster, whatever the others report', () => {
+    const slots = { A: 1, B: 1, C: 1, D: 1, E: 1, F: 1, G: 1, H: 1 };
+    const driver = new PrimaryDriver(slots, { ...NO_SPECULATION, failedSourcesPerReporter: 2 });
+    const replicas = ['A', 'B', 'C', 'D', 'E', 'F', 'G', 'H'] as const;
+    driver.submit('a', 8, 8);
+    for (const [map, source] of replicas.entries()) driver.finish(source, `map-${map}/3.0`);
+    for (const [reduce, reader] of replicas.entries())
+      if (reader !== 'B') driver.failFetch(reader, `reduce-${reduce}/3.0`, 'B');
+    for (const source of ['C', 'D', 'E'] as const) driver.failFetch('A', REDUCE, source);
+    driver.failFetch('A', REDUCE, 'B', { failures: TIMING.fetchFailuresPerSource });
+    expect(driver.primary.isLive(attempt(REDUCE))).toBe(false);
+    expect(driver.heartbeat('B')).toEqual([]);
+  });
+
   test('is charged to its attempt, and not to the job, while another attempt advances', () => {
     const driver = shuffling({ speculationDelay: TIMING.speculationDelay });
     driver.progress.set(REDUCE, 0.2);
