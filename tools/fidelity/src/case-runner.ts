@@ -10,6 +10,7 @@ import { programOf, resolveSettings, withSettings } from '@lisping/driver';
 import { localFile, localFileSystem } from '@lisping/io';
 import {
   compileJobs,
+  compressionOf,
   passAt,
   planSplits,
   publicCounters,
@@ -197,7 +198,13 @@ function hadoopInput(
       return { paths: [write('empty', '')], blockBytes: splitBytes };
     case 'manifest': {
       const files = filesIn(input).map((path) => localFile(path, path));
-      const paths = planSplits(files, null, () => false).map((split, task) => {
+      const isSplittable = outline.inputs[0]?.splitting === 'bytes';
+      const splits = planSplits(
+        files,
+        splitBytes,
+        (file) => isSplittable && compressionOf(files[file]?.path ?? '') === null,
+      );
+      const paths = splits.map((split, task) => {
         const { bytes } = encodeManifest([{ task, slices: slicesOf(split, files) }]);
         return write(`manifest-${task}`, ' '.repeat(MANIFEST_BYTES - bytes.length) + String(bytes));
       });

@@ -107,10 +107,11 @@ describe('on a real HDFS', () => {
     '%s input gives the same parts as a local copy with block-sized splits',
     async (format) => {
       const [there, here] = [`${format}-there`, `${format}-here`];
-      const remote = await run(`${format}.ts`, [`${web}${root}/${format}`], '--output', there);
+      const flags = ['--allow', 'LISPING_W_ENCODING', '--output'];
+      const remote = await run(`${format}.ts`, [`${web}${root}/${format}`], ...flags, there);
       expect(remote).toMatchObject({ code: 0, stderr: '' });
       const split = ['--split-bytes', String(BLOCK_BYTES)];
-      const local = await run(`${format}.ts`, [format], '--output', here, ...split);
+      const local = await run(`${format}.ts`, [format], ...flags, here, ...split);
       expect(parseJson(remote)['counters']).toEqual(parseJson(local)['counters']);
       expect(parseJson(remote)['parts']).toEqual(parseJson(local)['parts']);
       expect(partsIn(there)).toEqual(partsIn(here));
