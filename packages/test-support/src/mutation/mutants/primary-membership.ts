@@ -99,6 +99,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stalled-registration-keeps-work',
     description: 'A replica that registers forever keeps its attempts and map outputs',
+    knownSurvivor:
+      'The swarm rarely draws a lasting delay in the right band. A transcript covers it',
     edits: [
       {
         file: registration,
@@ -110,6 +112,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'late-replica-not-told',
     description: 'A replica that registers as a job ends is not told, and deletes a page at a time',
+    knownSurvivor: 'The small clusters have too few outputs for a leak. A transcript covers it',
     edits: [
       {
         file: registration,
@@ -122,6 +125,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'new-snapshot-gets-new-mark',
     description: 'The second page of each new snapshot counts as progress',
+    knownSurvivor:
+      'The swarm rarely draws a lasting delay in the right band. A regression test covers it',
     edits: [
       {
         file: registration,
