@@ -91,8 +91,8 @@ export function byPositionAdvice(
   if (!header) return naming;
   const declaring = isDelimiterFound ? `, \`delimiter: ${JSON.stringify(delimiter)}\`` : '';
   // With a declared delimiter, `1.200` is read as 1.2 unless the program says otherwise.
-  const mayMisread = isDelimiterFound && options.decimalMark === undefined;
-  const marking = mayMisread
+  const mayNeedDecimalMark = isDelimiterFound && options.decimalMark === undefined;
+  const marking = mayNeedDecimalMark
     ? ". If a comma is the file's decimal mark, also set `decimalMark: ','`"
     : '';
   return `set \`header: false\`${declaring} and \`skipLines: ${lines}\`, and ${naming}${marking}`;

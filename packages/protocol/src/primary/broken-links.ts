@@ -6,6 +6,7 @@
  * if the share of sources that it cannot reach exceeds the share of readers that cannot reach this
  * source. For example, a reader fails with 8 of 19 sources, and only 2 of 16 readers fail with the
  * source in question. The reader is then at fault, although another replica confirms its report.
+ * So is a reader that cannot reach half of the cluster.
  */
 import type { Microseconds, NodeId } from '../ids.ts';
 import type { PrimaryState, ReplicaRecord } from './state.ts';
@@ -55,7 +56,7 @@ export function weighEvidence(
   const readers = members.filter(
     (other) => other !== source && (runsReduce(other) || isBroken(other, source)),
   );
-  const failsWithMore =
+  const failsWithLargerShare =
     unreachable.length / sources.length > witnesses.length / (readers.length + ASSUMED_READERS);
   // A reader outside the majority must not have the majority's outputs dropped. If there is no
   // majority, each group would otherwise keep running the maps of the others again.
@@ -63,11 +64,14 @@ export function weighEvidence(
   const failsWithSeveral = unreachable.length >= failedSourcesPerReporter;
   // Between two replicas, there is no other evidence. Their map outputs could move back and forth
   // forever, so the one that has more of them gets the work.
-  const isLesserOfTwo = members.length === 2 && countOutputs(reader) < countOutputs(source);
+  const hasFewerOutputsThanOnlyPeer =
+    members.length === 2 && countOutputs(reader) < countOutputs(source);
   return {
     unreachable: unreachable.map(({ id }) => id),
     witnesses: witnesses.map(({ id }) => id),
-    isReaderAtFault: (failsWithSeveral && (failsWithMore || isOutsideMajority)) || isLesserOfTwo,
+    isReaderAtFault:
+      (failsWithSeveral && (failsWithLargerShare || isOutsideMajority)) ||
+      hasFewerOutputsThanOnlyPeer,
   };
 }
 
