@@ -77,9 +77,6 @@ function hasSchedulableMap(job: Job): boolean {
 }
 
 function hasSchedulableReduce(job: Job): boolean {
-  // Do not start reduces while a new map output version is being journaled: they would be
-  // restarted.
-  if (job.pendingVersionBumps > 0) return false;
   return job.reducesQueued > 0 && job.prepared;
 }
 

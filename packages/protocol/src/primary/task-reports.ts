@@ -137,9 +137,8 @@ function onMapped(
     removeAndReject(state, live);
     return proposeOutcome(state, job, 'failing', nondeterministic(task));
   }
-  // Bump the version. No reduce starts or commits until it is journaled, and then all restart.
+  // Bump the version. No reduce commits until it is journaled.
   task.pendingCommit = attempt;
-  job.pendingVersionBumps++;
   const version = canonical.version + 1;
   propose(state, { kind: 'map-committed', attempt, version, checksums, lengths, counters });
 }
@@ -163,7 +162,6 @@ export function onMapCommitted(state: PrimaryState, now: Microseconds, entry: Ma
   if (task === undefined) return;
   const { job } = task;
   task.pendingCommit = null;
-  if (entry.version > 1) job.pendingVersionBumps--;
   if (job.status !== 'running') return;
   if (entry.version > 1) dropOldVersion(state, task);
   const live = task.live.find((other) => sameAttempt(other.attempt, entry.attempt));
@@ -180,16 +178,13 @@ export function onMapCommitted(state: PrimaryState, now: Microseconds, entry: Ma
 }
 
 /**
- * Handles a version bump: deletes all copies of the old version, and kills every running reduce of
- * the job, because it may have fetched the old version.
+ * Deletes all copies of a map's old version. The reduces keep running: each learns of the new
+ * version from the location log, and fetches only that segment again.
  */
 function dropOldVersion(state: PrimaryState, task: Task): void {
   for (const { replica, attempt } of task.copies.slice()) {
     queueKill(replica, attempt);
     unregisterMapOutput(state, replica, attempt);
-  }
-  for (const reduce of task.job.reduces) {
-    for (const live of reduce.live.slice()) killAttempt(state, live);
   }
 }
 

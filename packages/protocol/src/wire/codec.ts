@@ -1,5 +1,5 @@
 // Converts control messages to and from JSON text.
-import { encodeUtf8, parseJson } from '@lisping/core';
+import { parseJson, utf8Length } from '@lisping/core';
 import * as v from 'valibot';
 import type { Message } from '../messages.ts';
 import {
@@ -30,7 +30,7 @@ export function encodeMessage(message: Message): string {
 
 /** Returns the length in bytes of an encoded message in UTF-8. */
 export function encodedSize(message: Message): number {
-  return encodeUtf8(encodeMessage(message)).length;
+  return utf8Length(encodeMessage(message));
 }
 
 /**

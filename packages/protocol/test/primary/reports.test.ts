@@ -207,27 +207,23 @@ describe('a map that runs again', () => {
     expect(driver.finish('B', 'reduce-0/3.0')).toContain('publish');
   });
 
-  test('restarts the reduces if one checksum differs, and only the new version is accepted', () => {
+  test('leaves the reduces running if one checksum differs, and accepts only the new version', () => {
     const driver = rerunning();
     driver.report('A', 'map-0/3.1', differs);
-    expect(driver.heartbeat('B')).toEqual([
-      'kill reduce-0/3.0',
-      'kill reduce-1/3.0',
-      'assign reduce-1/3.1 to B',
-    ]);
-    expect(driver.report('B', 'reduce-1/3.1', stored(1, [1]))[0]).toBe('rejected reduce-1/3.1');
-    expect(driver.report('A', 'reduce-0/3.1', stored(0, [2]))).toContain('publish');
+    expect(driver.heartbeat('B')).toEqual([]);
+    expect(driver.report('B', 'reduce-1/3.0', stored(1, [1]))[0]).toBe('rejected reduce-1/3.0');
+    expect(driver.report('B', 'reduce-0/3.0', stored(0, [2]))).toContain('publish');
     expect(driver.status().jobs[0]).toMatchObject({
       counters: { records: 12 },
       progress: { mapsDone: 1 },
     });
   });
 
-  test('keeps reduces from committing and starting while its new version is journaled', () => {
+  test('keeps reduces from committing while its new version is journaled', () => {
     const driver = rerunning();
     driver.holding.add('journal-write');
     driver.report('A', 'map-0/3.1', differs);
-    expect(driver.finish('B', 'reduce-0/3.0')).toEqual(['rejected reduce-0/3.0']);
+    expect(driver.finish('B', 'reduce-0/3.0')).toContain('rejected reduce-0/3.0');
   });
 
   test.each(['committed', 'committing'])(

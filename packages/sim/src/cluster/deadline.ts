@@ -169,8 +169,8 @@ export class ShuffleProgress {
  *
  * A fault can corrupt or delete a map output unnoticed, so a reduce may find that out long after
  * the cluster has healed. The map then runs again. If its bytes differ, the primary commits a new
- * version, and restarts all reduces, since they may hold the old one. A restarted reduce can then
- * meet the next damaged output. So the reduces may have to start once for each damaged output.
+ * version, and each reduce that is already reducing the old one restarts. It can then meet the next
+ * damaged output. So the reduces may have to start once for each damaged output.
  *
  * Call the time between two such restarts a round. In one round, the reduces run at most once, and
  * some of the damaged maps run again. That work was part of the remaining work at healing, so a

@@ -51,7 +51,7 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
   }
 
   entry(_now: Microseconds, entry: JournalEntry): void {
-    // A nondeterministic map restarts the reduces when its speculative attempt commits.
+    // A nondeterministic map may restart reduces when its speculative attempt commits.
     if (entry.kind === 'map-committed' && entry.version > 1) this.isComparable = false;
     // The tasks of another job compete with speculative attempts for slots.
     if (entry.kind === 'job-submitted' && entry.plan.job !== this.context.job) {

@@ -55,13 +55,13 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stuck-attempt-fails-job',
     description: 'A stuck attempt fails the job, although another attempt of its task is healthy',
-    knownSurvivor: 'It needs a whole timeout without progress. A test of the primary covers it',
+    knownSurvivor: 'It needs a whole timeout without progress. A transcript covers it',
     edits: [{ file, anchor: 'if (!hasHealthyRival(live)) return', replacement: 'return' }],
   },
   {
     name: 'broken-link-never-expires',
     description: 'A replica is blamed for links that were broken long ago',
-    knownSurvivor: 'The reduce only moves without need. A test of the primary covers it',
+    knownSurvivor: 'The reduce only moves without need. A transcript covers it',
     edits: [
       {
         file: 'protocol/src/primary/broken-links.ts',

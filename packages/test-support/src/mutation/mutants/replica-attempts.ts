@@ -53,7 +53,6 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'reduce-continues-on-stale-input',
     description: 'A running reduce continues after one of its segments is superseded',
-    knownSurvivor: 'The swarm rarely exposes it, but the transcript superseded-segment.txt does',
     edits: [
       {
         file,

@@ -26,7 +26,6 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'superseded-segment-kept',
     description: 'A reducer keeps a segment of a superseded map output version',
-    knownSurvivor: 'The swarm rarely exposes it, but the transcript superseded-segment.txt does',
     edits: [{ file, anchor: 'entry.version > verified.version', replacement: 'false' }],
   },
 ];
