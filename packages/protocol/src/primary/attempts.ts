@@ -72,7 +72,7 @@ export function addAttempt(
     failurePending: false,
     failingSince: null,
     retryingSince: now,
-    startedWithinBudget: task.job.stall === null || mayRestart(task.job.stall.restarts, task),
+    startedWithinBudget: mayRestart(task.job.restarts, task),
     waitingAt: null,
   };
   dequeue(state, task);

@@ -71,10 +71,10 @@ export function onFetchFailure(
   const restarted = findRestarted(state, live, remedy);
   if (isStuck(state, now, live, stall, restarted)) {
     if (!hasHealthyRival(live)) return failStalledJob(state, now, live.task, stall);
-    recordRestarts(state, now, stall, [live.task]);
+    recordRestarts(state, now, [live.task]);
     return moveReduce(state, live, NO_NODES);
   }
-  recordRestarts(state, now, stall, restarted);
+  recordRestarts(state, now, restarted);
   if (remedy.kind === 'move-reduce') moveReduce(state, live, remedy.avoid);
   else if (remedy.kind === 'drop-outputs') dropOutputs(state, source, remedy.outputs, remedy.avoid);
 }

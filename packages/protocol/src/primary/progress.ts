@@ -11,7 +11,7 @@
 import type { Microseconds } from '../ids.ts';
 
 /**
- * How often one task may be restarted while its job's shuffle does not progress. Hadoop allows a
+ * How often one task may be restarted without progress. Hadoop allows a
  * task four attempts, but here a task may meet several faulty replicas before they are known.
  */
 const RESTARTS_MAX = 8;
@@ -45,16 +45,14 @@ export type Restarts<Work> = Map<Work, { count: number; period: number }>;
 /**
  * Spends one unit of the work's budget. Restarts in quick succession count once, so that an outage
  * that is shorter than `timeout` cannot spend it all.
- *
- * @param elapsed The time since the budget was full.
  */
 export function spendRestart<Work>(
   restarts: Restarts<Work>,
   work: Work,
-  elapsed: Microseconds,
+  now: Microseconds,
   timeout: Microseconds,
 ): void {
-  const period = Math.floor((elapsed * PERIODS_PER_TIMEOUT) / timeout);
+  const period = Math.floor((now * PERIODS_PER_TIMEOUT) / timeout);
   const last = restarts.get(work);
   if (last?.period !== period) restarts.set(work, { count: (last?.count ?? 0) + 1, period });
 }

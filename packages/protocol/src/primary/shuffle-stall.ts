@@ -2,11 +2,13 @@
  * Applies the rule of progress.ts to a job's shuffle. The remedies of fetch-failures.ts restart
  * maps and reduces on other replicas, which never ends if too few replicas can reach each other.
  *
- * The shuffle progresses when a reduce holds more segments than any of its attempts has, or
- * succeeds. A failed fetch begins a *stall*, which lasts until then. In a stall that has lasted for
- * the shuffle timeout, an attempt is *stuck* if its remedy would exceed a task's budget of
- * restarts, or if it has itself retried a fetch for that long. The job then fails, unless
- * another attempt of that reduce has had no failed fetch since it last progressed.
+ * A reduce progresses when it holds more segments than any of its attempts has, or succeeds. That
+ * restores its own budget of restarts, and the budgets of the maps, which every reduce needs.
+ *
+ * An attempt is *stuck* if the remedy for its failed fetch would exceed a task's budget. It is also
+ * stuck if it has retried a fetch for the shuffle timeout, and no reduce has progressed in that
+ * time. The job then fails, unless another attempt of that reduce has had no failed fetch since it
+ * last progressed.
  */
 import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
@@ -32,7 +34,12 @@ export function recordReduceSuccess(task: Task, now: Microseconds): void {
 
 function advanceShuffle(task: Task, now: Microseconds, position: number): void {
   task.shuffle ??= beginProgress(now);
-  if (advance(task.shuffle, now, position)) task.job.stall = null;
+  if (!advance(task.shuffle, now, position)) return;
+  const { job } = task;
+  job.stall = null;
+  for (const other of job.restarts.keys()) {
+    if (other === task || other.kind === 'map') job.restarts.delete(other);
+  }
 }
 
 /** Records a failed fetch. Returns the stall that it begins or continues. */
@@ -43,7 +50,7 @@ export function recordFailedFetch(
   { problem, failures }: FetchFailure,
 ): ShuffleStall {
   const { job } = live.task;
-  job.stall ??= { startedAt: now, restarts: new Map(), problem, sources: [] };
+  job.stall ??= { startedAt: now, problem, sources: [] };
   const { stall } = job;
   if (failures === 1 || live.failingSince === null) live.retryingSince = now;
   live.failingSince ??= now;
@@ -57,10 +64,9 @@ export function recordFailedFetch(
 export function recordRestarts(
   { timing }: PrimaryState,
   now: Microseconds,
-  { restarts, startedAt }: ShuffleStall,
   tasks: readonly Task[],
 ): void {
-  for (const task of tasks) spendRestart(restarts, task, now - startedAt, timing.shuffleTimeout);
+  for (const task of tasks) spendRestart(task.job.restarts, task, now, timing.shuffleTimeout);
 }
 
 /**
@@ -75,11 +81,11 @@ export function isStuck(
   stall: ShuffleStall,
   restarted: readonly Task[],
 ): boolean {
-  if (now - stall.startedAt < timing.shuffleTimeout) return false;
+  const { job } = live.task;
+  if (restarted.some((task) => !mayRestart(job.restarts, task))) return true;
   // The attempt may have been waiting for the output that it now fails to fetch.
-  const retryingSince = Math.max(live.retryingSince, live.task.job.mapsAvailableAt);
-  if (now - retryingSince >= timing.shuffleTimeout) return true;
-  return restarted.some((task) => !mayRestart(stall.restarts, task));
+  const retryingSince = Math.max(stall.startedAt, live.retryingSince, job.mapsAvailableAt);
+  return now - retryingSince >= timing.shuffleTimeout;
 }
 
 /**
@@ -99,10 +105,10 @@ export function hasHealthyRival(live: LiveAttempt): boolean {
 export function failStalledJob(
   state: PrimaryState,
   now: Microseconds,
-  { job, index }: Task,
+  { job, index, shuffle }: Task,
   stall: ShuffleStall,
 ): void {
-  const seconds = Math.floor((now - stall.startedAt) / 1_000_000);
+  const seconds = Math.floor((now - (shuffle?.advancedAt ?? stall.startedAt)) / 1_000_000);
   const message = `The shuffle of reduce task ${index} has made no progress for ${seconds} s. ${describeFailingSources(stall)}`;
   const hint =
     'Check the disks and the memory of the replicas, and that nothing else deletes files in their --data-dir.';

@@ -438,6 +438,30 @@ describe('a fetch failure', () => {
     expect(driver.jobStatus().status).toBe(row.expected);
   });
 
+  test.each([
+    { advancing: 'reduce-1', expected: 'failed' },
+    { advancing: 'reduce-0', expected: 'running' },
+  ])('restores the restarts of a reduce only when that reduce progresses: %j', (row) => {
+    const driver = new PrimaryDriver({ A: 2, B: 2, C: 2, D: 2, E: 2 }, NO_SPECULATION);
+    driver.submit('a', 5, 2);
+    const nodes = ['A', 'B', 'C', 'D', 'E'] as const;
+    nodes.forEach((node, map) => driver.finish(node, `map-${map}/3.0`));
+    const find = (task: string) =>
+      driver
+        .running()
+        .find((line) => line.startsWith(task))!
+        .split(' on ');
+    for (let round = 1; round <= 9; round++) {
+      driver.progress.set(find(row.advancing)[0]!, round / 100);
+      driver.advance(shuffleTimeout / 4);
+      const [name, node] = find('reduce-0') as [string, (typeof nodes)[number]];
+      for (const source of nodes.filter((other) => other !== node)) {
+        driver.failFetch(node, name, source, { failures: 2 });
+      }
+    }
+    expect(driver.jobStatus().status).toBe(row.expected);
+  });
+
   test('does not move a reduce whose requests have each failed once, in a brief outage', () => {
     const driver = shuffling({ failedSourcesPerReporter: 2, fetchesInFlight: 1 });
     for (const source of ['A', 'B', 'C'] as const) driver.failFetch('D', REDUCE, source);

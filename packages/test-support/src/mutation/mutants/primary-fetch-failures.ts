@@ -25,7 +25,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file,
-        anchor: 'recordRestarts(state, now, stall, restarted);',
+        anchor: 'recordRestarts(state, now, restarted);',
         replacement: '',
       },
     ],
@@ -47,8 +47,8 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file: 'protocol/src/primary/shuffle-stall.ts',
-        anchor: 'if (advance(task.shuffle, now, position)) task.job.stall = null;',
-        replacement: 'if (position > 0) task.job.stall = null;',
+        anchor: 'if (!advance(task.shuffle, now, position)) return;',
+        replacement: 'if (position === 0) return;',
       },
     ],
   },
