@@ -5,7 +5,7 @@
  * The attempt reads the job's location log from the start, and a later entry for a map replaces an
  * earlier one. It neither fetches nor reduces while it knows of unread entries. This batches the
  * segments of one source into one request, and avoids using a version that the next page replaces.
- * A source that fails is retried with exponential backoff.
+ * A request that fails is retried with exponential backoff.
  */
 import { versionElement } from '../digest.ts';
 import type { FetchStatus } from '../effects.ts';
@@ -53,6 +53,8 @@ export class Shuffle {
   private readonly known: (MapOutputLocation | null)[];
   /** For each map, the location from which its segment was fetched, or null. */
   private readonly verified: (MapOutputLocation | null)[];
+  /** The locations whose segment was missing or corrupt. */
+  private damaged: Set<MapOutputLocation> | null = null;
   private readonly sources = new Map<NodeId, Source>();
   /** The sources with a nonempty queue, in FIFO order. */
   private readonly waiting: Source[] = [];
@@ -173,10 +175,13 @@ export class Shuffle {
       }
       if (status === 'missing') (missing ??= []).push(location);
       else (corrupt ??= []).push(location);
+      this.damaged ??= new Set();
+      this.damaged.add(location);
       this.enqueue(source, location.map);
     }
-    if (missing !== null || corrupt !== null) this.backOff(now, source);
-    else source.failures = 0;
+    if (missing === null && corrupt === null) source.failures = 0;
+    else if (this.hasUntriedSegment(source)) this.requeue(source);
+    else this.backOff(now, source);
     return { missing: missing ?? NO_LOCATIONS, corrupt: corrupt ?? NO_LOCATIONS };
   }
 
@@ -218,6 +223,24 @@ export class Shuffle {
   /** Returns true if the log announced a newer version while this segment was being fetched. */
   private isSuperseded({ map, version }: MapOutputLocation): boolean {
     return version < (this.known[map]?.version ?? version);
+  }
+
+  private hasUntriedSegment({ node, queue }: Source): boolean {
+    return queue.some((map) => {
+      const location = this.known[map];
+      return location?.source === node && !this.verified[map] && !this.damaged?.has(location);
+    });
+  }
+
+  /**
+   * Asks a source for its next page without a backoff. A source may have lost many outputs, and the
+   * primary learns of each only from a fetch. The other sources go first, since their responses
+   * show whether this replica corrupts what it reads.
+   */
+  private requeue(source: Source): void {
+    source.failures = 1;
+    removeAt(this.waiting, this.waiting.indexOf(source));
+    this.waiting.push(source);
   }
 
   private endRequest(source: Source): void {

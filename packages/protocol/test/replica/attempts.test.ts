@@ -206,6 +206,15 @@ describe('the shuffle', () => {
     expect(driver.complete('fetch from B', fetched('ok'))).toEqual(['fetch from C [1]']);
   });
 
+  test('backs off from a source that has lost segments only after trying them all', () => {
+    const driver = reducer(3, { pageSize: 1, fetchesInFlight: 1 });
+    driver.locate(0, [location(0, 'B'), location(1, 'B'), location(2, 'C')]);
+    expect(driver.complete('fetch from B', fetched('missing'))).toContain('fetch from C [2]');
+    expect(driver.complete('fetch from C', fetched('ok'))).toEqual(['fetch from B [1]']);
+    expect(driver.complete('fetch from B', fetched('missing'))).not.toContain('fetch from B [0]');
+    expect(driver.tick(2 * TIMING.fetchBackoff)).toContain('fetch from B [0]');
+  });
+
   test('doubles its backoff up to the maximum, and starts over after a success', () => {
     const driver = reducer(2);
     driver.locate(0, [location(0, 'B')]);
