@@ -127,8 +127,9 @@ describe('under a partition among the replicas that never heals', () => {
       knobs,
       cluster: { fetchTimeout: 70_000_000 },
     });
+    // The first fetch hangs for 70 s, and so does its retry.
     expect(entriesOf(history, 'job-outcome')).toMatchObject([
-      { error: { message: expect.stringMatching(/no progress for 7\d s/) } },
+      { error: { message: expect.stringMatching(/no progress for 1[34]\d s/) } },
     ]);
   });
 
