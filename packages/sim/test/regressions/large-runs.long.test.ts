@@ -80,11 +80,12 @@ test('a fault that lasts an hour does not exhaust the event limit', () => {
 });
 
 // The four disks hold 40 map outputs. A reduce finds three of them at a time, and their reruns
-// write other bytes, which restarts all reduces. The deadline allowed for no such restart.
-test('slow reduces that restart for one corrupt page after another finish in time', () => {
+// write other bytes. Each of those restarted the reduce, which then missed the deadline.
+test('a slow reduce that finds one corrupt page after another does not restart for each', () => {
   const { statuses, tasks } = runSchedule(referenceOptions(), {
     seed: '7006c88c1a0dbbf5',
     replicas: 20,
+    reduces: 1,
     faults: [
       { at: 49_982_078, kind: 'corruption', target: 'replica-6', partition: 41 },
       { at: 51_110_909, kind: 'corruption', target: 'replica-4', partition: 61 },
@@ -102,7 +103,7 @@ test('slow reduces that restart for one corrupt page after another finish in tim
   });
   expect(statuses).toEqual(['succeeded']);
   expect(tasks.map.attempts).toBe(200 + 40);
-  expect(tasks.reduce.attempts).toBeGreaterThan(16 * 16);
+  expect(tasks.reduce.attempts).toBeLessThan(5);
 });
 
 // Each rerun restarted the reduces, which then found the next corrupt output before they had caught
