@@ -18,7 +18,7 @@ import {
   sequenceFile,
   wholeFiles,
 } from '../src/index.ts';
-import { readFileStart, type FileStart } from '../src/preview/file-start.ts';
+import { readFileStart, readWholeFile, type FileStart } from '../src/preview/file-start.ts';
 import { complete } from './support/complete.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
@@ -91,4 +91,27 @@ test('decompresses only the start of a file', () => {
 test('keeps a file whole if its format cannot be cut', () => {
   const bytes = Buffer.from('a\nb\nc\n');
   expect(startOf(wholeFiles(), bytes, 3)).toEqual({ bytes, storedBytes: bytes.length });
+});
+
+test('cuts a file that expands from one chunk', () => {
+  const text = Buffer.from('a line\n'.repeat(100_000));
+  const compressed = gzipSync(text);
+  const { bytes, storedBytes } = startOf(lines(), compressed, 100, 'f.gz');
+  expect(storedBytes).toBeLessThan(compressed.length);
+  expect(Buffer.from(bytes).toString()).toBe('a line\n'.repeat(13));
+});
+
+test('refuses a long line instead of keeping it', () => {
+  const format = lines({ maxRecordBytes: 1000 });
+  const bytes = Buffer.alloc(17 << 20, 'a');
+  const problem = 'A line exceeds 1,000 bytes in f at byte 0';
+  expect(() => startOf(format, bytes, 100)).toThrow(problem);
+  expect(() => complete(bytes, readWholeFile(format, { path: 'f', size: bytes.length }))).toThrow(
+    problem,
+  );
+});
+
+test('refuses to read more than 1 GiB whole', () => {
+  const reader = readWholeFile(lines(), { path: 'f', size: 2 ** 30 + 1 });
+  expect(() => complete(Buffer.from('a'), reader)).toThrow('f has more than 1 GiB of data');
 });

@@ -83,7 +83,11 @@ async function loadGivenInputs(
   const isLimited = request.sample !== 'all' && program.kind === 'dataset';
   const { inputs, share } = isLimited
     ? await readInputsWithinBudget(compiled, resolved.files, fileSystems)
-    : await readAllInputs(resolved.files, fileSystems);
+    : await readAllInputs(
+        request.pass === undefined ? compiled : null,
+        resolved.files,
+        fileSystems,
+      );
   // A shrunk failure may have no input left.
   if (request.subject.kind !== 'replay' && inputs.length === 0) assertNeedsNoFiles(resolved);
   return { resolved, inputs, share };

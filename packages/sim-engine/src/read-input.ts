@@ -3,9 +3,16 @@ import { readFileSync, statSync } from 'node:fs';
 import { type CompiledProgram, compressionOf, type InputBytes } from '@lisping/core';
 import { bytesOf, type ResolvedInputs } from '@lisping/driver';
 import { decompressAll } from '@lisping/formats/decompress';
-import { readAll, withReadErrors, type FileRef, type FileSystems } from '@lisping/io';
+import { readWholeFile } from '@lisping/formats/file-start';
+import {
+  readAll,
+  runRangeReader,
+  withReadErrors,
+  type FileRef,
+  type FileSystems,
+} from '@lisping/io';
 import { isRegularFile } from './files/regular-file.ts';
-import { readWithinBudget, type ReadFile } from './partial-input.ts';
+import { formatOfInput, readWithinBudget, type ReadFile } from './partial-input.ts';
 
 export interface SimInput extends InputBytes {
   /** The input of the program that it belongs to. The only input of a job has the name ''. */
@@ -26,14 +33,19 @@ export interface InputContents {
   readonly share: number;
 }
 
-/** Reads every input file to its end. */
+/**
+ * Reads every input file to its end.
+ *
+ * @param compiled - Null if the inputs are those of a single pass, and not the program's.
+ */
 export async function readAllInputs(
+  compiled: CompiledProgram | null,
   filesByInput: ResolvedInputs['files'],
   fileSystems: FileSystems,
 ): Promise<InputContents> {
   const inputs: SimInput[] = [];
   for (const [name, files] of filesByInput) {
-    for (const file of files) inputs.push(await readInput(name, file, fileSystems));
+    for (const file of files) inputs.push(await readInput(compiled, name, file, fileSystems));
   }
   return { inputs, share: 1 };
 }
@@ -50,7 +62,7 @@ export async function readInputsWithinBudget(
   for (const [name, files] of filesByInput) {
     for (const file of files) {
       if (fileSystems.memory.holds(file)) {
-        inputs.push(await readInput(name, file, fileSystems));
+        inputs.push(await readInput(compiled, name, file, fileSystems));
         continue;
       }
       const { path, base, blockSize, size } = file;
@@ -64,12 +76,19 @@ export async function readInputsWithinBudget(
   return { inputs, share: missingBytes === 0 ? 1 : 1 - missingBytes / allBytes };
 }
 
-async function readInput(name: string, file: FileRef, fileSystems: FileSystems): Promise<SimInput> {
+async function readInput(
+  compiled: CompiledProgram | null,
+  name: string,
+  file: FileRef,
+  fileSystems: FileSystems,
+): Promise<SimInput> {
   const { path, base, blockSize } = file;
   const isEmbedded = fileSystems.memory.holds(file);
-  const bytes = await readAll(fileSystems, file);
-  const content = isEmbedded ? { path, bytes } : decompressed(path, bytes);
-  return { ...content, base, name, isEmbedded, blockSize };
+  const input = { base, name, isEmbedded, blockSize };
+  if (isEmbedded) return { path, bytes: await readAll(fileSystems, file), ...input };
+  const format = compiled && formatOfInput(compiled, name);
+  const whole = await runRangeReader(fileSystems, file, readWholeFile(format, file));
+  return { ...contentOf(path, whole), ...input };
 }
 
 export function contentOf(
@@ -100,13 +119,7 @@ export function staysInFile({ path, bytes, compressedSize }: InputBytes): boolea
 
 /** Reads a local file, and decompresses it. */
 export function readWhole(path: string): InputBytes {
-  return decompressed(
-    path,
-    withReadErrors(path, () => readFileSync(path)),
-  );
-}
-
-function decompressed(path: string, bytes: Uint8Array): InputBytes {
+  const bytes = withReadErrors(path, () => readFileSync(path));
   const compression = compressionOf(path);
   if (compression === null) return { path, bytes };
   return { path, bytes: decompressAll(path, compression, bytes), compressedSize: bytes.length };

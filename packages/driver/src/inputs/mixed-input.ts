@@ -29,6 +29,7 @@ export interface MixedInput {
 /** The errors that a file of another table can cause before its first record, as by its header. */
 const FILE_ERRORS: readonly ErrorCode[] = [
   'LISPING_E_RECORD',
+  'LISPING_E_LIMIT',
   'LISPING_E_FORMAT',
   'LISPING_E_INPUT_COMPRESSED',
   'LISPING_E_INPUT_NOT_TEXT',

@@ -5,7 +5,7 @@ import { Parser, type Options } from 'csv-parse';
 /** The parts of a parser's internal state machine that are used here. */
 interface ParserApi {
   readonly options: Record<'comment' | 'escape' | 'quote', Buffer | null>;
-  readonly state: Record<'quoting' | 'wasQuoting', boolean>;
+  readonly state: Record<'quoting' | 'wasQuoting', boolean> & { readonly record: unknown[] };
   __isEscape(bytes: Buffer, at: number, byte: number): boolean;
   __isQuote(bytes: Buffer, at: number): boolean;
   __compareBytes(token: Buffer, bytes: Buffer, at: number, byte: number): number;
@@ -14,11 +14,20 @@ interface ParserApi {
 
 export function createParser(options: Options): Parser {
   const parser = new Parser(options);
-  const api = Reflect.get(parser, 'api') as ParserApi; // the types of csv-parse leave it out
+  const api = apiOf(parser);
   if (options.escape !== options.quote) keepLoneEscapes(api);
   if (typeof options.comment === 'string') refuseCommentAfterQuote(api);
   if (options.rtrim === true) trimWideSpacesAfterQuote(api);
   return parser;
+}
+
+/** Returns how many fields the parser has read of a record that has not ended yet. */
+export function countPendingFields(parser: Parser): number {
+  return apiOf(parser).state.record.length;
+}
+
+function apiOf(parser: Parser): ParserApi {
+  return Reflect.get(parser, 'api') as ParserApi; // the types of csv-parse leave it out
 }
 
 /** csv-parse drops an escape before any character, and so reads `"C:\temp"` as `C:temp`. */

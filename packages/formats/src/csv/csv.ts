@@ -11,6 +11,7 @@ import {
 import type { CsvRecord } from './record.ts';
 import { needsFileStart, openCsvSplit } from './split.ts';
 import { hasPairedQuotes, scanSplits } from './scan-splits.ts';
+import { withLineLimit } from '../lines/line-limit.ts';
 import { optionError } from '../options.ts';
 import { UNTYPED_TEXT_TABLE } from '../schema/partition-columns.ts';
 import {
@@ -203,9 +204,10 @@ function csvInput(checked: CheckedCsvOptions, options: CsvOptions): InputFormat<
 
 /** Creates the input format for UTF-8, without the check for binary files. */
 export function utf8Csv(checked: CheckedCsvOptions): InputFormat<CsvRecord> {
-  return {
+  const format: InputFormat<CsvRecord> = {
     name: 'csv',
     splittable: !checked.quotedNewlines,
     open: (split, emit, context) => openCsvSplit(checked, split, emit, context),
   };
+  return withLineLimit(format, checked.lineLimit);
 }

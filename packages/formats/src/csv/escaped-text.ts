@@ -4,6 +4,7 @@ import { ByteWindow } from './byte-window.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import type { CsvRow, CsvRows } from './rows.ts';
 import { findLineBreak } from './scanner.ts';
+import { assertWidth, splitFields } from './width.ts';
 
 const LF = 0x0a;
 const CR = 0x0d;
@@ -127,7 +128,7 @@ export class EscapedRows implements CsvRows {
     if (isComment) return;
     const { delimiter, escape } = this.#options;
     const hasEscape = text.includes(escape);
-    const spellings = hasEscape ? splitEscaped(text, this.#options) : text.split(delimiter);
+    const spellings = hasEscape ? splitEscaped(text, this.#options) : splitFields(text, delimiter);
     const fields = hasEscape ? spellings.map((each) => unescapeField(each, escape)) : spellings;
     this.#onRow({ fields, spellings, isQuoted: () => false, end: this.#start });
   }
@@ -160,6 +161,7 @@ function splitEscaped(text: string, { delimiter, escape }: EscapedDialect): stri
     if (text[at] === escape) at += 2;
     else if (text[at] === delimiter[0] && text.startsWith(delimiter, at)) {
       spellings.push(text.slice(start, at));
+      assertWidth(spellings.length + 1);
       at += delimiter.length;
       start = at;
     } else at++;

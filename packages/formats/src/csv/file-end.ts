@@ -4,6 +4,7 @@
 // A split therefore reads a few lines beyond its own, and so notices a footer that starts in it and
 // ends in the next split.
 import type { Decoder, RecordParser } from '@lisping/core';
+import { longRecordError } from '../text/record-limit.ts';
 import { ByteWindow } from './byte-window.ts';
 import { createContentTest } from './non-rows.ts';
 import type { CheckedCsvOptions } from './options.ts';
@@ -12,6 +13,10 @@ const LF = 0x0a;
 const CR = 0x0d;
 /** The most lines with content that are taken for a footer that `footerLines` does not skip. */
 const SUSPECT_LINES_MAX = 5;
+const BLANK_LINES = {
+  noun: 'run of blank lines',
+  advice: 'Remove the empty rows and comments from the file.',
+};
 
 /** The last lines of a file, above the lines of `footerLines`. */
 export interface FileEnd {
@@ -39,13 +44,23 @@ interface Line {
   readonly start: number;
   readonly stop: number;
   readonly hasContent: boolean;
+  /** Counts from 1 at the last line that is not empty. */
+  readonly numberFromEnd: number;
 }
 
-/** Wraps a parser whose first byte is at the offset `position`. */
+interface WatchedFile {
+  readonly options: CheckedCsvOptions;
+  readonly input: string;
+  /** The offset of the parser's first byte. */
+  readonly position: number;
+  readonly decode: Decoder;
+}
+
+/** Wraps a parser. */
 export function watchFileEnd(
   parser: RecordParser,
   listener: FileEndListener,
-  { options, position, decode }: { options: CheckedCsvOptions; position: number; decode: Decoder },
+  { options, input, position, decode }: WatchedFile,
 ): RecordParser {
   const window = new ByteWindow(position);
   let passed = position;
@@ -57,30 +72,36 @@ export function watchFileEnd(
     decode(window.between(start, stop), 0, stop - start);
 
   /**
-   * Returns the held lines from the last one backwards, as far as they may be a footer. Empty lines
-   * at the end are left out.
+   * Returns the held lines from the last one backwards, as far as they may be a footer. Above the
+   * lines of `footerLines`, it returns only the last line that is not empty, and those with
+   * content.
    */
   const findLastLines = (): Line[] => {
     const bytes = window.from(passed);
     const lines: Line[] = [];
-    // Without a line with content, it is enough to hold the last blank row above the footer.
-    let count = 0;
+    let numberFromEnd = 0;
     let suspects = 0;
     forEachLineBackwards(bytes, (start, stop) => {
-      if (lines.length === 0 && start === stop) return true;
-      const line = {
-        start: passed + start,
-        stop: passed + stop,
-        hasContent: hasContent(bytes, start, stop),
-      };
-      lines.push(line);
-      if (lines.length <= options.footerLines || start === stop) return true;
-      if (line.hasContent || count === 0) count = lines.length;
-      if (!line.hasContent) return true;
+      const isFooter = ++numberFromEnd <= options.footerLines;
+      const isContent = hasContent(bytes, start, stop);
+      if (isFooter || isContent || (stop > start && lines.length === options.footerLines))
+        lines.push({
+          start: passed + start,
+          stop: passed + stop,
+          hasContent: isContent,
+          numberFromEnd,
+        });
       // One more line is held, because the last one may be incomplete.
-      return ++suspects <= SUSPECT_LINES_MAX;
+      return isFooter || !isContent || ++suspects <= SUSPECT_LINES_MAX;
     });
-    return count === 0 ? lines : lines.slice(0, count);
+    return lines;
+  };
+  /** The lines without content wait for the next line that has some, so their size is limited. */
+  const assertFewBlankLines = (lines: readonly Line[]): void => {
+    const offset = lines.find((line) => line.hasContent)?.stop ?? passed;
+    const blanks = window.from(offset);
+    if (blanks.length > options.lineLimit.bytes)
+      throw longRecordError({ ...options.lineLimit, ...BLANK_LINES }, { input, offset }, blanks);
   };
   const passUpTo = (offset: number): void => {
     if (offset > passed) wantsMore = parser.write(window.between(passed, offset));
@@ -97,7 +118,7 @@ export function watchFileEnd(
     listener.onFileEnd({
       start: suspects.slice(0, count).at(-1)?.start ?? Infinity,
       end: lines.find(({ start, stop }) => stop > start)?.stop ?? passed,
-      countLinesFrom: (offset) => all.filter(({ stop }) => stop >= offset).length,
+      countLinesFrom: (offset) => all.findLast(({ stop }) => stop >= offset)?.numberFromEnd ?? 0,
     });
     const footer = all.slice(0, options.footerLines).at(-1);
     passUpTo(footer?.start ?? passed + window.from(passed).length);
@@ -109,7 +130,9 @@ export function watchFileEnd(
       window.add(chunk);
       // Wait for twice as many bytes, so that long lines are not searched again for each chunk.
       if (window.from(passed).length < 2 * held) return true;
-      passUpTo(findLastLines().at(-1)?.start ?? passed);
+      const lines = findLastLines();
+      passUpTo(lines.at(-1)?.start ?? passed);
+      assertFewBlankLines(lines);
       held = window.from(passed).length;
       return wantsMore;
     },
@@ -120,14 +143,19 @@ export function watchFileEnd(
   };
 }
 
-/** Visits the lines of `bytes` from the last to the first, until `visit` returns false. */
+/**
+ * Visits the lines of `bytes` from the last that is not empty to the first, until `visit` returns
+ * false.
+ */
 function forEachLineBackwards(
   bytes: Buffer,
   visit: (start: number, stop: number) => boolean,
 ): void {
   let lf = bytes.length;
   let cr = bytes.length;
-  for (let stop = bytes.length; stop > 0;) {
+  let stop = bytes.length;
+  while (bytes[stop - 1] === LF || bytes[stop - 1] === CR) stop--;
+  while (stop > 0) {
     if (lf >= stop) lf = bytes.lastIndexOf(LF, stop - 1);
     if (cr >= stop) cr = bytes.lastIndexOf(CR, stop - 1);
     const start = Math.max(lf, cr) + 1;

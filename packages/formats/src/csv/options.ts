@@ -1,4 +1,5 @@
 // The options of `csv()`, which are validated when the job file is evaluated.
+import { readLineLimit } from '../lines/line-limit.ts';
 import { type MalformedOption, skipsMalformed } from '../malformed.ts';
 import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
 import { createColumnMatcher, type ColumnMatcher } from '../schema/column-matcher.ts';
@@ -6,10 +7,15 @@ import type { Column } from '../schema/column.ts';
 import { asScalar, columnsOf, type SchemaOptions } from '../schema/schema.ts';
 import { refusesUnknown, type UnknownOption } from '../schema/unknown-fields.ts';
 import type { TextOptions } from '../text/encodings.ts';
+import {
+  assertRecordLimitOption,
+  RECORD_BYTES_DEFAULT,
+  type RecordLimit,
+} from '../text/record-limit.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 import { checkSpellingOptions, type SpellingOptions } from '../types/spellings.ts';
 
-const RECORD_BYTES_DEFAULT = 16 * 1024 * 1024;
+const MULTILINE_BYTES_DEFAULT = 16 * 1024 * 1024;
 /** The delimiters that are tried if a schema finds the header, in this order. */
 const USUAL_DELIMITERS = [',', '\t', ';', '|'];
 
@@ -58,7 +64,8 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   readonly footerLines?: number;
   /**
    * A longer record is malformed, so that a stray quote cannot pull the rest of a file into memory.
-   * It applies only if a record may span lines. [default: 16 MiB]
+   * That applies only if a record may span lines. A line that exceeds both this value and 64 MiB
+   * always fails the task. [default: 16 MiB]
    */
   readonly maxRecordBytes?: number;
 }
@@ -114,6 +121,8 @@ export interface CheckedCsvOptions extends SpellingOptions {
   /** True with `footerLines: 0`, which says that a last row is data even if it is a total. */
   readonly keepsTotals: boolean;
   readonly maxRecordBytes: number;
+  /** A line may be longer than a record, so that `malformed: 'skip'` can pass over it. */
+  readonly lineLimit: RecordLimit;
   readonly nulls: readonly string[];
   /** The columns that a header may lack. */
   readonly optional: readonly string[];
@@ -206,14 +215,9 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
       'Give each column a unique name.',
     );
   }
-  const { skipLines = 0, footerLines = 0, maxRecordBytes = RECORD_BYTES_DEFAULT } = options;
+  const { skipLines = 0, footerLines = 0, maxRecordBytes = MULTILINE_BYTES_DEFAULT } = options;
   const { nulls = [isEscaped ? `${escape}N` : ''] } = options;
-  if (!Number.isSafeInteger(maxRecordBytes) || maxRecordBytes < 1)
-    throw optionError(
-      'csv',
-      '"maxRecordBytes" must be an integer of at least 1',
-      'Use `maxRecordBytes: 64 * 1024 * 1024` for records of up to 64 MiB.',
-    );
+  assertRecordLimitOption('csv', options);
   if (!Number.isSafeInteger(skipLines) || skipLines < 0)
     throw optionError(
       'csv',
@@ -244,6 +248,9 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     footerLines,
     keepsTotals: options.footerLines === 0,
     maxRecordBytes,
+    lineLimit: readLineLimit('csv', {
+      maxRecordBytes: Math.max(maxRecordBytes, RECORD_BYTES_DEFAULT),
+    }),
     nulls,
     optional,
     table: all && { all, matcher: createColumnMatcher(all, skipsMalformed('csv', options)) },

@@ -2,11 +2,17 @@
 // schedule callbacks, which would retain every dropped parser until the task ends.
 import { CsvError, type Options } from 'csv-parse';
 import { ByteWindow } from './byte-window.ts';
-import { createParser } from './csv-parse-fixes.ts';
+import { countPendingFields, createParser } from './csv-parse-fixes.ts';
 import { EscapedRows, EscapeError, isEscapedText } from './escaped-text.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import type { CsvFields, CsvRow, CsvRows } from './rows.ts';
 import { createScanner } from './scanner.ts';
+import { assertWidth, FIELDS_MAX, WidthError } from './width.ts';
+
+/**
+ * csv-parse is fed this many bytes at a time, and the width of its record is checked in between.
+ */
+const PIECE_BYTES = 64 * 1024;
 
 /** Returns a row as text, with the quotes or the escapes that its fields had. */
 export function textOfRow(row: CsvFields, { delimiter, quote, escape }: CheckedCsvOptions): string {
@@ -23,7 +29,7 @@ export function textOfRow(row: CsvFields, { delimiter, quote, escape }: CheckedC
 
 /** Returns the message of a syntax error, or undefined for any other error. */
 export function csvProblem(error: unknown): string | undefined {
-  if (error instanceof EscapeError) return error.message;
+  if (error instanceof EscapeError || error instanceof WidthError) return error.message;
   // The line numbers of csv-parse count from where the parser started, which need not be the start
   // of the file.
   return error instanceof CsvError ? error.message.replace(/ at line \d+/, '') : undefined;
@@ -33,7 +39,8 @@ export function csvProblem(error: unknown): string | undefined {
 export function parseRecord(text: string, options: CheckedCsvOptions): CsvFields | string {
   const { delimiter, quote, escape, trim } = options;
   const isPlain = !trim && [quote, escape].every((mark) => mark === false || !text.includes(mark));
-  if (isPlain) return { fields: text.split(delimiter), isQuoted: () => false };
+  if (isPlain && text.length < FIELDS_MAX)
+    return { fields: text.split(delimiter), isQuoted: () => false };
   const dialect = { ...options, bom: false, comment: null };
   // Creating a parser costs as much as reading a small file.
   const scanner = createScanner(dialect, () => text);
@@ -84,6 +91,7 @@ export function createCsvRows(
   // The `info` option would give the end position too, but copies much more per row.
   parser.push = (fields: string[] | null): boolean => {
     if (fields === null) return true;
+    assertWidth(fields.length);
     const end = parser.info.bytes;
     const source = (): Source => [
       unread.between(start, end),
@@ -102,7 +110,10 @@ export function createCsvRows(
     write(chunk) {
       unread.add(chunk);
       const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
-      parser._transform(bytes, 'binary', throwIfError);
+      for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
+        parser._transform(bytes.subarray(at, at + PIECE_BYTES), 'binary', throwIfError);
+        assertWidth(countPendingFields(parser));
+      }
       unread.discardBefore(start);
     },
     end: () => parser._flush(throwIfError),

@@ -111,6 +111,7 @@ export class PreambleReader {
       if (line === null) return null;
       if (isRecord(line.text, this.#options)) return yield* this.#read(at, this.#findEnd, limit);
       at = line;
+      if (limit === Infinity) this.#window.discardBefore(at.end);
     }
   }
 

@@ -11,7 +11,7 @@ import { findLineBreak } from './scanner.ts';
 const LF = 0x0a;
 const CR = 0x0d;
 const SPACE = 0x20;
-/** A quote that is not closed within this many bytes after its line is text. */
+/** A record that does not end within this many bytes after its first line ends with that line. */
 const QUOTED_BYTES_MAX = 64 * 1024;
 
 /** The bytes from the start of a record on. */
@@ -41,7 +41,8 @@ export function findRecordEnd(
 ): number | null {
   const lineEnd = findLineEnd(source);
   if (lineEnd === null || !options.quotedNewlines) return lineEnd;
-  if (isEscapedText(options)) return findUnescapedEnd(source, options.escape.charCodeAt(0));
+  if (isEscapedText(options))
+    return findUnescapedEnd(source, options.escape.charCodeAt(0), lineEnd);
   if (options.quote === false) return lineEnd;
 
   const { bytes, isComplete } = source;
@@ -74,13 +75,18 @@ export function findRecordEnd(
   return lineEnd;
 }
 
-/** Returns the position after the first LF that is not escaped. */
-function findUnescapedEnd({ bytes, isComplete }: RecordBytes, escape: number): number | null {
-  for (let at = 0; at < bytes.length; at++) {
+/** Returns the position after the first LF that is not escaped, or `lineEnd` if none is near. */
+function findUnescapedEnd(
+  { bytes, isComplete }: RecordBytes,
+  escape: number,
+  lineEnd: number,
+): number | null {
+  for (let at = 0; at < lineEnd + QUOTED_BYTES_MAX; at++) {
+    if (at >= bytes.length) return isComplete ? bytes.length : null;
     if (bytes[at] === LF) return at + 1;
     if (bytes[at] === escape) at++;
   }
-  return isComplete ? bytes.length : null;
+  return lineEnd;
 }
 
 /** Creates the tests for whether a field may start or end at a position. */

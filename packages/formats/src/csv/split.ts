@@ -84,7 +84,12 @@ function openRecords(
       ? openCsvFile(options, range, records, context)
       : openCsvLines(range, readCsvLines(options, records, context), context);
   const watch = (parser: RecordParser, from: number): RecordParser =>
-    watchFileEnd(parser, records, { options, position: from, decode: context.decode });
+    watchFileEnd(parser, records, {
+      options,
+      input: split.file,
+      position: from,
+      decode: context.decode,
+    });
   if (split.start >= preamble.end) return watch(open(split), position);
 
   const end = split.start + split.length;

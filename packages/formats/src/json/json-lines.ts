@@ -7,6 +7,7 @@ import {
   type OutputFormat,
 } from '@lisping/core';
 import { lineFormat, type LineReader } from '../lines/line-format.ts';
+import { readLineLimit, withLineLimit } from '../lines/line-limit.ts';
 import { malformedError } from '../malformed.ts';
 import {
   type DiagnosedSchema,
@@ -92,12 +93,11 @@ export function jsonLines(
 
 function createInput(options: JsonLinesOptions, type: RowType | null): InputFormat<unknown> {
   const openReader = prepareJsonReader('jsonLines', options, type);
-  return textFormat(
-    lineFormat('jsonLines', (file, emit, context) =>
-      droppingBoms(openReader(file, emit, context, LINES)),
-    ),
-    options,
+  const format = lineFormat('jsonLines', (file, emit, context) =>
+    droppingBoms(openReader(file, emit, context, LINES)),
   );
+  const advice = 'If the file is one large JSON array, read it with json().';
+  return textFormat(withLineLimit(format, readLineLimit('jsonLines', options, advice)), options);
 }
 
 /** Drops byte order marks from the start of each line, where joining files leaves them. */

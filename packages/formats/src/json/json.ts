@@ -18,6 +18,7 @@ import {
 import type { TextOptions } from '../text/encodings.ts';
 import { isInvalid } from '../text/invalid-text.ts';
 import { markInvalid } from '../text/marked-text.ts';
+import { longRecordError, readRecordLimit, type RecordLimit } from '../text/record-limit.ts';
 import { textFormat } from '../text/text-format.ts';
 import {
   checkJsonOptions,
@@ -28,22 +29,23 @@ import {
   type OpenReader,
   type RowType,
 } from './record-reader.ts';
-import { JsonSplitter, RECORD_MIB_MAX } from './splitter.ts';
+import { JsonSplitter } from './splitter.ts';
 import { createInvalidLineHandler, endingWith, type LineReader } from '../lines/line-format.ts';
 
 const INVALID = {
   problem: 'Invalid JSON',
   hint: 'Correct the file, or get it again if it is truncated. JSON allows no comments, code fences or trailing commas. json() cannot skip invalid JSON, because the start of the next record is then unknown. If each line is one record, jsonLines() can skip the invalid lines.',
 };
-const TOO_LARGE = {
-  problem: `A record exceeds ${RECORD_MIB_MAX} MiB`,
-  hint: 'Check the record for an unclosed string or bracket. If the file is one large object, read it with wholeFiles(), and parse it in map().',
+const LONG_RECORD = {
+  noun: 'record',
+  advice:
+    'Check the record for an unclosed string or bracket. If the file is one large object, read it with wholeFiles(), and parse it in map().',
 };
 
 /**
  * Reads JSON: each item of a top-level array is a record, and so is every other top-level value. A
  * file may have any number of such values, with or without white space between them. Each file is
- * streamed by one task, and a record may have up to 64 MiB.
+ * streamed by one task.
  *
  * The options and the records are those of `jsonLines()`, which is also the format for writing.
  * `malformed: 'skip'` and `tryRead()` apply to a record that does not fit the schema. Invalid JSON
@@ -99,17 +101,19 @@ export function jsonTexts(options: TextOptions): InputFormat<string> {
 }
 
 function createFormat<R>(options: TextOptions, openReader: OpenReader<R>): InputFormat<R> {
+  const limit = readRecordLimit('json', options, LONG_RECORD);
   const format: InputFormat<R> = {
     name: 'json',
     splittable: false,
     open: ({ file }, emit, context) =>
-      createParser(file, context, (framing) => openReader(file, emit, context, framing)),
+      createParser(file, limit, context, (framing) => openReader(file, emit, context, framing)),
   };
   return textFormat(format, options);
 }
 
 function createParser(
   input: string,
+  limit: RecordLimit,
   context: FormatContext,
   openReader: (framing: Framing) => LineReader,
 ): RecordParser {
@@ -129,7 +133,7 @@ function createParser(
     },
   });
   const onInvalidText = createInvalidLineHandler('json', input, reader, context);
-  const splitter: JsonSplitter = new JsonSplitter({
+  const splitter: JsonSplitter = new JsonSplitter(limit.bytes, {
     record(bytes, from, to) {
       const text = context.decode(bytes, from, to);
       if (text.includes('\uFFFD') && isInvalid(context, bytes, from, to))
@@ -137,7 +141,9 @@ function createParser(
       else reader.line(text, splitter.offset);
     },
     invalid: (detail, excerpt) => fail({ ...INVALID, detail }, excerpt),
-    tooLarge: (excerpt) => fail(TOO_LARGE, excerpt),
+    tooLarge(head) {
+      throw longRecordError(limit, { input, offset: splitter.offset }, head, splitter.line);
+    },
   });
   return endingWith(splitter, reader);
 }

@@ -31,6 +31,7 @@ import { hasInvalidMark } from '../text/marked-text.ts';
 import { roundingError } from '../types/exact.ts';
 import { checkSpellingOptions, type SpellingOptions } from '../types/spellings.ts';
 import { mayHideField } from './invalid-members.ts';
+import { limitNesting } from './nesting.ts';
 import { findRoundedNumbers } from './numerals.ts';
 import { createJsonRowReader, HEAD_BYTES } from './rows.ts';
 import { ShapeCache } from './shape.ts';
@@ -52,6 +53,7 @@ const JSON_OPTIONS: readonly string[] = [
   'decimalMark',
   'dateOrder',
   'encoding',
+  'maxRecordBytes',
 ];
 
 /** The options of `jsonLines()` and `json()`. */
@@ -137,7 +139,8 @@ export function prepareJsonReader(
   return (input, emit, context, framing) => {
     const onMalformed = withLine(createMalformedHandler(skips, context), framing);
     const source = { format, input, emit, context, onMalformed, skips, framing };
-    return type === null ? readUntyped(source, bigints) : readTyped(source, type, options);
+    const reader = type === null ? readUntyped(source, bigints) : readTyped(source, type, options);
+    return limitNesting(reader, input);
   };
 }
 

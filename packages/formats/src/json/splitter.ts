@@ -7,6 +7,7 @@
 // counts brackets to find the end, and leaves the rest to the receiver, which parses the record
 // anyway.
 import { copyOf, type RecordParser } from '@lisping/core';
+import { EXCERPT_BYTES } from '../text/record-limit.ts';
 import {
   BACKSLASH,
   CLOSE_LIST,
@@ -19,11 +20,6 @@ import {
   QUOTE,
 } from './characters.ts';
 
-/** Without a limit, an unclosed string or bracket would keep the rest of the file in memory. */
-export const RECORD_MIB_MAX = 64;
-const RECORD_BYTES_MAX = RECORD_MIB_MAX * 1024 * 1024;
-/** How much of the input an error shows. */
-const EXCERPT_BYTES = 100;
 /** What an error shows if no input is left at its position. */
 const END_OF_FILE = '<end of file>';
 const BOM = [0xef, 0xbb, 0xbf];
@@ -34,7 +30,8 @@ export interface JsonReceiver {
   /** Receives a record, which may be invalid JSON. It must not retain `bytes`. */
   record(bytes: Uint8Array, from: number, to: number): void;
   invalid(detail: string, excerpt: string): never;
-  tooLarge(excerpt: string): never;
+  /** Receives the first bytes of a record that exceeds the limit. */
+  tooLarge(head: Uint8Array): never;
 }
 
 /** The place between two records. All but `top` are within a top-level array. */
@@ -47,6 +44,8 @@ export class JsonSplitter implements RecordParser {
   /** The line of `offset`, counted from 1. */
   line = 1;
 
+  /** Without a limit, an unclosed string or bracket would keep the rest of the file in memory. */
+  readonly #recordBytesMax: number;
   readonly #receiver: JsonReceiver;
   /** The file position of the current chunk. */
   #base = 0;
@@ -66,7 +65,8 @@ export class JsonSplitter implements RecordParser {
   /** True if the previous chunk has ended with a backslash that escapes the next byte. */
   #isEscaped = false;
 
-  constructor(receiver: JsonReceiver) {
+  constructor(recordBytesMax: number, receiver: JsonReceiver) {
+    this.#recordBytesMax = recordBytesMax;
     this.#receiver = receiver;
   }
 
@@ -84,7 +84,7 @@ export class JsonSplitter implements RecordParser {
       const open = this.#isInString ? 'string' : 'bracket';
       this.#receiver.invalid(
         `the file ends with an unclosed ${open} in this record`,
-        this.#excerpt(),
+        this.#head().toString(),
       );
     }
     if (this.#gap !== 'top') {
@@ -137,10 +137,10 @@ export class JsonSplitter implements RecordParser {
   #readRecord(chunk: Uint8Array, from: number): number {
     const end = this.#record === 'word' ? findWordEnd(chunk, from) : this.#findClose(chunk, from);
     const to = end ?? chunk.length;
-    const isTooLarge = this.#base + to - this.offset > RECORD_BYTES_MAX;
+    const isTooLarge = this.#base + to - this.offset > this.#recordBytesMax;
     const isInOneChunk = end !== null && this.#pieces.length === 0;
     if (isTooLarge || !isInOneChunk) this.#pieces.push(copyOf(chunk, from, to));
-    if (isTooLarge) this.#receiver.tooLarge(this.#excerpt());
+    if (isTooLarge) this.#receiver.tooLarge(this.#head());
     if (end === null) return to;
 
     this.#record = 'none';
@@ -189,9 +189,9 @@ export class JsonSplitter implements RecordParser {
   }
 
   /** Returns the start of the current record. */
-  #excerpt(): string {
+  #head(): Buffer {
     const length = this.#pieces.reduce((sum, piece) => sum + piece.length, 0);
-    return Buffer.concat(this.#pieces, Math.min(length, EXCERPT_BYTES)).toString();
+    return Buffer.concat(this.#pieces, Math.min(length, EXCERPT_BYTES));
   }
 }
 

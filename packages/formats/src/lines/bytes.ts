@@ -1,6 +1,8 @@
 // `bytes()`, which is both an input format and a codec.
 import { type BuiltInCodec, bytesCodec, type InputFormat, type OpenSplit } from '@lisping/core';
 import { assertFormatOptions } from '../options.ts';
+import type { RecordLimitOption } from '../text/record-limit.ts';
+import { readLineLimit, withLineLimit } from './line-limit.ts';
 import { forEachSlab } from './line-slabs.ts';
 import { createLineSplitter, type LineBlock } from './line-splitter.ts';
 import { createNumberedByteLines } from './numbered-lines.ts';
@@ -11,8 +13,7 @@ const CR = 0x0d;
 /** Usable as a job's `input`, `key`, `value` or `output`. */
 export type BytesFormat = InputFormat<Uint8Array> & BuiltInCodec<Uint8Array>;
 
-const BYTES: BytesFormat = {
-  ...bytesCodec,
+const BYTE_LINES: InputFormat<Uint8Array> = {
   name: 'bytes',
   splittable: true,
   open(split: OpenSplit, emit) {
@@ -55,7 +56,7 @@ function emitLines(
  * @example
  * job({ input: bytes(), key: bytes(), map(line, emit) { emit(line.slice(0, 8), 1); } });
  */
-export function bytes(options?: Record<string, never>): BytesFormat {
-  assertFormatOptions('bytes', options, []);
-  return BYTES;
+export function bytes(options: RecordLimitOption = {}): BytesFormat {
+  assertFormatOptions('bytes', options, ['maxRecordBytes']);
+  return { ...bytesCodec, ...withLineLimit(BYTE_LINES, readLineLimit('bytes', options)) };
 }

@@ -4,6 +4,7 @@ import { assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { textFormat } from '../text/text-format.ts';
 import { lineFormat } from './line-format.ts';
+import { readLineLimit, withLineLimit } from './line-limit.ts';
 
 /**
  * Reads each line as a `[key, value]` pair of strings, split at the first `separator` (default:
@@ -18,7 +19,9 @@ import { lineFormat } from './line-format.ts';
 export function keyValue(
   options: TextOptions & { readonly separator?: string } = {},
 ): InputFormat<[key: string, value: string]> {
-  assertFormatOptions('keyValue', options, ['separator', 'encoding'], { delimiter: 'separator' });
+  assertFormatOptions('keyValue', options, ['separator', 'encoding', 'maxRecordBytes'], {
+    delimiter: 'separator',
+  });
   const { separator = '\t' } = options;
   if (separator === '' || /[\r\n]/.test(separator)) {
     throw optionError(
@@ -34,5 +37,5 @@ export function keyValue(
       else emit([line.slice(0, at), line.slice(at + separator.length)], offset);
     },
   }));
-  return textFormat(format, options);
+  return textFormat(withLineLimit(format, readLineLimit('keyValue', options)), options);
 }

@@ -10,9 +10,11 @@ import {
 import { assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import { acceptsInvalidText, createRejectingHandler, isInvalid } from '../text/invalid-text.ts';
+import { readRecordLimit } from '../text/record-limit.ts';
 import { textFormat } from '../text/text-format.ts';
 import { createDelimitedRecords } from './delimited-records.ts';
 import { lineFormat } from './line-format.ts';
+import { readLineLimit, withLineLimit } from './line-limit.ts';
 
 const LINES: InputFormat<string> = lineFormat<string>('lines', (_file, emit) => ({ line: emit }));
 
@@ -37,12 +39,14 @@ export interface LinesOptions extends TextOptions {
  * job({ input: lines(), map(line, emit) { emit(line, 1); } });
  */
 export function lines(options: LinesOptions = {}): InputFormat<string> & OutputFormat<string> {
-  assertFormatOptions('lines', options, ['delimiter', 'encoding'], { separator: 'delimiter' });
+  assertFormatOptions('lines', options, ['delimiter', 'encoding', 'maxRecordBytes'], {
+    separator: 'delimiter',
+  });
   const { delimiter } = options;
   const input =
     delimiter === undefined
-      ? textFormat(LINES, options)
-      : textFormat(delimitedLines(delimiter), options, true);
+      ? textFormat(withLineLimit(LINES, readLineLimit('lines', options)), options)
+      : textFormat(delimitedLines(delimiter, options), options, true);
   const openOutput = (): PartFormatter => {
     if (Object.values(options).every((value) => value === undefined))
       return { header: '', format: formatLine };
@@ -59,7 +63,7 @@ function formatLine(key: unknown, value: unknown): string {
   );
 }
 
-function delimitedLines(delimiter: unknown): InputFormat<string> {
+function delimitedLines(delimiter: unknown, options: LinesOptions): InputFormat<string> {
   if (typeof delimiter !== 'string' || delimiter === '') {
     throw optionError(
       'lines',
@@ -67,11 +71,15 @@ function delimitedLines(delimiter: unknown): InputFormat<string> {
       "Use a delimiter such as '\\n\\n', or omit it to read lines.",
     );
   }
+  const limit = readRecordLimit('lines', options, {
+    noun: 'record',
+    advice: 'Check that the file has the `delimiter`, with the same line endings.',
+  });
   return {
     name: 'lines',
     splittable: false,
     open: ({ file }, emit, context) =>
-      createDelimitedRecords(encodeUtf8(delimiter), (bytes, from, to, offset) => {
+      createDelimitedRecords(file, encodeUtf8(delimiter), limit, (bytes, from, to, offset) => {
         const decoded = context.decode(bytes, from, to);
         const text = offset === 0 ? decoded.replace(/^\uFEFF/, '') : decoded;
         if (text.includes('\uFFFD') && isInvalid(context, bytes, from, to)) {

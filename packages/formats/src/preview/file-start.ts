@@ -3,10 +3,13 @@
 import {
   compressionOf,
   isLispingError,
-  type Compression,
+  LispingError,
+  runParser,
   type InputFile,
   type InputFormat,
+  type OnRecord,
   type RangeReader,
+  type RecordParser,
 } from '@lisping/core';
 import { createDecompressingParser } from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
@@ -16,6 +19,12 @@ import { footerOfFirstStripes } from '../orc/first-stripes.ts';
 import { footerOfFirstGroups } from '../parquet/first-groups.ts';
 
 const CHUNK_BYTES = 64 * 1024;
+/** On a remote file system, each range is one request. */
+const RANGE_BYTES = 4 * 1024 * 1024;
+/** A file of up to this size is kept without a check. */
+const UNCHECKED_BYTES_MAX = 16 * 1024 * 1024;
+/** The largest file that is read whole, after decompression. */
+const WHOLE_BYTES_MAX = 1024 * 1024 * 1024;
 /** The end of a block is looked for this far beyond the limit. */
 const BLOCK_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -33,7 +42,8 @@ export interface FileStart {
  * Reads about `limitBytes` of a file, up to the end of a record or block. A file in a format that
  * cannot be cut, such as `wholeFiles()` or one of the user's, is read whole.
  *
- * @throws `LISPING_E_INPUT_READ` if a compressed or binary file is corrupt.
+ * @throws `LISPING_E_INPUT_READ` if a compressed or binary file is corrupt, and
+ * `LISPING_E_LIMIT` if a record, or a file that cannot be cut, is too large.
  */
 export function* readFileStart(
   format: InputFormat<unknown>,
@@ -42,12 +52,13 @@ export function* readFileStart(
 ): RangeReader<FileStart> {
   const storedFormat = yield* findStoredFormat(format, file);
   // In a file that is converted to UTF-8, the offsets of records are not those of the stored bytes.
-  if (format.encoding !== undefined && !format.splittable) return yield* readBytes(file, Infinity);
+  if (format.encoding !== undefined && !format.splittable)
+    return yield* readWholeFile(format, file);
   if (storedFormat === 'text') return yield* readFirstRecords(format, file, limitBytes);
   if (storedFormat === 'json')
     return closeArray(yield* readFirstRecords(format, file, limitBytes), file);
   const length = yield* lengthOfFirstBlocks(format, storedFormat, file, limitBytes);
-  if (length === file.size) return yield* readBytes(file, Infinity);
+  if (length === file.size) return yield* readWholeFile(format, file);
   const blocks = yield { start: 0, length };
   const footer = yield* footerOfFirstBlocks(storedFormat, file, length);
   return { bytes: Buffer.concat([blocks, footer]), storedBytes: length };
@@ -97,74 +108,144 @@ function* lengthOfFirstBlocks(
   return second?.start ?? size;
 }
 
+/**
+ * Reads a file up to the start of the last record that ends within `limitBytes`. If that is the
+ * first record, the limit is doubled. The parser finds the place first, so that a record that is
+ * too long is refused before it is kept.
+ */
 function* readFirstRecords(
   format: InputFormat<unknown>,
   file: InputFile,
   limitBytes: number,
 ): RangeReader<FileStart> {
-  for (let wanted = limitBytes; ; wanted *= 2) {
-    const { bytes, storedBytes } = yield* readBytes(file, wanted);
-    if (storedBytes === file.size) return { bytes, storedBytes };
-    const end = startOfLastRecord(format, file, bytes);
-    if (end !== null) return { bytes: bytes.subarray(0, end), storedBytes };
-  }
-}
-
-/** Returns null unless a whole record precedes the last one. */
-function startOfLastRecord(
-  format: InputFormat<unknown>,
-  { path, base }: InputFile,
-  bytes: Uint8Array,
-): number | null {
+  const first = yield* readBytes(file, limitBytes);
+  if (first.storedBytes === file.size) return first;
   let records = 0;
-  let last = 0;
-  const onRecord = (_: unknown, offset: number): void => {
+  let lastOffset = 0;
+  const parser = openTrial(format, { ...file, size: Infinity }, (_, offset) => {
     records++;
-    last = offset;
-  };
-  const split = { file: path, fileSize: Infinity, start: 0, length: Infinity };
-  const context = { decode: createDecoder(), base, count() {}, warn() {} };
-  try {
-    const parser = format.open(split, onRecord, context);
-    for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
-      parser.write(bytes.subarray(at, at + CHUNK_BYTES));
-  } catch (error) {
-    // The invalid record stays in the file, for the task that reads it to report.
-    if (isLispingError(error)) return bytes.length;
-    throw error;
-  }
-  return records > 1 ? last : null;
+    lastOffset = offset;
+  });
+  let wanted = limitBytes;
+  let parsed = 0;
+  let end = Infinity;
+  yield* visitBytes(file, (bytes) => {
+    for (let at = 0; at < bytes.length && end === Infinity;) {
+      const piece = bytes.subarray(at, at + Math.min(CHUNK_BYTES, wanted - parsed));
+      at += piece.length;
+      parsed += piece.length;
+      // An invalid record stays in the file, for the task that reads it to report.
+      if (!parser.write(piece)) end = wanted;
+      else if (parsed === wanted && records > 1) end = lastOffset;
+      else if (parsed === wanted) wanted *= 2;
+    }
+    return end === Infinity;
+  });
+  if (end <= limitBytes) return { ...first, bytes: first.bytes.subarray(0, end) };
+  return yield* readBytes(file, end);
 }
 
-/** Reads and decompresses a file until it ends or has given `limitBytes`. */
-function* readBytes(file: InputFile, limitBytes: number): RangeReader<FileStart> {
-  const compression = compressionOf(file.path);
-  if (compression !== null) return yield* readCompressed(file, compression, limitBytes);
-  const length = Math.min(file.size, limitBytes);
-  return { bytes: yield { start: 0, length }, storedBytes: length };
-}
-
-function* readCompressed(
-  { path, size }: InputFile,
-  compression: Compression,
-  limitBytes: number,
+/**
+ * Reads and decompresses all of a file. A large file is first measured and parsed without being
+ * kept, so that it is refused before it fills the memory.
+ *
+ * @param format - Null if it is unknown. Only the size is then checked.
+ * @throws `LISPING_E_LIMIT` if the file, or one of its records, is too large.
+ */
+export function* readWholeFile(
+  format: InputFormat<unknown> | null,
+  file: InputFile,
 ): RangeReader<FileStart> {
+  const first = yield* readBytes(file, UNCHECKED_BYTES_MAX);
+  if (first.storedBytes === file.size) return first;
+  const knownSize = compressionOf(file.path) === null ? file.size : null;
+  if (knownSize !== null) assertFitsSimulation(file, knownSize);
+  let parser = format && openTrial(format, { ...file, size: knownSize ?? Infinity }, () => {});
+  let size = 0;
+  yield* visitBytes(file, (bytes) => {
+    size += bytes.length;
+    assertFitsSimulation(file, size);
+    if (parser?.write(bytes) === false) parser = null;
+    return parser !== null || knownSize === null;
+  });
+  return yield* readBytes(file, Infinity);
+}
+
+function assertFitsSimulation({ path }: InputFile, size: number): void {
+  if (size <= WHOLE_BYTES_MAX) return;
+  const message = `${path} has more than 1 GiB of data, which is the limit for a simulation`;
+  throw new LispingError('LISPING_E_LIMIT', message, {
+    hint: 'A simulation holds its input in memory. Simulate a smaller file, and test this one with `lisping check`.',
+  });
+}
+
+/**
+ * Opens a parser whose `write` returns false at an invalid record, and throws only at a limit. It
+ * parses nothing if the format chooses its own ranges. A `size` of Infinity reads a stream.
+ */
+function openTrial(
+  format: InputFormat<unknown>,
+  { path, size, base }: InputFile,
+  onRecord: OnRecord<unknown>,
+): { readonly write: (bytes: Uint8Array) => boolean } {
+  const split = { file: path, fileSize: size, start: 0, length: size };
+  const context = { decode: createDecoder(), base, count() {}, warn() {} };
+  let parser: RecordParser | undefined;
+  const write = (bytes: Uint8Array): boolean => {
+    try {
+      return runParser(path, () => {
+        parser ??= format.open(split, onRecord, context);
+        return parser.nextRange === undefined && parser.write(bytes);
+      });
+    } catch (error) {
+      if (isLispingError(error) && error.code === 'LISPING_E_LIMIT') throw error;
+      return false;
+    }
+  };
+  return { write };
+}
+
+/** Reads and decompresses up to `limitBytes` of a file. */
+function* readBytes(file: InputFile, limitBytes: number): RangeReader<FileStart> {
+  if (compressionOf(file.path) === null) {
+    const length = Math.min(file.size, limitBytes);
+    return { bytes: yield { start: 0, length }, storedBytes: length };
+  }
   const pieces: Uint8Array[] = [];
   let length = 0;
-  let storedBytes = 0;
-  const parser = createDecompressingParser(path, compression, {
-    write(bytes) {
-      pieces.push(new Uint8Array(bytes));
-      length += bytes.length;
-      return true;
-    },
-    end() {},
+  const storedBytes = yield* visitBytes(file, (bytes) => {
+    pieces.push(new Uint8Array(bytes));
+    length += bytes.length;
+    return length <= limitBytes;
   });
-  while (storedBytes < size && length < limitBytes) {
-    const chunk = yield { start: storedBytes, length: Math.min(CHUNK_BYTES, size - storedBytes) };
-    storedBytes += chunk.length;
-    parser.write(chunk);
+  if (length <= limitBytes) return { bytes: Buffer.concat(pieces), storedBytes };
+  // The cut may lie in the last chunk of the file.
+  return {
+    bytes: Buffer.concat(pieces, limitBytes),
+    storedBytes: Math.min(storedBytes, file.size - 1),
+  };
+}
+
+/**
+ * Passes the decompressed bytes of a file to `write`, until that returns false. Returns how many of
+ * the file's own bytes it has read.
+ */
+function* visitBytes(
+  { path, size }: InputFile,
+  write: (bytes: Uint8Array) => boolean,
+): RangeReader<number> {
+  const compression = compressionOf(path);
+  const sink = { write, end() {} };
+  const parser = compression === null ? sink : createDecompressingParser(path, compression, sink);
+  let storedBytes = 0;
+  while (storedBytes < size) {
+    const range = yield { start: storedBytes, length: Math.min(RANGE_BYTES, size - storedBytes) };
+    for (let at = 0; at < range.length; at += CHUNK_BYTES) {
+      const chunk = range.subarray(at, at + CHUNK_BYTES);
+      storedBytes += chunk.length;
+      if (!parser.write(chunk)) return storedBytes;
+    }
   }
-  if (storedBytes === size) parser.end();
-  return { bytes: Buffer.concat(pieces), storedBytes };
+  parser.end();
+  return storedBytes;
 }

@@ -3,9 +3,10 @@
 // builds of Node.
 import { LispingError } from '@lisping/core';
 import { iconv } from '../libraries.ts';
+import type { RecordLimitOption } from './record-limit.ts';
 
-/** The option that all text formats share. */
-export interface TextOptions {
+/** The options that all text formats share. */
+export interface TextOptions extends RecordLimitOption {
   /**
    * The character encoding of the files: `utf-8`; a single-byte encoding, such as `latin1`,
    * `windows-1252`, `iso-8859-15` or `koi8-r`; or `utf-16le`, `utf-16be`, `big5`, `shift_jis`,

@@ -10,10 +10,12 @@ import {
   type RecordParser,
 } from '@lisping/core';
 import { lineFormat } from '../../lines/line-format.ts';
+import { limitLines, readLineLimit, withLineLimit } from '../../lines/line-limit.ts';
 import { createTextLines } from '../../lines/text-lines.ts';
 import { sequenceFileOfBytes } from '../../sequence-file/sequence-file.ts';
 import { isInvalid } from '../../text/invalid-text.ts';
 import { markInvalid } from '../../text/marked-text.ts';
+import type { RecordLimit } from '../../text/record-limit.ts';
 import { textFormat } from '../../text/text-format.ts';
 import type { HiveRead } from '../hive-read.ts';
 import { findTextLayout, RowParser } from './rows.ts';
@@ -24,6 +26,14 @@ const PIECE_BYTES = 4 * 1024 * 1024;
  * How much is decoded at a time, and how much is read beyond a split for the end of its last line.
  */
 const CHUNK_BYTES = 64 * 1024;
+const LINE_LIMIT: RecordLimit = {
+  ...readLineLimit(
+    'hive',
+    {},
+    'Check that the file has line breaks. csv() and lines() can read longer lines.',
+  ),
+  raisedIn: null,
+};
 
 /** Takes a line. `marked` is present if it has invalid bytes. See `OnInvalidLine`. */
 type OnLine = (line: string, offset: number, marked?: string) => void;
@@ -48,7 +58,7 @@ export function* readTextSplit(read: HiveRead, task: SplitRead): RangeReader<voi
     if (offset >= split.start) onLine(line, offset, marked);
   };
   const extent = { start, expectedBytes: shifted.length, fileSize: split.fileSize };
-  yield* feed(createTextLines(shifted, onOwnLine, context), extent, context.willRead);
+  yield* feed(openLines(shifted, onOwnLine, context), extent, context.willRead);
 }
 
 /** Opens a parser for text that the host decompresses as a stream. */
@@ -57,7 +67,7 @@ export function openTextStream(read: HiveRead, task: SplitRead): RecordParser {
   const { headerLines } = findTextLayout(context.base);
   const onLine = createLineHandler(read, task, headerLines);
   const format = lineFormat('hive', () => ({ line: onLine, invalidLine: onLine }));
-  return textFormat(format, {}).open(split, task.emit, context);
+  return textFormat(withLineLimit(format, LINE_LIMIT), {}).open(split, task.emit, context);
 }
 
 /** Opens a parser for a SequenceFile. Hive ignores its keys, and each value is a line. */
@@ -76,6 +86,11 @@ export function openSequenceFile(read: HiveRead, task: SplitRead): RecordParser 
     else onLine(line, offset);
   };
   return sequenceFileOfBytes().open(split, onPair, context);
+}
+
+function openLines(split: OpenSplit, onLine: OnLine, context: FormatContext): RecordParser {
+  const start = { input: split.file, offset: split.start };
+  return limitLines(createTextLines(split, onLine, context), LINE_LIMIT, start);
 }
 
 function createLineHandler(
@@ -104,7 +119,7 @@ function* countHeaderLinesLeft({ split, context }: SplitRead): RangeReader<numbe
   let left = findTextLayout(context.base).headerLines;
   if (left === 0 || split.start === 0) return left;
   const before = { ...split, start: 0, length: split.start - 1 };
-  const counter = createTextLines(before, () => left--, context);
+  const counter = openLines(before, () => left--, context);
   const untilHeaderEnds: RecordParser = {
     write: (chunk) => counter.write(chunk) && left > 0,
     end: () => counter.end(),
