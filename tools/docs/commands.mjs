@@ -44,9 +44,10 @@ function formatTable(header, rows) {
 }
 
 /** A row for a flag or an argument, whose summary ends with its `[default: ...]` if it has one. */
-function formatRow(syntax, { summary, description, required, multiple }) {
+function formatRow(syntax, { summary, description, required, multiple, min, max }) {
   const [, text, fallback = ''] = /^([^]*?)(?: \[default: (.*)\])?$/.exec(summary ?? description);
-  const meaning = `${text}${multiple ? '. Can be repeated' : ''}`;
+  const range = max === undefined ? '' : `. From ${min} to ${max.toLocaleString('en-US')}`;
+  const meaning = `${text}${range}${multiple ? '. Can be repeated' : ''}`;
   return [`\`${syntax}\``, formatProse(meaning), required ? 'required' : formatProse(fallback)];
 }
 

@@ -46,7 +46,7 @@ export type { JoinSummary } from './planning/joins/chooser.ts';
 export type { EndsLoop } from './planning/loops.ts';
 export { stepsMax } from './planning/pass-cursor.ts';
 export { isSource, reducesOf } from './planning/plan.ts';
-export { bytesOf } from './planning/splits.ts';
+export { assertFewEnoughSegments, bytesOf } from './planning/splits.ts';
 export { assertPartsApply, OutputSizer } from './planning/sizes.ts';
 export {
   type Engine,

@@ -195,7 +195,8 @@ export const localResourceFlags = {
     min: 1,
     max: 1024,
     helpValue: 'N',
-    summary: 'Number of tasks to run at a time [default: the available cores, if memory allows]',
+    summary:
+      'Number of tasks to run at a time, lowered to at most 4 per core [default: the available cores, if memory allows]',
   }),
   'max-memory': memoryFlag({
     ...TUNING,

@@ -41,9 +41,15 @@ test.each([
   [{ maxMemory: 256, workers: 8 }, 8, 256],
   [{ workers: 1 }, 1, 512],
   [{ workers: 32 }, 32, 8192],
+  [{ workers: 1024 }, 64, 16_384],
 ])('%j gives %i workers and %i MiB', (given, workers, buffers) => {
   limitTo(0);
   expect(chooseRunSize(given)).toEqual({ workers, bufferBytes: buffers * MIB });
+});
+
+test('a container gets no more workers than fit into it', () => {
+  limitTo(1024);
+  expect(chooseRunSize({ workers: 64 }).workers).toBe(16);
 });
 
 test('local replicas share the memory', () => {

@@ -2,7 +2,7 @@ import { compileJobs, job } from '@lisping/core';
 import { FileSystems } from '@lisping/io';
 import { expect, test } from 'vitest';
 import { programOf } from '../program.ts';
-import { planMapTasks } from './splits.ts';
+import { assertFewEnoughSegments, planMapTasks } from './splits.ts';
 
 const MIB = 1024 * 1024;
 
@@ -39,3 +39,27 @@ test.each([
     }
   },
 );
+
+test('refuses more than a million map tasks', async () => {
+  const program = programOf(
+    compileJobs(job({ map() {} })),
+    new FileSystems(() => expect.unreachable()),
+  );
+  const files = [{ path: 'f', location: '/f', size: 9_000_000, version: '', input: 0 }];
+  const planned = planMapTasks(program, program.passes[0]!, files, 1, {
+    capacity: {},
+    tentativeInputs: new Set(),
+    discardedInputs: new Set(),
+  });
+  await expect(planned).rejects.toThrow(
+    'would create 9,000,000 map tasks, and the limit is 1,000,000',
+  );
+});
+
+test('limits the product of the map tasks and the reduce tasks', () => {
+  const splits = Array.from({ length: 20 }, () => ({ file: 0, start: 0, length: 1 }));
+  expect(() => assertFewEnoughSegments({ splits, reduces: 50 }, 1000)).not.toThrow();
+  expect(() => assertFewEnoughSegments({ splits, reduces: 51 }, 1000)).toThrow(
+    'A pass has 20 map tasks and 51 reduce tasks, and the limit for their product is 1,000',
+  );
+});

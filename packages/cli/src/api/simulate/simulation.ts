@@ -4,7 +4,7 @@ import { sha256Of } from '@lisping/bundle';
 import { compileInThread } from '@lisping/bundle/load-analyzer';
 import type { CompiledProgram, Warning } from '@lisping/core';
 import { commitOutputs, testInputsOf, withSettings, type WithSettings } from '@lisping/driver';
-import { workersThatFit } from '@lisping/host';
+import { limitWorkers, workersThatFit } from '@lisping/host';
 import {
   committing,
   discardTemporary,
@@ -189,7 +189,7 @@ function requestOf(
     knobs: options.knobs,
     seed: String(options.seed ?? defaultSeed()),
     schedules: options.schedules ?? 1,
-    workers: options.workers ?? workersThatFit(0, THREAD_BYTES),
+    workers: limitWorkers(options.workers ?? workersThatFit(0, THREAD_BYTES)),
     keepGoing: options.keepGoing ?? false,
     memo: options.memo ?? true,
     sample: options.sample,
