@@ -14,6 +14,7 @@ import {
   type RangeReader,
   type RecordParser,
 } from '@lisping/core';
+import { isLimitError, withFileName } from '../limit-error.ts';
 
 export interface BinaryFormat<R> {
   /** The name of the function that creates the format, such as `parquet`. */
@@ -31,8 +32,8 @@ export interface BinaryFormat<R> {
 
 /**
  * Creates an input format. Its functions may throw a plain `Error`, or ask for bytes outside the
- * file, if the file is corrupt. That becomes `LISPING_E_INPUT_READ`. A file of 0 bytes has no
- * records.
+ * file, if the file is corrupt. That becomes `LISPING_E_INPUT_READ`. If they throw
+ * `LISPING_E_LIMIT`, the file's name is put before its message. A file of 0 bytes has no records.
  */
 export function binaryFormat<R>({
   name,
@@ -48,6 +49,7 @@ export function binaryFormat<R>({
         if (step.done || isInside(step.value, size)) return step;
         throw new Error('it is truncated, or a length in it is corrupt');
       } catch (cause) {
+        if (isLimitError(cause)) throw withFileName(cause, path);
         if (isLispingError(cause)) throw cause;
         // A library that trips over corrupt data throws a TypeError or a RangeError.
         const isPlain = cause instanceof Error && cause.name === 'Error';
