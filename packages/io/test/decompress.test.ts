@@ -191,7 +191,6 @@ it.each([
 it.each([
   ['a Snappy chunk that is shorter than it declares', 'snappy', '00000005 00000006 050c580a590a'],
   ['a Snappy chunk of 4 GiB', 'snappy', 'ffffffff 00000005 ffffffff0f'],
-  ['a zstd window of 1 GiB', 'zstd', '28b52ffd 00a0 010000'],
 ] as const)('rejects %s', (_, compression, bytes) => {
   expect(() => decompressAll('f', compression, hex(bytes))).toThrow('Cannot decompress f: ');
 });

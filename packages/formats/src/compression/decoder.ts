@@ -13,14 +13,28 @@ export type MemberDecoder = (
 export const OUT_BYTES: number = 256 * 1024;
 export const TRUNCATED = 'unexpected end of file';
 
+/**
+ * Thrown if the output would be longer than the caller allows. Only the caller knows whether that
+ * is a limit, or a length that the file itself has declared, so that the file is corrupt.
+ */
+export class OutputTooLong extends Error {
+  constructor(bytesMax: number) {
+    super(`a block has more than ${bytesMax} bytes`);
+  }
+}
+
 /** The compressed bytes that have arrived and have not been consumed yet. */
 export class ByteQueue {
   #bytes: Buffer = Buffer.alloc(0);
+  /** The chunks after `#bytes`. Joining them one by one would take quadratic time. */
+  #chunks: Buffer[] = [];
+  #length = 0;
   #hasEnded = false;
 
   /** Copies `chunk`, so the views that the other methods return stay valid. */
   push(chunk: Uint8Array): void {
-    this.#bytes = Buffer.concat([this.#bytes, chunk]);
+    this.#chunks.push(Buffer.from(chunk));
+    this.#length += chunk.length;
   }
 
   end(): void {
@@ -29,13 +43,19 @@ export class ByteQueue {
 
   /** Returns all queued bytes, which are fewer than `length` only at the end of the file. */
   *peek(length: number): Decoding<Buffer> {
-    while (this.#bytes.length < length && !this.#hasEnded) yield;
+    while (this.#length < length && !this.#hasEnded) yield;
+    if (this.#chunks.length > 0) {
+      const parts = this.#bytes.length === 0 ? this.#chunks : [this.#bytes, ...this.#chunks];
+      this.#bytes = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+      this.#chunks = [];
+    }
     return this.#bytes;
   }
 
   /** Consumes bytes that `peek` has returned. */
   skip(length: number): void {
     this.#bytes = this.#bytes.subarray(length);
+    this.#length -= length;
   }
 
   /** Consumes exactly `length` bytes. */

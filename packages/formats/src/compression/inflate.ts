@@ -2,10 +2,16 @@
 import { pako } from '../libraries.ts';
 import { OUT_BYTES, TRUNCATED, type MemberDecoder } from './decoder.ts';
 
-/** The maximum window size. Adding 16 makes zlib expect a gzip header. */
-const WINDOW_BITS = { zlib: 15, gzip: 15 + 16 };
+type Container = 'gzip' | 'zlib' | 'raw-deflate';
 
-export function createInflater(container: 'gzip' | 'zlib'): MemberDecoder {
+/** The maximum window size. Adding 16 makes zlib expect a gzip header, and a minus sign none. */
+const WINDOW_BITS: Readonly<Record<Container, number>> = {
+  zlib: 15,
+  gzip: 15 + 16,
+  'raw-deflate': -15,
+};
+
+export function createInflater(container: Container): MemberDecoder {
   const { Z_BUF_ERROR, Z_NO_FLUSH, Z_OK, Z_STREAM_END } = pako();
   const { zlibInflate, zlibInflateInit2, zlibInflateReset, ZStream } = pako();
   const stream = new ZStream();

@@ -1,5 +1,6 @@
 // A synchronous binding to the streaming decoder of libzstd. The WebAssembly comes from the package
 // zstddec, whose own binding starts asynchronously and ignores the library's error codes (ADR 25).
+import { limitError } from '../limit-error.ts';
 import { OUT_BYTES } from './decoder.ts';
 import { readZstddecText } from './zstddec-text.ts';
 
@@ -33,9 +34,9 @@ const BUFFER_STRUCT_BYTES = 12;
  * skippable frame.
  */
 const ERROR_CODE_MAX = 120;
+const WINDOW_TOO_LARGE = 16;
 /** The messages for the values of `ZSTD_ErrorCode` that tell a user more than "invalid". */
 const ERRORS: Readonly<Record<number, string>> = {
-  16: 'its window exceeds 128 MiB, as with `zstd --long=28` and above',
   22: 'incorrect checksum',
   32: 'it was compressed with a dictionary',
   64: 'there is not enough memory for its window',
@@ -53,6 +54,12 @@ function instantiateLibrary(): Library {
   compiled ??= compileLibrary();
   const env = { emscripten_notify_memory_growth: () => undefined };
   return new WebAssembly.Instance(compiled, { env }).exports;
+}
+
+function createError(code: number): Error {
+  if (code !== WINDOW_TOO_LARGE) return new Error(ERRORS[code] ?? 'invalid zstd data');
+  const hint = 'Compress it again with `zstd --long=27` or less, or without that flag.';
+  return limitError('its zstd window exceeds the limit of 128 MiB', hint);
 }
 
 interface DecodeResult {
@@ -93,7 +100,7 @@ export class ZstdDecoder {
 
     const status = library.ZSTD_decompressStream(this.#context, this.#outBuffer, this.#inBuffer);
     const isError = status < 0 && status > -ERROR_CODE_MAX;
-    if (isError) throw new Error(ERRORS[-status] ?? 'invalid zstd data');
+    if (isError) throw createError(-status);
 
     // A call that grows the memory detaches the old view, which then has no bytes.
     if (this.#memory.length === 0) this.#memory = Buffer.from(library.memory.buffer);

@@ -29,7 +29,7 @@ test.each([
   ['invalid zstd data', `${FRAME} 01020304`, 100],
   ['incorrect checksum', FRAME.replace('610a', '620a'), 100],
   ['invalid zstd data', '28b52ffd 2002 080000 61 010000', 100],
-  ['its window exceeds 128 MiB', '28b52ffd 00a0 010000', 100],
+  ['its zstd window exceeds the limit of 128 MiB', '28b52ffd 00a0 010000', 100],
   ['it was compressed with a dictionary', '28b52ffd 0158 07 010000', 100],
 ])('reports that %s, and then decodes the next block', (message, hex, bytesMax) => {
   expect(() => decompress(hex, bytesMax)).toThrow(message);
@@ -53,6 +53,10 @@ test('decodes other blocks in the middle of a file', () => {
   parser.write(parseHex(FRAME));
   parser.end();
   expect(text).toBe(TEXT.repeat(2));
+});
+
+test('shares a decoder among many frames with a large window', () => {
+  expect(decompress('28b52ffd 0088 090000 61'.repeat(30_000), 1e6)).toHaveLength(30_000);
 });
 
 test('copies a match from 96 MiB back', () => {

@@ -5,8 +5,8 @@ import { TRUNCATED, type ByteQueue, type Decoding } from './decoder.ts';
 import { ZstdDecoder } from './libzstd.ts';
 
 /**
- * A decoder with more memory is not kept. This is enough for the windows of the levels up to 19,
- * which reach 8 MiB.
+ * A decoder with more memory is kept only until it is garbage collected. This is enough for the
+ * windows of the levels up to 19, which reach 8 MiB.
  */
 const IDLE_BYTES_MAX = 32 * 1024 * 1024;
 
@@ -14,7 +14,7 @@ const IDLE_BYTES_MAX = 32 * 1024 * 1024;
  * A decoder that has completed its frame. One that has failed, or whose reader has stopped early,
  * is never reused.
  */
-let idle: ZstdDecoder | undefined;
+let idle: Pick<WeakRef<ZstdDecoder>, 'deref'> | undefined;
 
 /** Decodes or skips one frame, and skips any padding after it. */
 export function* decodeZstdFrame(
@@ -23,7 +23,7 @@ export function* decodeZstdFrame(
 ): Decoding<void> {
   // The frame takes the decoder for itself, since another file may be decoded during `write` or a
   // wait for input.
-  const decoder = idle ?? new ZstdDecoder();
+  const decoder = idle?.deref() ?? new ZstdDecoder();
   idle = undefined;
   for (;;) {
     const { bytesRead, output, isFrameComplete } = decoder.decode(yield* input.peek(1));
@@ -32,6 +32,6 @@ export function* decodeZstdFrame(
     if (isFrameComplete) break;
     if (bytesRead === 0 && output.length === 0) throw new Error(TRUNCATED);
   }
-  if (decoder.memoryBytes <= IDLE_BYTES_MAX) idle = decoder;
+  idle = decoder.memoryBytes <= IDLE_BYTES_MAX ? { deref: () => decoder } : new WeakRef(decoder);
   yield* input.skipPadding();
 }
