@@ -1,7 +1,7 @@
 // The input format for Avro's object container files.
 import type { InputFormat, RangeReader } from '@lisping/core';
 import type { Cursor } from '../binary/cursor.ts';
-import type { Describe } from '../binary/description.ts';
+import { unsupported, type Describe } from '../binary/description.ts';
 import { STANDARD_DIALECT, type Dialect } from '../binary/dialect.ts';
 import { StoredText } from '../binary/stored-text.ts';
 import {
@@ -26,7 +26,16 @@ import type { MalformedOption } from '../malformed.ts';
 import type { DiagnosedSchema, RowOf, Schema, SchemaOptions } from '../schema/schema.ts';
 import { isScalar } from '../types/column-type.ts';
 import { compileSchema } from './schema.ts';
-import { Decoder, items, readAs, sized, varint, type AvroType } from './types.ts';
+import {
+  Decoder,
+  extentOf,
+  itemCount,
+  readAs,
+  sized,
+  skipperOf,
+  varint,
+  type AvroType,
+} from './types.ts';
 
 const CODECS: Readonly<Record<string, BlockCodec | null>> = {
   null: null,
@@ -36,7 +45,13 @@ const CODECS: Readonly<Record<string, BlockCodec | null>> = {
   bzip2: 'bzip2',
 };
 
+/** How many nested fields `lisping head` declares. Named types can expand to billions. */
+const DESCRIBED_PARTS_MAX = 200_000;
+/** The deepest column that `parseColumn` accepts in a schema. */
+const DESCRIBED_DEPTH_MAX = 100;
+
 interface Header {
+  readonly recordType: AvroType;
   readonly fields: NonNullable<AvroType['fields']>;
   readonly codec: BlockCodec | null;
   readonly marker: Uint8Array;
@@ -54,8 +69,9 @@ interface Header {
  *
  * @typeParam T - The type of the rows. It is not checked at run time.
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option. A task fails with
- * `LISPING_E_INPUT_READ` for a corrupt file, and `LISPING_E_RECORD` for a missing column or a value
- * that does not fit the schema.
+ * `LISPING_E_INPUT_READ` for a corrupt file, `LISPING_E_LIMIT` for a block, a record or a schema
+ * that is too large or deep, and `LISPING_E_RECORD` for a missing column or a value that does not
+ * fit the schema.
  * @example
  * read('clicks', avro({ schema: { time: 'timestamp', user: 'string?' } }));
  * job({
@@ -91,7 +107,7 @@ export function avroInput(
     kind: 'Avro file',
     markerAt: 'end',
     parseHeader,
-    createBlockParser({ fields, codec, marker, properties }, context) {
+    createBlockParser({ recordType, fields, codec, marker, properties }, context) {
       const names = fields.map(([name]) => name);
       const { columns, toRow, skipsMalformed } = project(context.file, names, context);
       const text = new StoredText({ format: 'avro', file: context.file, context, skipsMalformed });
@@ -101,22 +117,36 @@ export function avroInput(
       // Adapting the compiled schema costs more than reading a small file, so it is avoided where
       // possible.
       const isStandard = dialect === STANDARD_DIALECT && !mayHaveTimes;
+      const reading = { ...dialect, times };
+      const indexes = new Map<string, number>();
+      for (const [at, { name }] of columns.entries()) if (!indexes.has(name)) indexes.set(name, at);
       const readers = fields.map(([name, type]) => {
-        const index = columns.findIndex((column) => column.name === name);
-        if (index < 0) return { index, read: type.skip ?? type.read };
+        const index = indexes.get(name) ?? -1;
+        if (index < 0) return { index, read: skipperOf(type) };
         const field = columns[index]?.declared?.field;
         const hasFieldNames = field !== undefined && !isScalar(field);
         if (isStandard && !hasFieldNames) return { index, read: type.read };
-        return { index, read: readAs(type, field, { ...dialect, times }) };
+        return { index, read: readAs(type, field, reading) };
       });
       const values: unknown[] = columns.map(() => null);
+      const { emptyValues } = extentOf(recordType);
+      // A column of nulls is not counted, so that it does not limit the records of a block.
+      const nestedEmptyValues =
+        emptyValues > 0
+          ? 0
+          : fields.reduce((sum, [, type]) => sum + Math.max(0, extentOf(type).emptyValues - 1), 0);
+      const skipRecord = (decoder: Decoder): void => {
+        for (const [, type] of fields) skipperOf(type)(decoder);
+      };
       const parseBlock = (cursor: Cursor): Block<unknown> => {
         const count = varint(cursor);
         const bytes = sized(cursor);
         assertMarker(cursor, marker);
-        const decoder = new Decoder(decompress(codec, bytes), readText);
-        decoder.reserve(count);
+        const decoder = new Decoder(decompress(codec, bytes), readText, skipRecord);
+        decoder.reserve(count, emptyValues);
+        decoder.countEmptyValues(count * nestedEmptyValues);
         const next = (offset: number): unknown => {
+          decoder.beginRecord();
           for (const { index, read } of readers) {
             const value = read(decoder);
             if (index >= 0) values[index] = value;
@@ -133,12 +163,15 @@ export function avroInput(
 function parseHeader(cursor: Cursor, file: string): Header {
   if (cursor.take(4).toString('latin1') !== 'Obj\x01')
     throw new Error('it does not start with "Obj" and version 1');
-  const text = (): string => sized(cursor).toString();
-  const metadata = new Map(items(cursor, () => [text(), text()] as const));
+  const text = (): string => cursor.bytes.toString('utf8', cursor.skip(varint(cursor)), cursor.at);
+  const metadata = new Map<string, string>();
+  for (let count; (count = itemCount(cursor)) > 0;)
+    for (; count > 0; count--) metadata.set(text(), text());
   const marker = cursor.take(16);
   const type = typeOf(metadata.get('avro.schema') ?? 'null');
   const codec = supported(CODECS, metadata.get('avro.codec') ?? 'null', 'codec', file);
-  return { fields: type.fields ?? [['value', type]], codec, marker, properties: metadata };
+  const fields = type.fields ?? [['value', type]];
+  return { recordType: type, fields, codec, marker, properties: metadata };
 }
 
 function findCalendar(properties: FileProperties): Calendar {
@@ -155,7 +188,7 @@ let lastSchema: { readonly json: string; readonly type: AvroType } | undefined;
  * than reading.
  */
 function typeOf(json: string): AvroType {
-  if (lastSchema?.json !== json) lastSchema = { json, type: compileSchema(JSON.parse(json)) };
+  if (lastSchema?.json !== json) lastSchema = { json, type: compileSchema(json) };
   return lastSchema.type;
 }
 
@@ -173,5 +206,12 @@ function decompress(codec: BlockCodec | null, block: Buffer): Uint8Array {
 /** Describes the columns of a file, for `lisping head`. */
 export function* avroColumns(path: string, size: number): RangeReader<[string, Describe][]> {
   const { fields } = yield* parseStart(size, (cursor) => parseHeader(cursor, path));
-  return fields.map(([name, { describe }]) => [name, describe]);
+  let partsLeft = DESCRIBED_PARTS_MAX;
+  return fields.map(([name, type]) => {
+    const { depth, parts } = extentOf(type);
+    if (depth > DESCRIBED_DEPTH_MAX) return [name, unsupported('it is nested too deeply')];
+    if (parts > partsLeft) return [name, unsupported('the file has too many nested fields')];
+    partsLeft -= parts;
+    return [name, type.describe];
+  });
 }

@@ -5,7 +5,7 @@ import type { AdjustTime } from '../legacy-time/file-calendar.ts';
 import { adjustDay, adjustFineTime, type TimeKind } from '../legacy-time/stored-time.ts';
 import type { Field } from '../types/column-type.ts';
 import { DAY_MS } from '../types/time-text.ts';
-import type { AvroType } from './types.ts';
+import { skipperOf, type AvroType } from './types.ts';
 
 const SCALE_MAX = 1000;
 
@@ -16,13 +16,15 @@ const SCALE_MAX = 1000;
  */
 export function logicalType(base: AvroType, schema: Readonly<Record<string, unknown>>): AvroType {
   const { type, logicalType: name, precision, scale = 0, size } = schema;
-  const isLocal = String(name).startsWith('local-');
+  if (typeof type !== 'string' || typeof name !== 'string') return base;
+  const isLocal = name.startsWith('local-');
   const timeType = isLocal ? 'datetime' : 'timestamp';
   /** The parameter of `convert` has the underlying type. */
   const withConversion = (describe: Describe, convert: (value: never) => unknown): AvroType => ({
     name: base.name,
     read: (decoder) => convert(base.read(decoder) as never),
-    skip: base.skip ?? base.read,
+    skip: skipperOf(base),
+    extent: base.extent,
     describe,
   });
   /**
@@ -59,7 +61,7 @@ export function logicalType(base: AvroType, schema: Readonly<Record<string, unkn
       isLocal && declared?.type.name === 'string'
         ? localTimeText(time, digits)
         : timestampText(time, digits);
-  switch (`${String(type)} ${String(name).replace(/^local-/, '')}`) {
+  switch (`${type} ${name.replace(/^local-/, '')}`) {
     case 'bytes decimal':
     case 'fixed decimal':
       if (!Number.isInteger(scale) || Number(scale) < 0 || Number(scale) > SCALE_MAX) return base;
@@ -71,13 +73,13 @@ export function logicalType(base: AvroType, schema: Readonly<Record<string, unkn
     case 'int date':
       return asTime('day', exactly('day'), (days: number) => dateOf(days * DAY_MS), adjustDay);
     case 'long timestamp-millis':
-      return asTimestamp(isLocal ? widened(String(name), timeType) : exactly('date'), 1n, (time) =>
+      return asTimestamp(isLocal ? widened(name, timeType) : exactly('date'), 1n, (time) =>
         dateOf(Number(time)),
       );
     case 'long timestamp-micros':
       return asTimestamp(exactly(timeType), 1000n, createPrinter(6));
     case 'long timestamp-nanos':
-      return asTimestamp(nanoseconds(String(name), timeType), 1_000_000n, createPrinter(9));
+      return asTimestamp(nanoseconds(name, timeType), 1_000_000n, createPrinter(9));
     case 'string uuid':
       return { ...base, describe: widened('uuid', 'string') };
     case 'int time-millis':

@@ -5,27 +5,75 @@ import type { ReadText } from '../binary/synced-format.ts';
 import type { Describe } from '../binary/description.ts';
 import type { StoredTime } from '../legacy-time/stored-time.ts';
 import type { Field } from '../types/column-type.ts';
+import {
+  emptyValuesError,
+  recordValuesError,
+  VALUE_DEPTH_MAX,
+  valueDepthError,
+  VALUES_MAX,
+} from './limits.ts';
 
-/**
- * How many more items than bytes a block may have. A null or an empty record takes no bytes, so a
- * corrupt count of them would never run into the end of the block.
- */
-const EMPTY_ITEMS_MAX = 1_000_000;
+/** A record with more values is checked against the limits before the rest of it is built. */
+const UNCHECKED_VALUES_MAX = 250_000;
 
-/** A cursor in a block. */
+/** A cursor in a block. Its methods throw `LISPING_E_LIMIT` before a record gets too large. */
 export class Decoder extends Cursor {
   readonly readText: ReadText;
-  #itemsLeft: number;
+  readonly #skipRecord: Read | null;
+  #emptyValuesLeft = VALUES_MAX;
+  #recordStart = 0;
+  #values = 0;
+  #valuesMax = 0;
+  #levelsLeft = 0;
 
-  constructor(bytes: Uint8Array, readText: ReadText) {
+  /** `skipRecord` moves past a whole record. It is null for a decoder that only skips. */
+  constructor(bytes: Uint8Array, readText: ReadText, skipRecord: Read | null) {
     super(bytes);
     this.readText = readText;
-    this.#itemsLeft = bytes.length + EMPTY_ITEMS_MAX;
+    this.#skipRecord = skipRecord;
   }
 
-  /** Throws if the block cannot hold `count` more records or items. */
-  reserve(count: number): void {
-    if ((this.#itemsLeft -= count) < 0) throw new Error('a count in it is corrupt');
+  /**
+   * Throws if the block cannot hold `count` more records or items of a type. `emptyValues` is that
+   * of the type.
+   */
+  reserve(count: number, emptyValues: number): void {
+    if (emptyValues > 0) this.countEmptyValues(count * emptyValues);
+    else if (count > this.bytes.length - this.at) throw new Error('a count in it is corrupt');
+  }
+
+  countEmptyValues(count: number): void {
+    if ((this.#emptyValuesLeft -= count) < 0) throw emptyValuesError();
+  }
+
+  beginRecord(): void {
+    this.#recordStart = this.at;
+    this.#values = 0;
+    this.#valuesMax = UNCHECKED_VALUES_MAX;
+    this.#levelsLeft = VALUE_DEPTH_MAX - 1;
+  }
+
+  countValues(count: number): void {
+    if ((this.#values += count) > this.#valuesMax) this.#checkLargeRecord();
+  }
+
+  /** Skips the record once, since its values can take gigabytes before they reach the limit. */
+  #checkLargeRecord(): void {
+    if (this.#values > VALUES_MAX) throw recordValuesError();
+    this.#valuesMax = VALUES_MAX;
+    if (this.#skipRecord === null) return;
+    const scout = new Decoder(this.bytes.subarray(this.#recordStart), this.readText, null);
+    scout.beginRecord();
+    this.#skipRecord(scout);
+  }
+
+  /** Begins an object or an array within the record. */
+  enter(): void {
+    if (--this.#levelsLeft < 0) throw valueDepthError();
+  }
+
+  leave(): void {
+    this.#levelsLeft++;
   }
 }
 
@@ -35,6 +83,16 @@ export type Read = (decoder: Decoder) => unknown;
 export interface Reading extends Dialect {
   /** What all times of the file have in common. */
   readonly times: Omit<StoredTime, 'kind'>;
+}
+
+/** The size of a type once its named types are expanded, up to where one contains itself. */
+export interface Extent {
+  /** The levels of records, arrays and maps. */
+  readonly depth: number;
+  /** The fields, items and map values at all levels. */
+  readonly parts: number;
+  /** If a value takes no bytes, the number of values in it, including itself. Otherwise 0. */
+  readonly emptyValues: number;
 }
 
 export interface AvroType {
@@ -50,8 +108,20 @@ export interface AvroType {
   readonly skip?: (decoder: Decoder) => unknown;
   /** Gives the type in a Lisping schema that holds its values. */
   readonly describe: Describe;
+  /** Absent for a type without parts. */
+  readonly extent?: Extent | undefined;
   /** Present for a record. */
   readonly fields?: readonly (readonly [name: string, type: AvroType])[];
+}
+
+const SCALAR_EXTENT: Extent = { depth: 0, parts: 0, emptyValues: 0 };
+
+export function extentOf(type: AvroType): Extent {
+  return type.extent ?? SCALAR_EXTENT;
+}
+
+export function skipperOf(type: AvroType): Read {
+  return type.skip ?? type.read;
 }
 
 /** Returns the function that reads a type's values for a field of a schema, or for none. */
@@ -96,15 +166,11 @@ export function sized(cursor: Cursor): Buffer {
   return cursor.take(varint(cursor));
 }
 
-/** Reads the items of an array or a map, which come in blocks. */
-export function items<C extends Cursor, T>(cursor: C, read: (cursor: C) => T): T[] {
-  const all: T[] = [];
-  for (let count; (count = varint(cursor)) !== 0;) {
-    if (count < 0) varint(cursor); // the block's size in bytes
-    if (cursor instanceof Decoder) cursor.reserve(Math.abs(count));
-    for (let left = Math.abs(count); left > 0; left--) all.push(read(cursor));
-  }
-  return all;
+/** Reads how many items of an array or a map follow. They come in blocks, and 0 ends them. */
+export function itemCount(cursor: Cursor): number {
+  const count = varint(cursor);
+  if (count < 0) varint(cursor); // the block's size in bytes
+  return Math.abs(count);
 }
 
 /** Reads the index of an enum's symbol or a union's branch. */

@@ -25,8 +25,11 @@ export function matchFields(
   { file, isExact = false }: { readonly file: string; readonly isExact?: boolean },
 ): (Field | undefined)[] {
   const declaredNames = declared.map(({ name }) => name);
+  const exactNames = new Set(storedNames);
   const toStoredName = (field: Field): string | undefined =>
-    isExact ? field.name : matchName(storedNames, field, declaredNames, file);
+    isExact || exactNames.has(field.name)
+      ? field.name
+      : matchName(storedNames, field, declaredNames, file);
   const byStoredName = new Map(fields.map((field) => [toStoredName(field), field]));
   return storedNames.map((name) => byStoredName.get(name));
 }

@@ -1,5 +1,6 @@
 // The values of the types that JavaScript lacks, without rounding.
 import { dateAt, LispingError } from '@lisping/core';
+import { limitError } from '../limit-error.ts';
 import { printDate, printMicroseconds } from '../types/time-text.ts';
 
 /**
@@ -7,9 +8,22 @@ import { printDate, printMicroseconds } from '../types/time-text.ts';
  * time.
  */
 const SHIFTED_BYTES_MAX = 64;
+/**
+ * Printing an integer takes more than linear time. This is about 157,000 digits, and PostgreSQL's
+ * longest number has 147,455.
+ */
+const DECIMAL_BYTES_MAX = 64 * 1024;
 
-/** Returns `unscaled / 10^scale` as text. Bytes are a big-endian integer in two's complement. */
+/**
+ * Returns `unscaled / 10^scale` as text. Bytes are a big-endian integer in two's complement.
+ *
+ * @throws `LISPING_E_LIMIT` if there are too many bytes.
+ */
 export function decimalText(unscaled: number | bigint | Uint8Array, scale: number): string {
+  if (unscaled instanceof Uint8Array && unscaled.length > DECIMAL_BYTES_MAX) {
+    const problem = `a decimal exceeds the limit of ${DECIMAL_BYTES_MAX / 1024} KiB`;
+    throw limitError(problem, 'Leave the column out, or write it again as bytes.');
+  }
   const n = unscaled instanceof Uint8Array ? bigintOf(unscaled) : unscaled;
   const digits = String(n < 0 ? -n : n).padStart(scale + 1, '0');
   const text = scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;

@@ -6,6 +6,7 @@
 // next marker.
 import {
   LispingError,
+  shorten,
   type ByteRange,
   type FormatContext,
   type InputFormat,
@@ -13,6 +14,8 @@ import {
   type RangeReader,
 } from '@lisping/core';
 import { decompressBlock, type BlockCodec } from '../compression/block.ts';
+import { OutputTooLong } from '../compression/decoder.ts';
+import { limitError, MIB } from '../limit-error.ts';
 import { binaryFormat, offsetInBlock } from './binary-format.ts';
 import { Cursor, EndOfBytes } from './cursor.ts';
 import type { StoredText } from './stored-text.ts';
@@ -24,8 +27,29 @@ const PIECE_BYTES = 1024 * 1024;
  * 100 KB apart.
  */
 const PROBE_BYTES = 128 * 1024;
-/** The limit of a header or a block, before and after decompression. */
-const BLOCK_BYTES_MAX = 256 * 1024 * 1024;
+
+interface SizeLimit {
+  readonly part: string;
+  readonly bytesMax: number;
+  readonly hint: string;
+}
+
+/** A schema with 100,000 fields takes about 7 MB, and much more memory once it is parsed. */
+const HEADER_LIMIT: SizeLimit = {
+  part: 'its header',
+  bytesMax: 16 * MIB,
+  hint: 'Write it again with a smaller schema or less metadata.',
+};
+/** It applies before and after decompression. Writers end a block at about 64 KB to 1 MB. */
+const BLOCK_LIMIT: SizeLimit = {
+  part: 'a block or a record',
+  bytesMax: 256 * MIB,
+  hint: 'Write it again with smaller blocks. If one record is that large, divide it into several.',
+};
+
+function sizeError({ part, bytesMax, hint }: SizeLimit): LispingError {
+  return limitError(`${part} exceeds the limit of ${bytesMax / MIB} MiB`, hint);
+}
 
 export interface Block<R> {
   readonly count: number;
@@ -76,7 +100,7 @@ export function syncedFormat<H, R>(format: SyncedFormat<H, R>): InputFormat<R> {
     kind,
     *planSplits({ path, size }, splitBytes) {
       const window = new Window(0, size, PROBE_BYTES);
-      const { marker } = yield* window.parse((cursor) => parseHeader(cursor, path));
+      const { marker } = yield* window.parse((cursor) => parseHeader(cursor, path), HEADER_LIMIT);
       const shift = markerAt === 'end' ? marker.length : 0;
       const splits: ByteRange[] = [];
       for (let start = 0; start < size;) {
@@ -90,13 +114,13 @@ export function syncedFormat<H, R>(format: SyncedFormat<H, R>): InputFormat<R> {
     *read({ file, fileSize, start, length }, emit, context) {
       const end = start + length;
       const head = new Window(0, start === 0 ? end : fileSize, PROBE_BYTES);
-      const header = yield* head.parse((cursor) => parseHeader(cursor, file));
+      const header = yield* head.parse((cursor) => parseHeader(cursor, file), HEADER_LIMIT);
       const window = start === 0 ? head : new Window(start, end, PIECE_BYTES);
       window.pieceBytes = PIECE_BYTES;
       const { parseBlock, text } = format.createBlockParser(header, { ...context, file });
       while (window.position < end) {
         const blockStart = window.position;
-        const block = yield* window.parse(parseBlock);
+        const block = yield* window.parse(parseBlock, BLOCK_LIMIT);
         const range = { start: blockStart, length: window.position - blockStart };
         emitBlock(block, range, text, emit);
       }
@@ -122,7 +146,7 @@ function emitBlock<R>(
 
 /** Returns what `parse` makes of the start of a file. */
 export function parseStart<T>(size: number, parse: (cursor: Cursor) => T): RangeReader<T> {
-  return new Window(0, size, PROBE_BYTES).parse(parse);
+  return new Window(0, size, PROBE_BYTES).parse(parse, HEADER_LIMIT);
 }
 
 /** Reads a range of a file forward, in pieces. */
@@ -147,16 +171,17 @@ class Window {
    * Runs `parse` at the current position. If it runs out of bytes, reads more and runs it again
    * from that position.
    */
-  *parse<T>(parse: (cursor: Cursor) => T): RangeReader<T> {
+  *parse<T>(parse: (cursor: Cursor) => T, limit: SizeLimit): RangeReader<T> {
     for (;;) {
       const { at } = this.#cursor;
       try {
         return parse(this.#cursor);
       } catch (error) {
         if (!(error instanceof EndOfBytes) || this.#start + error.end > this.#end) throw error;
-        if (error.end - at > BLOCK_BYTES_MAX)
-          throw new Error('a block exceeds 256 MiB, or its length is corrupt', { cause: error });
-        yield* this.#load(this.#start + at, this.#start + error.end);
+        if (error.end - at > limit.bytesMax) throw sizeError(limit);
+        // The bytes at least double, or a header of many entries would be parsed for each piece.
+        const doubled = Math.min(2 * (this.#cursor.at - at), limit.bytesMax);
+        yield* this.#load(this.#start + at, this.#start + Math.max(error.end, at + doubled));
       }
     }
   }
@@ -183,9 +208,17 @@ class Window {
   }
 }
 
-/** `codec` is null for bytes that are not compressed. */
-export function decompressed(codec: BlockCodec | null, bytes: Uint8Array): Cursor {
-  return new Cursor(codec === null ? bytes : decompressBlock(codec, bytes, BLOCK_BYTES_MAX));
+/**
+ * Decompresses a block, or a part of one whose earlier parts have given `usedBytes`. `codec` is
+ * null for bytes that are not compressed.
+ */
+export function decompressed(codec: BlockCodec | null, bytes: Uint8Array, usedBytes = 0): Cursor {
+  if (codec === null) return new Cursor(bytes);
+  try {
+    return new Cursor(decompressBlock(codec, bytes, BLOCK_LIMIT.bytesMax - usedBytes));
+  } catch (error) {
+    throw error instanceof OutputTooLong ? sizeError(BLOCK_LIMIT) : error;
+  }
 }
 
 export function assertMarker(cursor: Cursor, marker: Uint8Array): void {
@@ -202,7 +235,7 @@ export function supported<T>(
   file: string,
 ): T {
   if (Object.hasOwn(table, name)) return table[name]!;
-  const message = `Cannot read ${file}: the ${what} ${JSON.stringify(name)} is not supported`;
+  const message = `Cannot read ${file}: the ${what} ${JSON.stringify(shorten(name, 200))} is not supported`;
   const hint = `Write the file again with one of these: ${Object.keys(table).join(', ')}.`;
   throw new LispingError('LISPING_E_INPUT_READ', message, { hint });
 }

@@ -63,7 +63,8 @@ interface Header {
  *
  * Text is a string, BytesWritable a `Uint8Array`, NullWritable null, and BooleanWritable a boolean.
  * LongWritable and VLongWritable are bigints, and the other numeric Writables are numbers. Any
- * other class, or a corrupt file, fails the job with `LISPING_E_INPUT_READ`.
+ * other class, or a corrupt file, fails the job with `LISPING_E_INPUT_READ`. A block or a record
+ * above 256 MiB fails it with `LISPING_E_LIMIT`.
  *
  * @typeParam K - The type of the keys. Like `V`, it is not checked at run time.
  * @example
@@ -107,7 +108,7 @@ function parseHeader(cursor: Cursor, file: string, writables: typeof WRITABLES):
   const isCompressed = cursor.byte() !== 0;
   const hasBlocks = cursor.byte() !== 0;
   const codec = isCompressed ? supported(CODECS, className(), 'codec', file) : null;
-  for (let metadata = 2 * int(cursor); metadata > 0; metadata--) field(cursor);
+  for (let metadata = 2 * int(cursor); metadata > 0; metadata--) cursor.skip(vInt(cursor));
   const marker = Uint8Array.of(...SYNC_ESCAPE, ...cursor.take(16));
   return { key, value, codec, hasBlocks, marker };
 }
@@ -141,7 +142,13 @@ function createBlockParser(
     assertMarker(cursor, marker);
     const count = vInt(cursor);
     // The lengths of the keys, the keys, the lengths of the values, and the values.
-    const parts = [0, 1, 2, 3].map(() => field(cursor)).map((bytes) => decompressed(codec, bytes));
+    const stored = [0, 1, 2, 3].map(() => field(cursor));
+    let usedBytes = 0;
+    const parts = stored.map((bytes) => {
+      const part = decompressed(codec, bytes, usedBytes);
+      usedBytes += part.bytes.length;
+      return part;
+    });
     const nextOf = (at: number): Cursor => new Cursor(parts[at + 1]!.take(vInt(parts[at]!)));
     return {
       count,
