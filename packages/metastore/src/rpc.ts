@@ -6,7 +6,14 @@ import { Connection } from './connection.ts';
 import { explainFailures, type Failure } from './failures.ts';
 import type { MetastoreSettings } from './settings.ts';
 import { MESSAGE, type Message } from './thrift/binary.ts';
-import { MalformedReply, readI32, readStruct, readText, type Fields } from './thrift/values.ts';
+import {
+  MalformedReply,
+  OversizedReply,
+  readI32,
+  readStruct,
+  readText,
+  type Fields,
+} from './thrift/values.ts';
 
 /** A call of one method. */
 export interface Call<T> {
@@ -93,6 +100,9 @@ export class RpcClient {
       } catch (error) {
         failures.push({ server, phase: connection.phase, error });
         this.#disconnect();
+        // Every server would send the same reply.
+        if (error instanceof OversizedReply && connection.phase === 'open')
+          throw oversizedError(server, method, error);
       }
     }
     throw explainFailures(failures, this.#settings);
@@ -124,9 +134,19 @@ function readReply<T>({ type, fields }: Message, call: Call<T>): T {
   return call.read(fields);
 }
 
+function oversizedError(server: URL, method: string, { message }: OversizedReply): LispingError {
+  return new LispingError(
+    'LISPING_E_LIMIT',
+    `Cannot read the reply of ${server.href} to ${method}: ${message}`,
+    {
+      hint: 'The table has too many partitions or columns. Read its directory instead, or drop old partitions.',
+    },
+  );
+}
+
 function rejectedError(method: string, exception: Fields): LispingError {
   // Drop Java's stack trace.
-  const [reason] = readText(exception[EXCEPTION.message]).split(/\n\s+at /);
+  const [reason] = readText(exception[EXCEPTION.message]).split(/\n[ \t]+at /);
   return new LispingError(
     'LISPING_E_METASTORE',
     `The metastore rejected ${method}: ${reason || 'it gave no reason'}`,

@@ -85,8 +85,7 @@ test.each<[string, ReturnType<Handler>]>([
   ['not the reply to get_partition_names', hex('80010002 00000000 00000009 00')],
   ['not the reply to get_partition_names', hex('80010001 00000000 00000001 00')],
   ['rejected get_partition_names: it gave', hex('80010003 00000000 00000001 080002 00000006 00')],
-  ['a length of 2147483647', hex(`${REPLY} 0b0000 7fffffff`)],
-  ['a length of 4294967295', hex(`${REPLY} 0f0000 0b ffffffff`)],
+  ['a length of -1', hex(`${REPLY} 0f0000 0b ffffffff`)],
   ['unknown type 0', hex(`${REPLY} 0f0000 00 00000001`)],
   ['nested too deeply', hex(REPLY + '0c0000'.repeat(100))],
   ['field 0 is missing', {}],
@@ -99,6 +98,29 @@ test.each<[string, ReturnType<Handler>]>([
     exit: 4,
     message: expect.stringContaining(message),
   });
+});
+
+test.each([
+  ['256 MiB', '0b0000 7fffffff'],
+  ['5,000,000 values', '0f0000 0b 7fffffff'],
+  // Each of the two lists alone would fit.
+  ['5,000,000 values', '0f0000 0f 00300000 0b 00300000'],
+])('refuses a reply of more than %s before it arrives, and only once', async (limit, start) => {
+  const { url, calls } = await serve({ get_partition_names: () => hex(`${REPLY} ${start}`) });
+  const client = openClient({ LISPING_CATALOG: `${url},${url}/` });
+  await expect(client.listPartitionNames(SALES)).rejects.toMatchObject({
+    code: 'LISPING_E_LIMIT',
+    message: `Cannot read the reply of ${url} to get_partition_names: it exceeds the limit of ${limit}`,
+  });
+  expect(calls).toHaveLength(2);
+});
+
+test("shortens an exception's message of many blank lines in linear time", async () => {
+  const reason = text(`Denied${'\n'.repeat(500_000)}.\n\tat Server.java`);
+  const { url } = await serve({ get_partition_names: () => ({ 1: struct({ 1: reason }) }) });
+  const client = openClient({ LISPING_CATALOG: url });
+  const message = await client.listPartitionNames(SALES).catch((error: Error) => error.message);
+  expect(message.at(-1)).toBe('.');
 });
 
 test('falls back to other methods, and sends unknown fields back', async () => {

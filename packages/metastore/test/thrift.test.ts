@@ -1,6 +1,8 @@
 // Thrift's binary protocol, its frames, and its login by SASL. The bytes follow Thrift's
 // specifications and RFC 4752.
 import type { GssapiContext, GssapiRequest } from '@lisping/hdfs';
+import { caseCount } from '@lisping/test-support/cases';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeMessage, readMessage } from '../src/thrift/binary.ts';
 import { ByteReader } from '../src/thrift/byte-reader.ts';
@@ -10,6 +12,7 @@ import {
   bool,
   i16,
   i32,
+  MalformedReply,
   readBool,
   readI32,
   readList,
@@ -87,6 +90,19 @@ describe('a message', () => {
     }
   });
 
+  test('that is damaged is read, or is refused as malformed or cut', async () => {
+    const patch = fc.uint8Array({ minLength: 1, maxLength: 4 });
+    const place = fc.noBias(fc.nat(BYTES.length - 4));
+    const property = fc.asyncProperty(place, patch, async (at, changed) => {
+      const bytes = Buffer.from(BYTES);
+      bytes.set(changed, at);
+      await readMessage(transportOf(bytes).reader).catch((error: Error) => {
+        if (!(error instanceof MalformedReply)) expect(error.message).toBe('the end');
+      });
+    });
+    await fc.assert(property, { numRuns: caseCount(2000, { quick: 100 }), seed: 1 });
+  });
+
   test('keeps the values that Lisping does not use, so that they can be sent back', async () => {
     const bytes = hex(`
       80010001 00000000 00000000
@@ -106,7 +122,7 @@ describe('a message', () => {
     const framed = framedTransport(below);
     await framed.write(BYTES);
     expect(below.sent).toEqual([frame(BYTES)]);
-    await expect(readMessage(framed.reader)).rejects.toThrow('a length of 268435457');
+    await expect(readMessage(framed.reader)).rejects.toThrow('the limit of 256 MiB');
   });
 });
 

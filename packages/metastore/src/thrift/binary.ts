@@ -6,8 +6,17 @@
 //   version, call   "f"              sequence      string, field 1 "a"              stop
 //
 // A message does not state its length, so it is decoded while it arrives.
-import { decodeLength, REPLY_BYTES_MAX, type ByteReader } from './byte-reader.ts';
-import { encodeInteger, MalformedReply, struct, TYPE, type Fields, type Value } from './values.ts';
+import { formatCount } from '@lisping/core';
+import { assertReplyBytes, decodeLength, type ByteReader } from './byte-reader.ts';
+import {
+  encodeInteger,
+  MalformedReply,
+  OversizedReply,
+  struct,
+  TYPE,
+  type Fields,
+  type Value,
+} from './values.ts';
 
 export const MESSAGE = { call: 1, reply: 2, exception: 3 } as const;
 
@@ -32,6 +41,7 @@ export class NotThrift extends MalformedReply {
 
 const VERSION = Buffer.of(0x80, 1, 0);
 const STOP = 0;
+/** Hive's own structs are nested less than 10 deep, so a deeper reply is not valid. */
 const DEPTH_MAX = 64;
 /** Limits the memory for a reply, since a value of one byte becomes an object of about 150. */
 const VALUES_MAX = 5_000_000;
@@ -116,8 +126,6 @@ class Decoder {
 
   *#decodeValue(type: number, depth: number): Decoding<Value> {
     if (depth > DEPTH_MAX) throw new MalformedReply('it is nested too deeply');
-    this.#valueCount++;
-    if (this.#valueCount > VALUES_MAX) throw new MalformedReply('it has too many values');
     switch (type) {
       case TYPE.string:
         return { kind: 'scalar', type, bytes: yield* this.#takeString() };
@@ -141,6 +149,7 @@ class Decoder {
     for (;;) {
       const type = yield* this.#takeByte();
       if (type === STOP) return fields;
+      this.#countValues(1);
       const id = (yield* this.#take(2)).readInt16BE();
       fields[id] = yield* this.#decodeValue(type, depth);
     }
@@ -148,7 +157,8 @@ class Decoder {
 
   *#decodeList(type: number, depth: number): Decoding<Value> {
     const itemType = yield* this.#takeByte();
-    const length = decodeLength(yield* this.#take(4), VALUES_MAX);
+    const length = decodeLength(yield* this.#take(4));
+    this.#countValues(length);
     const items: Value[] = [];
     while (items.length < length) items.push(yield* this.#decodeValue(itemType, depth));
     return { kind: 'list', type, itemType, items };
@@ -157,13 +167,21 @@ class Decoder {
   *#decodeMap(depth: number): Decoding<Value> {
     const keyType = yield* this.#takeByte();
     const valueType = yield* this.#takeByte();
-    const length = decodeLength(yield* this.#take(4), VALUES_MAX);
+    const length = decodeLength(yield* this.#take(4));
+    this.#countValues(2 * length);
     const entries: [Value, Value][] = [];
     while (entries.length < length) {
       const key = yield* this.#decodeValue(keyType, depth);
       entries.push([key, yield* this.#decodeValue(valueType, depth)]);
     }
     return { kind: 'map', type: TYPE.map, keyType, valueType, entries };
+  }
+
+  /** Counts values when they are announced, so that a long list is refused before it is read. */
+  #countValues(count: number): void {
+    this.#valueCount += count;
+    if (this.#valueCount > VALUES_MAX)
+      throw new OversizedReply(`${formatCount(VALUES_MAX)} values`);
   }
 
   *#takeString(): Decoding<Buffer> {
@@ -176,7 +194,7 @@ class Decoder {
 
   *#take(length: number): Decoding<Buffer> {
     this.#byteCount += length;
-    if (this.#byteCount > REPLY_BYTES_MAX) throw new MalformedReply('it is too large');
+    assertReplyBytes(this.#byteCount);
     return this.#reader.tryRead(length) ?? (yield length);
   }
 }

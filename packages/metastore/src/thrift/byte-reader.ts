@@ -1,12 +1,12 @@
 // Buffers the chunks of a stream, so that a parser can take bytes regardless of where the chunks
 // end.
-import { MalformedReply } from './values.ts';
+import { MalformedReply, OversizedReply } from './values.ts';
 
 /**
  * The limit for a reply, and so for any length in it. The names of a million partitions take about
  * 50 MB.
  */
-export const REPLY_BYTES_MAX: number = 256 * 2 ** 20;
+const REPLY_MIB_MAX = 256;
 
 export class ByteReader {
   readonly #nextChunk: () => Promise<Buffer>;
@@ -42,13 +42,19 @@ export class ByteReader {
 
   /** Reads a length of four bytes, and then that many bytes. */
   async readFrame(): Promise<Buffer> {
-    return await this.read(decodeLength(await this.read(4)));
+    const length = decodeLength(await this.read(4));
+    assertReplyBytes(length);
+    return await this.read(length);
   }
 }
 
 /** Decodes a number of bytes or items. */
-export function decodeLength(bytes: Buffer, max: number = REPLY_BYTES_MAX): number {
-  const length = bytes.readUInt32BE();
-  if (length > max) throw new MalformedReply(`it declares a length of ${length}`);
+export function decodeLength(bytes: Buffer): number {
+  const length = bytes.readInt32BE();
+  if (length < 0) throw new MalformedReply(`it declares a length of ${length}`);
   return length;
+}
+
+export function assertReplyBytes(count: number): void {
+  if (count > REPLY_MIB_MAX * 2 ** 20) throw new OversizedReply(`${REPLY_MIB_MAX} MiB`);
 }

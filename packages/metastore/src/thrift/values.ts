@@ -38,6 +38,16 @@ export type Value = { readonly type: number } &
 /** A reply is not Thrift, or does not have the shape that its method declares. */
 export class MalformedReply extends Error {}
 
+/**
+ * A reply exceeds a limit. It may be valid, but before the login has succeeded, it more probably
+ * comes from another kind of server.
+ */
+export class OversizedReply extends MalformedReply {
+  constructor(limit: string) {
+    super(`it exceeds the limit of ${limit}`);
+  }
+}
+
 /** Encodes a big-endian integer in `width` bytes. */
 export function encodeInteger(value: number, width: number): Buffer {
   const bytes = Buffer.alloc(width);
