@@ -255,7 +255,9 @@ describe('input', () => {
     const property = fc.property(fc.noBias(fc.nat(whole.length - 6)), patch, (at, changed) => {
       const bytes = Buffer.from(whole);
       bytes.set(changed, at);
-      expect(['read', 'LISPING_E_INPUT_READ', 'LISPING_E_RECORD']).toContain(codeOf(bytes));
+      expect(['read', 'LISPING_E_INPUT_READ', 'LISPING_E_RECORD', 'LISPING_E_LIMIT']).toContain(
+        codeOf(bytes),
+      );
       expect(codeOf(whole.subarray(0, at + 1))).toBe('LISPING_E_INPUT_READ');
     });
     fc.assert(property, { numRuns: caseCount(500, { quick: 15 }), seed: 1 });

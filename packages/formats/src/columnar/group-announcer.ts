@@ -20,9 +20,10 @@ type WillRead = NonNullable<FormatContext['willRead']>;
 export class GroupAnnouncer<Column> {
   readonly #columns: readonly Column[];
   readonly #willRead: WillRead;
-  /** The current group, and those after it. */
-  #groups: readonly ExpectedGroup<Column>[];
-  #tested: readonly number[] = [];
+  readonly #groups: readonly ExpectedGroup<Column>[];
+  /** The position of the current group. */
+  #current = 0;
+  #tested: ReadonlySet<number> = new Set();
   #hasRows = false;
   #hasAnnouncedOthers = false;
 
@@ -38,8 +39,9 @@ export class GroupAnnouncer<Column> {
 
   /** `tested` has the positions of the columns that are opened first. */
   beginGroup(group: RowGroup, tested: readonly number[]): void {
-    this.#groups = this.#groups.slice(this.#groups.findIndex((each) => each.group === group));
-    this.#tested = tested;
+    while (this.#current < this.#groups.length && this.#groups[this.#current]?.group !== group)
+      this.#current++;
+    this.#tested = new Set(tested);
     this.#announce();
     this.#hasRows = false;
   }
@@ -51,11 +53,11 @@ export class GroupAnnouncer<Column> {
   }
 
   #announce(): void {
-    const tested = this.#columns.filter((_, at) => this.#tested.includes(at));
-    const others = this.#columns.filter((_, at) => !this.#tested.includes(at));
+    const tested = this.#columns.filter((_, at) => this.#tested.has(at));
+    const others = this.#columns.filter((_, at) => !this.#tested.has(at));
     const steps = this.#hasRows ? [tested, others] : [tested];
     const runs = this.#groups
-      .slice(0, GROUPS_AHEAD)
+      .slice(this.#current, this.#current + GROUPS_AHEAD)
       .flatMap(({ chunksOf }) => steps.flatMap((columns) => joinAdjacent(chunksOf(columns))));
     this.#hasAnnouncedOthers = this.#hasRows;
     this.#willRead(runs.map(({ start, length }) => ({ start, length })));

@@ -21,6 +21,7 @@ import type { Field } from '../types/column-type.ts';
 import { convertBounds, type StoredBounds } from './bounds.ts';
 import type { ColumnCursor, Rows } from './column-cursor.ts';
 import { GroupAnnouncer, type ExpectedGroup } from './group-announcer.ts';
+import { assertWithin, LIMITS } from './limits.ts';
 import type { RowGroup } from './row-groups.ts';
 import { RowSelector, type Batch } from './row-selector.ts';
 
@@ -135,6 +136,7 @@ export class GroupReader<Column> {
     deleted: Uint8Array | null = null,
   ): RangeReader<void> {
     const { columns } = this.#scan;
+    assertWithin(LIMITS.groupRows, group.rows, 'a row group or stripe');
     const tested = this.#selector.beginGroup(group.rows, deleted);
     this.#text.beginBlock(group.start);
     this.#announcer?.beginGroup(group, tested);
@@ -204,7 +206,7 @@ function createRowBuilder(
     try {
       return byColumn[column]!.storedValueAt(row);
     } catch (error) {
-      if (!isLispingError(error)) throw error;
+      if (!isLispingError(error) || error.code === 'LISPING_E_LIMIT') throw error;
       const message = `Column "${columns[column]?.name}" in ${file}: ${error.message}`;
       throw new LispingError(error.code, message, { hint: error.hint });
     }

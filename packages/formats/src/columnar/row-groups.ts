@@ -1,6 +1,7 @@
 // The layout that Parquet and ORC share. A file is a sequence of row groups, which ORC calls
 // stripes. A group stores each column in separate chunks of bytes.
 import type { ByteRange, RangeReader } from '@lisping/core';
+import { assertWithin, LIMITS } from './limits.ts';
 
 /**
  * Whole rows are about ten times as large as their file, but most programs use only some columns.
@@ -48,7 +49,8 @@ export function joinAdjacent<Chunk extends ByteRange>(chunks: readonly Chunk[]):
   const runs: ChunkRun<Chunk>[] = [];
   for (const chunk of chunks.toSorted((a, b) => a.start - b.start)) {
     const run = runs.at(-1);
-    if (run !== undefined && endOf(run) === chunk.start) {
+    const isAdjacent = run !== undefined && endOf(run) === chunk.start;
+    if (isAdjacent && run.length + chunk.length <= LIMITS.chunkBytes.max) {
       run.length += chunk.length;
       run.members.push(chunk);
     } else runs.push({ start: chunk.start, length: chunk.length, members: [chunk] });
@@ -56,10 +58,18 @@ export function joinAdjacent<Chunk extends ByteRange>(chunks: readonly Chunk[]):
   return runs;
 }
 
+/** Reads a footer. One that would start before the file is corrupt, whatever its length. */
+export function* fetchFooter(range: ByteRange): RangeReader<Uint8Array> {
+  if (range.start >= 0) assertWithin(LIMITS.footerBytes, range.length, 'its footer');
+  return yield range;
+}
+
 /** Reads adjacent chunks with one request. */
 export function* readChunks<Chunk extends ByteRange>(
   chunks: readonly Chunk[],
 ): RangeReader<Map<Chunk, Uint8Array>> {
+  for (const { length } of chunks)
+    assertWithin(LIMITS.chunkBytes, length, 'a column of a row group or stripe');
   const fetched = new Map<Chunk, Uint8Array>();
   for (const { start, length, members } of joinAdjacent(chunks)) {
     const bytes = yield { start, length };

@@ -2,6 +2,7 @@
 // through every page, but it creates the values of only those that are asked for.
 import { assert } from '@lisping/core';
 import type { ColumnCursor, Rows } from '../columnar/column-cursor.ts';
+import type { Reservation } from '../columnar/limits.ts';
 import type { Vector } from '../schema/vectors.ts';
 import type { Stripe } from './footer.ts';
 import type { NextPage } from './pages.ts';
@@ -9,20 +10,37 @@ import type { NextPage } from './pages.ts';
 const PAGE_ROWS_MAX = 2048;
 /** Large rows get shorter pages, which stand for about this many bytes of the file. */
 const PAGE_BYTES = 524_288;
+/** The same for the decompressed bytes, which matter only if the file compresses extremely well. */
+const PAGE_DECODED_BYTES = 16 * 1024 * 1024;
+/** A null takes almost no bytes, so the entries of all columns are bounded too. */
+const PAGE_ENTRIES = 8 * 1024 * 1024;
+
+/** Returns the rows of a page for some `columns`, whose streams decompress to `decodedBytes`. */
+export function choosePageRows(
+  { rows, length }: Stripe,
+  decodedBytes: number,
+  columns: number,
+): number {
+  const share = Math.min(PAGE_BYTES / length, PAGE_DECODED_BYTES / decodedBytes);
+  return Math.ceil(Math.min(PAGE_ROWS_MAX, rows * share, PAGE_ENTRIES / columns));
+}
 
 export class StripeCursor implements ColumnCursor {
   end = 0;
   readonly #nextPage: NextPage<Rows>;
   readonly #stripeRows: number;
   readonly #pageRows: number;
+  readonly #memory: Reservation;
   #start = 0;
   #finishPage: (() => Rows) | undefined;
   #page: Rows | undefined;
 
-  constructor({ rows, length }: Stripe, nextPage: NextPage<Rows>) {
+  /** `nextPage` adds to `memory`, which the cursor releases before the next page. */
+  constructor({ rows }: Stripe, pageRows: number, nextPage: NextPage<Rows>, memory: Reservation) {
     this.#nextPage = nextPage;
     this.#stripeRows = rows;
-    this.#pageRows = Math.min(PAGE_ROWS_MAX, Math.ceil((rows * PAGE_BYTES) / length));
+    this.#pageRows = pageRows;
+    this.#memory = memory;
   }
 
   seek(row: number): void {
@@ -30,6 +48,7 @@ export class StripeCursor implements ColumnCursor {
     while (row >= this.end) {
       this.#start = this.end;
       this.end = Math.min(this.#start + this.#pageRows, this.#stripeRows);
+      this.#memory.release();
       this.#finishPage = this.#nextPage(this.end - this.#start);
       this.#page = undefined;
     }

@@ -10,13 +10,15 @@ import {
   type Describe,
 } from '../binary/description.ts';
 import { tableInput } from '../binary/table-input.ts';
+import { ifDeclarable } from '../columnar/describe-column.ts';
 import { mapOf, orNull } from '../types/declaration.ts';
 import { readFooter } from './footer.ts';
 import { orcInput } from './reader.ts';
 import type { OrcStruct, OrcType } from './types.ts';
 
 export function* orcColumns(path: string, size: number): RangeReader<[string, Describe][]> {
-  return describeFields((yield* readFooter(path, size)).root);
+  const { root } = yield* readFooter(path, size);
+  return describeFields(root).map(([name, column]) => [name, ifDeclarable(column)]);
 }
 
 /** Like `orc()` without a schema, but leaves out the fields that `orc()` would refuse. */

@@ -1,7 +1,7 @@
 // Reads the end of an ORC file. The last byte is the length of the postscript, which gives the
 // compression and the length of the footer before it. The footer lists the types and the stripes.
 import type { ByteRange, RangeReader } from '@lisping/core';
-import type { RowGroup } from '../columnar/row-groups.ts';
+import { fetchFooter, type RowGroup } from '../columnar/row-groups.ts';
 import type { Calendar } from '../legacy-time/file-calendar.ts';
 import type { ZoneRules } from '../legacy-time/time-zone.ts';
 import { decompressMetadata, findCodec, type Codec } from './compression.ts';
@@ -115,7 +115,7 @@ export function* readTail(file: string, size: number): RangeReader<Tail> {
     postscript.number(POSTSCRIPT.chunkBytes),
   );
   const length = postscript.number(POSTSCRIPT.footerLength) + postscriptBytes;
-  const tail = length > end.length ? yield last(length) : end;
+  const tail = length > end.length ? yield* fetchFooter(last(length)) : end;
   const footer = new Message(decompressMetadata(tail.subarray(-length, -postscriptBytes), codec));
   return { postscript, footer, footerStart: size - length, codec };
 }

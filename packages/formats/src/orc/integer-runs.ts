@@ -24,8 +24,6 @@ const WIDTHS = [
   1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 26, 28, 30,
   32, 40, 48, 56, 64,
 ];
-/** Bounds the sum of the lengths in a page, and so the memory for a corrupt length. */
-const OFFSET_MAX = 0x4000_0000;
 
 export function openIntegers(
   streams: ColumnStreams,
@@ -38,19 +36,25 @@ export function openIntegers(
 
 /**
  * Reads the lengths of strings or lists as offsets, of which there is one more. The lengths 2 and 1
- * give 0, 2 and 3.
+ * give 0, 2 and 3. `check` must throw for lengths that are too large, since their sum may overflow.
  */
-export function openOffsets(streams: ColumnStreams): Next<Int32Array> {
+export function openOffsets(
+  streams: ColumnStreams,
+  check: (longest: number, total: number) => void,
+): Next<Int32Array> {
   const nextLengths = openIntegers(streams, 'length', 'unsigned');
   return (count) => {
     const lengths = narrow(nextLengths(count));
     const offsets = new Int32Array(count + 1);
     let end = 0;
+    let longest = 0;
     for (let at = 0; at < count; at++) {
-      end += lengths[at]! >>> 0;
+      const length = lengths[at]! >>> 0;
+      if (length > longest) longest = length;
+      end += length;
       offsets[at + 1] = end;
     }
-    if (end > OFFSET_MAX) throw new Error('a string or a list is too long');
+    check(longest, end);
     return offsets;
   };
 }

@@ -1,6 +1,7 @@
 // The Protocol Buffers in which ORC stores its metadata. The field numbers are those of
 // orc_proto.proto in apache/orc-format. pbf decodes the wire format, but trusts lengths, so they
 // are checked here.
+import { assertWithin, LIMITS } from '../columnar/limits.ts';
 import { pbf } from '../libraries.ts';
 
 export const POSTSCRIPT = {
@@ -38,10 +39,6 @@ export const BOUNDS = { min: 1, max: 2 } as const;
 export const UTC_BOUNDS = { min: 3, max: 4 } as const;
 
 const WIRE_TYPE = { varint: 0, bytes: 2 } as const;
-/**
- * Bounds the memory for a corrupt message. A valid one has a few values for each column or stripe.
- */
-const VALUES_MAX = 1_000_000;
 const CORRUPT = 'its metadata is corrupt';
 
 /** A message whose fields are looked up by their numbers. */
@@ -52,7 +49,7 @@ export class Message {
     const reader = new (pbf().PbfReader)(bytes);
     let count = 0;
     reader.readFields((field) => {
-      if (++count > VALUES_MAX) throw new Error(CORRUPT);
+      assertWithin(LIMITS.orcFooterValues, ++count, 'its footer');
       const values = this.#valuesOf(field);
       if (reader.type === WIRE_TYPE.varint) values.push(reader.readVarint());
       if (reader.type === WIRE_TYPE.bytes) values.push(reader.readBytes());
@@ -98,9 +95,9 @@ export class Message {
 }
 
 function unpackNumbers(bytes: Uint8Array): number[] {
-  if (bytes.length > VALUES_MAX) throw new Error(CORRUPT);
   const reader = new (pbf().PbfReader)(bytes);
   const numbers: number[] = [];
-  while (reader.pos < bytes.length) numbers.push(reader.readVarint());
+  while (reader.pos < bytes.length)
+    assertWithin(LIMITS.orcFooterValues, numbers.push(reader.readVarint()), 'its footer');
   return numbers;
 }

@@ -6,6 +6,7 @@
 // of three entries from the item.
 import type { DecodedArray } from 'hyparquet';
 import type { Rows } from '../columnar/column-cursor.ts';
+import { assertWithin, LIMITS } from '../columnar/limits.ts';
 import { createFromGetters } from '../compile.ts';
 import { converterOf } from '../parquet/values.ts';
 import { vectorValues } from '../parquet/vectors.ts';
@@ -14,7 +15,7 @@ import type { ScalarType } from '../types/column-type.ts';
 import { openBooleans } from './byte-runs.ts';
 import { openOffsets } from './integer-runs.ts';
 import type { AbsentPart, Part } from './parts.ts';
-import { createArray, type StripeSource } from './physical.ts';
+import { createArray, ENTRY_BYTES, type StripeSource } from './physical.ts';
 import { openScalars } from './scalars.ts';
 import type { Next } from './stream.ts';
 import type { ColumnStreams } from './stripe.ts';
@@ -24,7 +25,6 @@ import type { ColumnStreams } from './stripe.ts';
  * memory.
  */
 const ITEMS_STEP = 65_536;
-const PAGE_ITEMS_MAX = 50_000_000;
 
 /** Moves past `count` entries. The result finishes decoding them, and may be called once. */
 export type NextPage<T> = Next<() => T>;
@@ -67,8 +67,17 @@ function mapPages<T, U>(next: NextPage<T>, convert: (page: T) => U): NextPage<U>
   };
 }
 
-function openPresence(streams: ColumnStreams): Next<Presence> {
-  if (!streams.has('present')) return openAllPresent();
+/** Every part reads its presence first, so this also counts the memory of its entries. */
+function openPresence({ id }: Part, { streamsOf, memory }: StripeSource): Next<Presence> {
+  const streams = streamsOf(id);
+  const next = streams.has('present') ? openPresentBits(streams) : openAllPresent();
+  return (entries) => {
+    memory.page.add(ENTRY_BYTES * entries);
+    return next(entries);
+  };
+}
+
+function openPresentBits(streams: ColumnStreams): Next<Presence> {
   const isPresent = openBooleans(streams.open('present'));
   return (entries) => {
     const indexes = new Int32Array(entries);
@@ -96,7 +105,7 @@ function openScalarPages(
   source: StripeSource,
 ): NextPage<ScalarRows> {
   const wanted = wantedType(part);
-  const nextPresence = openPresence(source.streamsOf(part.id));
+  const nextPresence = openPresence(part, source);
   const nextValues = openScalars(part.type, wanted, source);
   let previousValues: DecodedArray | undefined;
   let typed: FlatVector['values'] | null = null;
@@ -190,7 +199,7 @@ function withNulls(
   source: StripeSource,
   nextPresent: NextPage<Entries>,
 ): NextPage<Entries> {
-  const nextPresence = openPresence(source.streamsOf(part.id));
+  const nextPresence = openPresence(part, source);
   return (entries) => {
     const { indexes, presentCount } = nextPresence(entries);
     const finish = nextPresent(presentCount);
@@ -223,7 +232,10 @@ function openTuples(
 }
 
 function openLists(streams: ColumnStreams, nextItems: NextPage<Entries>): NextPage<Entries> {
-  const nextOffsets = openOffsets(streams);
+  const nextOffsets = openOffsets(streams, (longest, total) => {
+    assertWithin(LIMITS.rowItems, longest, 'a list or a map');
+    assertWithin(LIMITS.pageValues, total, 'a batch of lists or maps');
+  });
   return (count) => {
     const offsets = nextOffsets(count);
     const finish = readInSteps(nextItems, offsets[count]!);
@@ -240,7 +252,6 @@ function openLists(streams: ColumnStreams, nextItems: NextPage<Entries>): NextPa
 
 function readInSteps(next: NextPage<Entries>, count: number): () => Entries {
   if (count <= ITEMS_STEP) return next(count);
-  if (count > PAGE_ITEMS_MAX) throw new Error('a list or a map is too long');
   const pages = createArray(Math.ceil(count / ITEMS_STEP), (step) =>
     next(Math.min(ITEMS_STEP, count - step * ITEMS_STEP)),
   );

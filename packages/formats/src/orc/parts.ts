@@ -4,8 +4,9 @@
 // For example, a file has `struct<id:int,name:string>`, and the schema says
 // `{ id: 'int', age: 'int?' }`. The result is a struct whose `id` is read and whose `age` is
 // absent. The streams of `name` are never fetched.
-import { assert, shellCommand } from '@lisping/core';
+import { shellCommand } from '@lisping/core';
 import { matchFields } from '../binary/dialect.ts';
+import { indexByName } from '../columnar/column-names.ts';
 import type { DeclaredColumn } from '../schema/typed-values.ts';
 import type { Field } from '../types/column-type.ts';
 import type { OrcScalar, OrcStruct, OrcType } from './types.ts';
@@ -35,8 +36,15 @@ interface Column {
 }
 
 /** @throws `LISPING_E_INPUT_READ` if a union would have to be read. */
-export function chooseParts(root: OrcStruct, column: Column): Part {
-  return choosePart(findField(root, column.name), column.declared?.field, column.name, column);
+export function chooseParts(
+  root: OrcStruct,
+  columns: readonly Omit<Column, 'file'>[],
+  file: string,
+): Part[] {
+  const findField = createFieldFinder(root);
+  return columns.map((column) =>
+    choosePart(findField(column.name), column.declared?.field, column.name, { ...column, file }),
+  );
 }
 
 /** Returns the IDs of a part and of all parts within it. */
@@ -84,17 +92,19 @@ function chooseFields(
 ): Part {
   const { id } = struct;
   const found = struct.fields.map(({ name }) => name);
+  const findField = createFieldFinder(struct);
   const choose = (name: string, wanted?: Field): Part =>
-    choosePart(findField(struct, name), wanted, `${path}.${name}`, column);
+    choosePart(findField(name), wanted, `${path}.${name}`, column);
   const fields = new Map<string, Part | AbsentPart>();
   if (field?.type.kind !== 'struct' || column.declared === undefined) {
     for (const name of found) fields.set(name, choose(name));
     return { kind: 'struct', id, field: undefined, fields };
   }
   const matches = matchFields(found, field.type, { file: column.file });
+  const storedNames = new Map(matches.map((match, at) => [match, found[at]]));
   for (const wanted of field.type.fields) {
     const { name, isNullable } = wanted;
-    const stored = found[matches.indexOf(wanted)];
+    const stored = storedNames.get(wanted);
     if (stored !== undefined) fields.set(name, choose(stored, wanted));
     else if (isNullable)
       fields.set(name, { kind: 'absent', read: column.declared.absentField(wanted, found) });
@@ -104,9 +114,7 @@ function chooseFields(
   return { kind: 'struct', id, field: isComplete ? field : undefined, fields };
 }
 
-function findField({ fields }: OrcStruct, name: string): OrcType {
-  const [field, duplicate] = fields.filter((each) => each.name === name);
-  assert(field !== undefined, 'only a field that the file has is read');
-  if (duplicate !== undefined) throw new Error(`it has two columns "${name}"`);
-  return field.type;
+function createFieldFinder({ fields }: OrcStruct): (name: string) => OrcType {
+  const findPosition = indexByName(fields, ({ name }) => name);
+  return (name) => fields[findPosition(name)]!.type;
 }

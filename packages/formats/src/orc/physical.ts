@@ -3,14 +3,19 @@
 // code.
 import type { Decoder } from '@lisping/core';
 import type { DecodedArray, SchemaElement } from 'hyparquet';
+import type { ColumnMemory } from '../columnar/limits.ts';
 import type { AdjustTime } from '../legacy-time/file-calendar.ts';
 import type { TimeZone } from '../legacy-time/time-zone.ts';
 import type { ColumnStreams } from './stripe.ts';
 
-/** The fetched columns of one stripe. */
+/** About the memory for one decoded entry of a column, without the bytes of a string. */
+export const ENTRY_BYTES = 16;
+
+/** The fetched columns of one stripe, for the decoder of one top-level column. */
 export interface StripeSource {
   readonly streamsOf: (id: number) => ColumnStreams;
   readonly decodeText: Decoder;
+  readonly memory: ColumnMemory;
   /** Converts from the file's calendar, unless that is the Gregorian one. */
   readonly toGregorian: AdjustTime | undefined;
   /**

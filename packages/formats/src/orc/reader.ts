@@ -3,10 +3,11 @@ import type { FormatContext, InputFormat, RangeReader } from '@lisping/core';
 import { binaryFormat } from '../binary/binary-format.ts';
 import type { Project } from '../binary/table-input.ts';
 import { GroupReader } from '../columnar/group-reader.ts';
+import { GroupMemory, Reservation } from '../columnar/limits.ts';
 import { COMPRESSION_RATIO, groupsInSplit, splitBetweenGroups } from '../columnar/row-groups.ts';
 import { createToGregorian } from '../legacy-time/file-calendar.ts';
 import { findTimeZone, type TimeZone } from '../legacy-time/time-zone.ts';
-import { StripeCursor } from './cursor.ts';
+import { choosePageRows, StripeCursor } from './cursor.ts';
 import { readFooter, type Footer, type Stripe } from './footer.ts';
 import { openPages } from './pages.ts';
 import { chooseParts, idsOf, type Part } from './parts.ts';
@@ -54,7 +55,7 @@ export function orcInput(project: Project, dialect: OrcDialect = {}): InputForma
       const root = dialect.renameColumns?.(footer.root, file, context) ?? footer.root;
       const names = root.fields.map(({ name }) => name);
       const projection = project(file, names, context);
-      const columns = projection.columns.map((column) => chooseParts(root, { ...column, file }));
+      const columns = chooseParts(root, projection.columns, file);
       const reader = new GroupReader({ format: 'orc', file, projection, columns, emit, context });
       const findBounds = reader.usesStatistics ? yield* readStripeBounds(footer) : NO_BOUNDS;
       const inSplit = groupsInSplit(footer.stripes, { start, length });
@@ -104,10 +105,16 @@ function* readStripe(
   const toGregorian = createToGregorian({ ...open, calendar });
   const { decodeText } = reader;
   const findZone = (): TimeZone => findWriterZone(stripeFooter.zone, open);
+  const stripeMemory = new GroupMemory(stripe.length);
   yield* reader.read(stripe, function* (parts) {
-    const streamsOf = yield* fetchStreams(stripeFooter, collectIds(parts), codec);
-    const source = { streamsOf, decodeText, toGregorian, findZone };
-    return parts.map((part) => new StripeCursor(stripe, openPages(part, source)));
+    const ids = collectIds(parts);
+    const { streamsOf, estimatedBytes } = yield* fetchStreams(stripeFooter, ids, codec);
+    const pageRows = choosePageRows(stripe, estimatedBytes, ids.size);
+    return parts.map((part) => {
+      const memory = { dictionary: stripeMemory, page: new Reservation(stripeMemory) };
+      const source = { streamsOf, decodeText, toGregorian, findZone, memory };
+      return new StripeCursor(stripe, pageRows, openPages(part, source), memory.page);
+    });
   });
 }
 

@@ -1,5 +1,12 @@
 // Decodes the values of a scalar column in one stripe.
 import type { DecodedArray, SchemaElement } from 'hyparquet';
+import {
+  assertPageFits,
+  assertWithin,
+  LIMITS,
+  type ColumnMemory,
+  type MemoryCount,
+} from '../columnar/limits.ts';
 import { UTC } from '../legacy-time/time-zone.ts';
 import type { ScalarType } from '../types/column-type.ts';
 import { STRING } from '../types/strings.ts';
@@ -8,8 +15,8 @@ import { openDates } from './dates.ts';
 import { openDecimals } from './decimals.ts';
 import { openIntegers, openOffsets } from './integer-runs.ts';
 import { narrow, type Longs } from './longs.ts';
-import { createArray, type NextValues, type StripeSource } from './physical.ts';
-import type { Next, Stream } from './stream.ts';
+import { createArray, ENTRY_BYTES, type NextValues, type StripeSource } from './physical.ts';
+import type { Next } from './stream.ts';
 import type { ColumnStreams } from './stripe.ts';
 import { openTimestamps } from './timestamps.ts';
 import type { OrcScalar } from './types.ts';
@@ -22,13 +29,6 @@ const DOUBLE: SchemaElement = { name: '', type: 'DOUBLE' };
 const BINARY: SchemaElement = { name: '', type: 'BYTE_ARRAY' };
 const TEXT: SchemaElement = { name: '', type: 'BYTE_ARRAY', converted_type: 'UTF8' };
 
-/**
- * A dictionary is read in steps of so many entries, so that a corrupt size fails before it claims
- * memory.
- */
-const DICTIONARY_STEP = 4096;
-const DICTIONARY_SIZE_MAX = 50_000_000;
-
 type DecodeSlice = (bytes: Uint8Array, start: number, end: number) => string | Uint8Array;
 
 /** `wanted` is the column's type in the schema, if it has one. */
@@ -37,7 +37,7 @@ export function openScalars(
   wanted: ScalarType | undefined,
   source: StripeSource,
 ): NextValues {
-  const { toGregorian, decodeText } = source;
+  const { toGregorian, decodeText, memory } = source;
   const streams = source.streamsOf(type.id);
   switch (type.kind) {
     case 'boolean': {
@@ -66,10 +66,15 @@ export function openScalars(
     case 'string':
     case 'varchar':
     case 'char':
-      return openByteArrays(streams, TEXT, decodeText);
+      return openByteArrays(streams, TEXT, decodeText, memory);
     case 'binary':
-      if (wanted === STRING) return openByteArrays(streams, TEXT, decodeText);
-      return openByteArrays(streams, BINARY, (bytes, start, end) => bytes.subarray(start, end));
+      if (wanted === STRING) return openByteArrays(streams, TEXT, decodeText, memory);
+      return openByteArrays(
+        streams,
+        BINARY,
+        (bytes, start, end) => bytes.subarray(start, end),
+        memory,
+      );
     case 'decimal':
       return openDecimals(streams, type.scale);
     case 'timestamp':
@@ -104,15 +109,16 @@ function openByteArrays(
   streams: ColumnStreams,
   element: SchemaElement,
   decode: DecodeSlice,
+  memory: ColumnMemory,
 ): NextValues {
   if (!streams.hasDictionary) {
-    const next = openSlices(streams.open('data'), openOffsets(streams), decode);
+    const next = openSlices(streams, 'data', decode, memory.page);
     return (count) => {
       const decodeAll = next(count);
       return () => ({ element, values: decodeAll() });
     };
   }
-  const values = readDictionary(streams, decode);
+  const values = readDictionary(streams, decode, memory.dictionary);
   const nextKeys = openIntegers(streams, 'data', 'unsigned');
   return (count) => {
     const keys = narrow(nextKeys(count));
@@ -122,23 +128,30 @@ function openByteArrays(
   };
 }
 
-function readDictionary(streams: ColumnStreams, decode: DecodeSlice): unknown[] {
+function readDictionary(
+  streams: ColumnStreams,
+  decode: DecodeSlice,
+  memory: MemoryCount,
+): unknown[] {
   const { dictionarySize: size } = streams;
-  if (size > DICTIONARY_SIZE_MAX) throw new Error('a dictionary is too large');
-  const next = openSlices(streams.open('dictionary'), openOffsets(streams), decode);
-  const entries: unknown[] = [];
-  while (entries.length < size) {
-    const decodeAll = next(Math.min(DICTIONARY_STEP, size - entries.length));
-    entries.push(...decodeAll());
-  }
-  return entries;
+  assertWithin(LIMITS.pageValues, size, 'a dictionary');
+  memory.add(ENTRY_BYTES * size);
+  return openSlices(streams, 'dictionary', decode, memory)(size)();
 }
 
 function openSlices(
-  data: Stream,
-  nextOffsets: Next<Int32Array>,
+  streams: ColumnStreams,
+  kind: 'data' | 'dictionary',
   decode: DecodeSlice,
+  memory: MemoryCount,
 ): Next<() => unknown[]> {
+  const data = streams.open(kind);
+  const subject = kind === 'data' ? 'a batch of strings' : 'a dictionary';
+  const nextOffsets = openOffsets(streams, (longest, total) => {
+    assertWithin(LIMITS.valueBytes, longest, 'a string or a binary value');
+    assertPageFits(total, data.storedBytes, subject);
+    memory.add(total);
+  });
   return (count) => {
     const offsets = nextOffsets(count);
     const bytes = data.take(offsets[count]!);

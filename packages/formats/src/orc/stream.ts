@@ -8,10 +8,12 @@ export type Next<T> = (count: number) => T;
 export class Stream {
   /** The decompressed bytes at hand. Any read may replace this array, but none modifies it. */
   bytes: Uint8Array = new Uint8Array(0);
+  readonly storedBytes: number;
   #at = 0;
   readonly #chunks: Iterator<Uint8Array, undefined>;
 
   constructor(stored: Uint8Array, codec: Codec) {
+    this.storedBytes = stored.length;
     this.#chunks = decompressChunks(stored, codec);
   }
 

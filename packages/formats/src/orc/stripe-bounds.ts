@@ -3,6 +3,7 @@
 import type { RangeReader } from '@lisping/core';
 import type { SchemaElement } from 'hyparquet';
 import type { StoredBounds } from '../columnar/bounds.ts';
+import { LIMITS } from '../columnar/limits.ts';
 import { decompressMetadata } from './compression.ts';
 import { DATE } from './dates.ts';
 import type { Footer, Stripe } from './footer.ts';
@@ -39,6 +40,7 @@ export function* readStripeBounds(footer: Footer): RangeReader<FindBounds> {
   const { metadata, writer, codec } = footer;
   if (metadata.length === 0 || metadata.start < 0 || writer.version < FIRST_VERSION.withBounds)
     return NO_BOUNDS;
+  if (metadata.length > LIMITS.footerBytes.max) return NO_BOUNDS;
   const bytes = yield metadata;
   const stripes = parseOrNull(() =>
     new Message(decompressMetadata(bytes, codec)).byteArrays(METADATA.stripes),

@@ -2,8 +2,8 @@
 // the strings 'ab', null and 'c', `present` has the bits 101, `length` has 2 and 1, and `data` has
 // `abc`.
 import type { ByteRange, RangeReader } from '@lisping/core';
-import { readChunks } from '../columnar/row-groups.ts';
-import { decompressChunks, decompressMetadata, type Codec } from './compression.ts';
+import { fetchFooter, readChunks } from '../columnar/row-groups.ts';
+import { decompressChunks, decompressMetadata, estimateBytes, type Codec } from './compression.ts';
 import type { Stripe } from './footer.ts';
 import { ENCODING, Message, STREAM, STRIPE_FOOTER } from './message.ts';
 import { Stream } from './stream.ts';
@@ -48,7 +48,7 @@ export interface ColumnStreams {
 }
 
 export function* readStripeFooter(stripe: Stripe, codec: Codec): RangeReader<StripeFooter> {
-  const footer = new Message(decompressMetadata(yield stripe.footer, codec));
+  const footer = new Message(decompressMetadata(yield* fetchFooter(stripe.footer), codec));
   const streams: StreamRange[] = [];
   let start = stripe.start;
   for (const stream of footer.messages(STRIPE_FOOTER.streams)) {
@@ -91,18 +91,26 @@ export function findStreams(footer: StripeFooter, ids: ReadonlySet<number>): Str
   return footer.streams.filter(({ column }) => ids.has(column));
 }
 
-/**
- * Fetches the streams of the columns `ids`, and returns a function that finds those of one column.
- */
+interface FetchedStreams {
+  readonly streamsOf: (id: number) => ColumnStreams;
+  /** About the bytes of all the streams once they are decompressed. */
+  readonly estimatedBytes: number;
+}
+
+/** Fetches the streams of the columns `ids`. */
 export function* fetchStreams(
   footer: StripeFooter,
   ids: ReadonlySet<number>,
   codec: Codec,
-): RangeReader<(id: number) => ColumnStreams> {
+): RangeReader<FetchedStreams> {
   const chunks = yield* readChunks(findStreams(footer, ids));
   const stored = new Map<`${number} ${StreamKind}`, Uint8Array>();
-  for (const [{ column, kind }, bytes] of chunks) stored.set(`${column} ${kind}`, bytes);
-  return (id) => {
+  let estimatedBytes = 0;
+  for (const [{ column, kind }, bytes] of chunks) {
+    stored.set(`${column} ${kind}`, bytes);
+    estimatedBytes += estimateBytes(bytes, codec);
+  }
+  const streamsOf = (id: number): ColumnStreams => {
     const encoded = footer.encodings[id];
     if (encoded === undefined) throw new Error('a stripe lacks the encoding of a column');
     const message = new Message(encoded);
@@ -115,4 +123,5 @@ export function* fetchStreams(
       open: (kind) => new Stream(stored.get(`${id} ${kind}`) ?? new Uint8Array(0), codec),
     };
   };
+  return { streamsOf, estimatedBytes };
 }

@@ -1,6 +1,7 @@
 // The tree of types of an ORC file. The footer lists the types in preorder, and a type's position
 // is the ID of its column. In `struct<tags:array<string>,n:int>`, the struct is 0, the array 1, the
 // string 2 and the int 3.
+import { assertWithin, LIMITS } from '../columnar/limits.ts';
 import { TYPE, type Message } from './message.ts';
 
 /** In the order of their numbers in the footer. `instant` is TIMESTAMP WITH LOCAL TIME ZONE. */
@@ -25,8 +26,6 @@ const KINDS = [
   'char',
   'instant',
 ] as const;
-/** Bounds the recursion for a corrupt file. */
-const DEPTH_MAX = 255;
 /** Hive 0.11 and 0.12 declare no precision and no scale. Later versions of Hive assume these. */
 const UNDECLARED_DECIMAL = { precision: 38, scale: 18 } as const;
 const CORRUPT = 'its list of types is corrupt';
@@ -73,7 +72,7 @@ export function parseTypes(messages: Iterator<Message, undefined>): OrcStruct {
   const parse = (id: number, depth: number): OrcType => {
     const message = messages.next().value;
     if (message === undefined || id !== nextId++) throw new Error(CORRUPT);
-    if (depth > DEPTH_MAX) throw new Error(`its types are nested more than ${DEPTH_MAX} deep`);
+    assertWithin(LIMITS.depth, depth, 'its schema');
     const children = message.numbers(TYPE.children).map((child) => parse(child, depth + 1));
     return createType(id, message, children);
   };

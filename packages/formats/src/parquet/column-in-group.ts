@@ -1,6 +1,7 @@
 // The fetched bytes of one column of a row group, which `flat-cursor.ts` or `nested/cursor.ts`
 // decodes.
 import type { Decoder } from '@lisping/core';
+import type { GroupMemory } from '../columnar/limits.ts';
 import type { DeclaredColumn } from '../schema/typed-values.ts';
 import type { Chunk } from './footer.ts';
 import type { ColumnNode } from './values.ts';
@@ -13,6 +14,8 @@ export interface ColumnInGroup {
   readonly chunks: readonly FetchedChunk[];
   readonly rows: number;
   readonly decodeText: Decoder;
+  /** Shared by all columns of the group. */
+  readonly memory: GroupMemory;
 }
 
 interface FetchedChunk extends Chunk {

@@ -10,6 +10,7 @@ import {
   widened,
   type Describe,
 } from '../binary/description.ts';
+import { ifDeclarable } from '../columnar/describe-column.ts';
 import { mapOf, orNull } from '../types/declaration.ts';
 import { leavesOf, readFooter } from './footer.ts';
 import { HIVE_ROOT_NAME } from './stored-times.ts';
@@ -33,14 +34,17 @@ export function* parquetColumns(
   isWholeTable: boolean,
 ): RangeReader<{ columns: [string, Describe][]; rowCount: number; isFromHive: boolean }> {
   const { columns, groups, writer } = yield* readFooter(size);
-  const leaves = columns.flatMap(leavesOf);
+  const positions = new Map(columns.flatMap(leavesOf).map((leaf, at) => [leaf, at]));
   const chunks = groups.map((group) => group.chunks.flat());
   const evidence: Evidence = {
-    statisticsOf: (leaf) => chunks.map((each) => each[leaves.indexOf(leaf)]?.meta.statistics),
+    statisticsOf: (leaf) => chunks.map((each) => each[positions.get(leaf)!]?.meta.statistics),
     isWholeTable,
   };
   return {
-    columns: columns.map((column) => [column.element.name, describeField(column, evidence)]),
+    columns: columns.map((column) => [
+      column.element.name,
+      ifDeclarable(describeField(column, evidence)),
+    ]),
     rowCount: groups.reduce((sum, { rows }) => sum + rows, 0),
     isFromHive: writer.rootName === HIVE_ROOT_NAME,
   };

@@ -1,7 +1,10 @@
 // Reads the footer of a Parquet file: its columns, and where their chunks are in each row group.
 import type { ByteRange, RangeReader } from '@lisping/core';
-import type { ColumnMetaData, RowGroup, SchemaTree } from 'hyparquet';
+import type { ColumnMetaData, RowGroup, SchemaElement, SchemaTree } from 'hyparquet';
+import { assertWithin, LIMITS } from '../columnar/limits.ts';
+import { fetchFooter } from '../columnar/row-groups.ts';
 import { hyparquet } from '../libraries.ts';
+import { ThriftScanner } from './thrift.ts';
 
 /** Most footers are shorter, and then take one request. */
 const TAIL_BYTES = 32 * 1024;
@@ -53,7 +56,7 @@ export function* readFooterBytes(size: number): RangeReader<Uint8Array> {
   if (magic === 'PARE') throw new Error('it is encrypted, which is not supported');
   if (magic !== 'PAR1') throw new Error('it does not end with "PAR1"');
   const length = trailer.readUInt32LE() + TRAILER_BYTES;
-  return length > tail.length ? yield last(length) : tail.subarray(-length);
+  return length > tail.length ? yield* fetchFooter(last(length)) : tail.subarray(-length);
 }
 
 /**
@@ -76,12 +79,15 @@ export function* readFooter(size: number): RangeReader<Footer> {
 
 function parseFooter(tail: Uint8Array, size: number): Footer {
   const { length } = tail;
+  new ThriftScanner(tail).skipStruct();
   const metadata = hyparquet().parquetMetadata(tail, { geoparquet: false, parsers: EXACT_TIMES });
+  assertSchema(metadata.schema);
   const columns = hyparquet().parquetSchema(metadata).children;
+  const leaves = columns.map(leavesOf);
   const groups: Omit<Group, 'length'>[] = [];
   let firstRow = 0;
   for (const group of metadata.row_groups.filter(({ num_rows: rows }) => rows !== 0n)) {
-    groups.push({ ...locate(group, columns), firstRow });
+    groups.push({ ...locate(group, leaves, size), firstRow });
     firstRow += Number(group.num_rows);
   }
   groups.sort((a, b) => a.start - b.start);
@@ -101,13 +107,37 @@ function parseFooter(tail: Uint8Array, size: number): Footer {
   };
 }
 
+/**
+ * Checks the nodes of a schema before the library builds their tree by recursion. They are in
+ * preorder, and each has the number of its children.
+ */
+function assertSchema(elements: readonly SchemaElement[]): void {
+  // For each group around the next node, the number of its children that have yet to start.
+  const open: number[] = [];
+  for (const { name, num_children: children = 0 } of elements) {
+    if (typeof name !== 'string' || !Number.isInteger(children) || children < 0) break;
+    assertWithin(LIMITS.depth, open.length, 'its schema');
+    if (open.length > 0) open[open.length - 1]!--;
+    open.push(children);
+    while (open.at(-1) === 0) open.pop();
+    if (open.length === 0) return;
+  }
+  throw new Error('its schema is corrupt');
+}
+
+/** Names the leaf of a chunk in an error. */
+export function nameColumn({ path_in_schema: path }: ColumnMetaData): string {
+  return `column "${path.join('.')}"`;
+}
+
 export function leavesOf(node: SchemaTree): SchemaTree[] {
   return node.children.length === 0 ? [node] : node.children.flatMap(leavesOf);
 }
 
 function locate(
   group: RowGroup,
-  columns: readonly SchemaTree[],
+  leavesByColumn: readonly (readonly SchemaTree[])[],
+  size: number,
 ): Omit<Group, 'length' | 'firstRow'> {
   const rows = Number(group.num_rows);
   let next = 0;
@@ -124,9 +154,12 @@ function locate(
     if (meta === undefined || !matches || !(rows > 0 && meta.num_values >= rows))
       throw new Error(`${name} does not match the schema or its row group`);
     const start = Number(meta.dictionary_page_offset || meta.data_page_offset);
+    const length = Number(meta.total_compressed_size);
+    if (!(start >= 0 && length >= 0 && start + length <= size))
+      throw new Error(`${name} lies outside the file`);
     first = Math.min(first, start);
-    return { meta, start, length: Number(meta.total_compressed_size) };
+    return { meta, start, length };
   };
-  const chunks = columns.map((column) => leavesOf(column).map(chunkOf));
+  const chunks = leavesByColumn.map((leaves) => leaves.map(chunkOf));
   return { rows, chunks, start: first };
 }

@@ -34,6 +34,10 @@ export function applyTableColumns(
   return { nodes: renamed, table: { ...table, constants } };
 }
 
+function firstPositions<K>(keys: readonly K[]): Map<K, number> {
+  return new Map(keys.map((key, at) => [key, at] as const).reverse());
+}
+
 class Renamer {
   readonly #hasIds: boolean;
 
@@ -49,9 +53,10 @@ class Renamer {
     nodes: readonly ColumnNode[],
     columns: readonly TableColumn[],
   ): { renamed: ColumnNode[]; absent: TableColumn[] } {
-    const found = columns.map((column) => this.#find(nodes, column));
+    const found = columns.map(this.#createFinder(nodes));
+    const positions = firstPositions(found);
     const renamed = nodes.map((node): ColumnNode => {
-      const column = columns[found.indexOf(node)];
+      const column = columns[positions.get(node) ?? -1];
       if (column === undefined) return { ...node, isDropped: true };
       const inner = this.#renameWithin(node, column);
       return { ...inner, element: { ...inner.element, name: column.name } };
@@ -59,18 +64,19 @@ class Renamer {
     return { renamed, absent: columns.filter((_, at) => found[at] === undefined) };
   }
 
-  #find(
-    nodes: readonly ColumnNode[],
-    { id, storedNames = [] }: TableColumn,
-  ): ColumnNode | undefined {
-    if (this.#hasIds && id !== undefined)
-      return nodes.find(({ element }) => element.field_id === id);
-    // Spark and Hive ignore case, so their files may spell a name otherwise.
-    const inLowerCase = storedNames.map((name) => name.toLowerCase());
-    return (
-      nodes.find(({ element }) => storedNames.includes(element.name)) ??
-      nodes.find(({ element }) => inLowerCase.includes(element.name.toLowerCase()))
-    );
+  /** Returns a function that finds the first of `nodes` that stores a column of the table. */
+  #createFinder(nodes: readonly ColumnNode[]): (column: TableColumn) => ColumnNode | undefined {
+    const byId = firstPositions(nodes.map(({ element }) => element.field_id));
+    const byName = firstPositions(nodes.map(({ element }) => element.name));
+    const byLowerCase = firstPositions(nodes.map(({ element }) => element.name.toLowerCase()));
+    const findFirst = <K>(positions: ReadonlyMap<K, number>, keys: readonly K[]) =>
+      nodes[Math.min(...keys.map((key) => positions.get(key) ?? Infinity))];
+    return ({ id, storedNames = [] }) => {
+      if (this.#hasIds && id !== undefined) return findFirst(byId, [id]);
+      // Spark and Hive ignore case, so their files may spell a name otherwise.
+      const inLowerCase = storedNames.map((name) => name.toLowerCase());
+      return findFirst(byName, storedNames) ?? findFirst(byLowerCase, inLowerCase);
+    };
   }
 
   #renameWithin(node: ColumnNode, { type, children = [] }: TableColumn): ColumnNode {

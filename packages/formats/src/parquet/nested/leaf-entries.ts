@@ -1,13 +1,12 @@
 // Decodes the leaves of a nested column in one row group. It also checks that their levels describe
 // the same rows, since the assembly would otherwise mix the values of different rows.
 import type { DecodedArray, SchemaElement, SchemaTree } from 'hyparquet';
+import { assertWithin, LIMITS } from '../../columnar/limits.ts';
 import { wrongRowsError, type ColumnInGroup } from '../column-in-group.ts';
 import { PageBuffers, pagesOf } from '../pages.ts';
 import { isText } from '../values.ts';
 import { ROW_LEVELS, withinList, withinOptional, type Levels } from './levels.ts';
 
-/** With up to this many nodes from a column to its leaf, a level fits in one byte. */
-const DEPTH_MAX = 255;
 /**
  * The buffers for decoding pages, which can fill megabytes. Leaves are decoded one at a time, so
  * all share them.
@@ -49,13 +48,13 @@ export function decodeLeaves(column: ColumnInGroup): Map<SchemaTree, LeafEntries
   let chunk = 0;
   // `lists` has the definition level of an item in each list around the node, from the outermost.
   const visit = (node: SchemaTree, outer: Levels, outerLists: readonly number[]): LeafEntries => {
-    if (node.path.length > DEPTH_MAX) throw new Error('a column is nested too deeply');
     const levels = levelsWithin(node, outer);
     const lists =
       levels.repetition > outer.repetition ? [...outerLists, levels.definition] : outerLists;
     const [inner, ...others] = node.children.map((child) => visit(child, levels, lists));
     const leaf = inner ?? decodeLeaf(column, chunk++, node.element, levels);
     if (inner === undefined && countRows(leaf, lists) !== column.rows) throw wrongRowsError(column);
+    if (inner === undefined) assertRowsFit(leaf, node);
     if (!others.every((other) => agreeDownTo(levels, leaf, other)))
       throw new Error(
         `the fields of column "${column.node.element.name}" disagree about its nulls or lists`,
@@ -78,7 +77,10 @@ function decodeLeaf(
   const pages: LeafPage[] = [];
   const definitions: Uint8Array[] = [];
   const repetitions: Uint8Array[] = [];
-  for (const { count, read } of pagesOf(bytes, { meta, element, levels, decode }, BUFFERS)) {
+  // All pages stay in memory. Their headers are read first, so that too many are refused at once.
+  const memory = { dictionary: column.memory, page: column.memory };
+  const stored = [...pagesOf(bytes, { meta, element, levels, decode, memory }, BUFFERS)];
+  for (const { count, read } of stored) {
     // The next page reuses these arrays, so they are copied.
     const page = read();
     pages.push({ values: page.values.all(), indexes: page.indexes.slice() });
@@ -104,6 +106,15 @@ function copyLevels(levels: Int32Array, count: number): Uint8Array {
 function joinLevels(pages: readonly Uint8Array[]): Uint8Array {
   const [first, second] = pages;
   return first !== undefined && second === undefined ? first : Buffer.concat(pages);
+}
+
+function assertRowsFit({ repetitions }: LeafEntries, { path }: SchemaTree): void {
+  if (repetitions.length <= LIMITS.rowItems.max) return;
+  const subject = `a row of column "${path.join('.')}"`;
+  for (let start = 0, end = 0; start < repetitions.length; start = end) {
+    end = entryAfter(repetitions, start, 0);
+    assertWithin(LIMITS.rowItems, end - start, subject);
+  }
 }
 
 /** Returns NaN if an entry continues a list that is null or empty, or that has not begun. */

@@ -81,13 +81,14 @@ class Describer {
 
   #describeStruct(node: ColumnNode, levels: Levels, wanted: Wanted): Part {
     const fields = new Map<string, Part>();
+    const wantedTypes = fieldTypesOf(wanted);
     const live = node.children.filter((child: ColumnNode) => child.isDropped !== true);
     for (const child of live) {
       const { name } = child.element;
-      fields.set(name, this.describe(child, levels, fieldOf(wanted, name)));
+      fields.set(name, this.describe(child, levels, wantedTypes.get(name)));
     }
     for (const { name, text } of node.defaults ?? []) {
-      const type = fieldOf(wanted, name);
+      const type = wantedTypes.get(name);
       // Text that does not fit stays text, so that the schema reports it.
       const read = (): unknown => (type?.kind === 'scalar' ? (type.fromText(text) ?? text) : text);
       fields.set(name, { kind: 'absent', read });
@@ -106,7 +107,7 @@ function itemOf(list: Wanted): Wanted {
   return list?.kind === 'list' ? list.item.type : undefined;
 }
 
-function fieldOf(struct: Wanted, name: string): Wanted {
-  if (struct?.kind !== 'struct') return undefined;
-  return struct.fields.find((field) => field.name === name)?.type;
+function fieldTypesOf(struct: Wanted): Map<string, ColumnType> {
+  const fields = struct?.kind === 'struct' ? struct.fields : [];
+  return new Map(fields.map(({ name, type }) => [name, type]));
 }
