@@ -25,7 +25,7 @@ export class CrashPoint {
 }
 
 /** Counts a write at every crash point, and returns the first one that it triggers, if any. */
-export function triggeredCrashPoint(crashPoints: readonly CrashPoint[]): CrashPoint | null {
+export function triggeredCrashPoint(crashPoints: Iterable<CrashPoint>): CrashPoint | null {
   let triggered: CrashPoint | null = null;
   for (const crashPoint of crashPoints) if (crashPoint.countWrite()) triggered ??= crashPoint;
   return triggered;

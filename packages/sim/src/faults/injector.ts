@@ -29,8 +29,8 @@ export interface FaultTargets<P extends InjectableProtocol> {
   wipe(process: Process<P>): void;
   /** Makes the node's computation take `factor` times as long as normal from now on. */
   changeSpeed(process: Process<P>, factor: number): void;
-  /** Replaces the crash points that count the node's durable writes. */
-  setCrashPoints(process: Process<P>, crashPoints: readonly CrashPoint[]): void;
+  /** Sets the crash points that count the node's durable writes. The injector updates them. */
+  setCrashPoints(process: Process<P>, crashPoints: ReadonlySet<CrashPoint>): void;
   /** Applies a disk fault or one of the protocol's own kinds. `active` already includes it. */
   apply(fault: P['fault'], active: ActiveFaults<P['fault']>): void;
   /** Ends such a fault. `active` no longer includes it. */
@@ -49,6 +49,8 @@ export class FaultInjector<P extends InjectableProtocol> {
   readonly active: ActiveFaults<P['fault']> = new ActiveFaults();
   /** The crash points that are armed and have not triggered. */
   readonly crashPoints: Map<P['fault'], CrashPoint> = new Map();
+  /** The same crash points, by the name of their node. */
+  private readonly crashPointsByTarget = new Map<string, Set<CrashPoint>>();
   /** The number of faults that are not due yet. */
   private pending = 0;
   /** The number of faults that were not injected, for example because their node was down. */
@@ -199,7 +201,6 @@ export class FaultInjector<P extends InjectableProtocol> {
     const { world } = this.targets;
     const process = this.process(fault);
     const active: ActiveFaults<FaultRecord> = this.active;
-    const isSameTarget = ({ target }: FaultRecord): boolean => target === fault.target;
     switch (fault.kind) {
       case 'crash':
         if (fault.until !== null && !process.up) world.start(process);
@@ -208,14 +209,14 @@ export class FaultInjector<P extends InjectableProtocol> {
         if (fault.down !== null && !process.up) world.start(process);
         return;
       case 'pause':
-        if (!active.all('pause').some(isSameTarget)) world.resume(process);
+        if (active.all('pause', fault.target).size === 0) world.resume(process);
         return;
       case 'slow': {
-        const remaining = active.all('slow').findLast(isSameTarget);
+        const remaining = active.all('slow', fault.target).last;
         return this.targets.changeSpeed(process, remaining?.factor ?? 1);
       }
       case 'clock': {
-        const remaining = active.all('clock').findLast(isSameTarget);
+        const remaining = active.all('clock', fault.target).last;
         return process.skew?.setDrift(world.now, remaining?.drift ?? 0);
       }
       case 'cut':
@@ -243,7 +244,7 @@ export class FaultInjector<P extends InjectableProtocol> {
 
   private updateTieOrder(): void {
     const active: ActiveFaults<FaultRecord> = this.active;
-    const last = active.all('tie').at(-1);
+    const last = active.all('tie').last;
     this.targets.world.queue.setTieOrder(last?.prefer ?? 'first', last?.grain ?? 1);
   }
 
@@ -255,8 +256,11 @@ export class FaultInjector<P extends InjectableProtocol> {
   }
 
   private arm(fault: CrashAtWriteFault): void {
-    this.crashPoints.set(fault, new CrashPoint(fault, () => this.trigger(fault)));
-    this.updateCrashPoints(fault);
+    const armed = this.crashPointsByTarget.get(fault.target) ?? new Set();
+    const crashPoint = new CrashPoint(fault, () => this.trigger(fault));
+    this.crashPoints.set(fault, crashPoint);
+    this.crashPointsByTarget.set(fault.target, armed.add(crashPoint));
+    this.targets.setCrashPoints(this.process(fault), armed);
   }
 
   private trigger(fault: CrashAtWriteFault): void {
@@ -281,15 +285,8 @@ export class FaultInjector<P extends InjectableProtocol> {
     if (crashPoint === undefined) return false;
     crashPoint.isArmed = false;
     this.crashPoints.delete(fault);
-    this.updateCrashPoints(fault);
+    this.crashPointsByTarget.get(fault.target)?.delete(crashPoint);
     return true;
-  }
-
-  private updateCrashPoints(changed: CrashAtWriteFault): void {
-    const armed = [...this.crashPoints.values()].filter(
-      ({ fault }) => fault.target === changed.target,
-    );
-    this.targets.setCrashPoints(this.process(changed), armed);
   }
 
   /** The events of a fault whose target is not a node, such as a link, are queued at node 0. */

@@ -2,9 +2,9 @@
  * Validates fault schedules from untrusted sources, such as a file or a replay id. A protocol
  * describes its faults in a {@link FaultSchema}. The error names the first invalid entry.
  */
-import { LispingError, nearestName } from '@lisping/core';
+import { LispingError } from '@lisping/core';
 import { sortByTime, type BaseFaultKind, type FaultRecord } from './fault.ts';
-import { listChoices, suggest } from './target.ts';
+import { findNearest, listChoices, quote, suggest } from './target.ts';
 
 /** An entry of a schedule before validation. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -41,8 +41,12 @@ function integer(fields: Fields, name: string, fail: Fail): number {
   return Math.abs(value) > MAX_VALUE ? fail(`"${name}" is too large: ${value}`) : value;
 }
 
+/** Names an array or an object without its content, which may be too deep to print. */
 export function formatValue(value: unknown): string {
-  return typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? 'nothing');
+  if (typeof value === 'string') return quote(value);
+  if (typeof value === 'number') return String(value);
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'nothing';
+  return Array.isArray(value) ? 'an array' : 'an object';
 }
 
 /** An integer from `min` to `max`, inclusive. */
@@ -71,7 +75,7 @@ export function oneOf(...choices: readonly string[]): Rule {
   return (fields, name, fail) => {
     const value = fields[name];
     if (typeof value === 'string' && choices.includes(value)) return;
-    const nearest = typeof value === 'string' ? nearestName(value, choices) : undefined;
+    const nearest = typeof value === 'string' ? findNearest(value, choices) : undefined;
     const hint = nearest === undefined ? '' : `. Did you mean "${nearest}"?`;
     fail(`"${name}" must be ${listChoices(choices)}, got ${formatValue(value)}${hint}`);
   };
@@ -163,7 +167,7 @@ function parseEntry<F extends FaultRecord>(entry: unknown, schema: FaultSchema<F
   const known = ['at', 'kind', 'target', ...Object.keys(rules)];
   for (const name of Object.keys(fields)) {
     if (known.includes(name)) continue;
-    fail(`"${kind}" has no field ${JSON.stringify(name)}. ${suggest(name, known, 'fields')}`);
+    fail(`"${kind}" has no field ${quote(name)}. ${suggest(name, known, 'fields')}`);
   }
   nonNegative(fields, 'at', fail);
   const { target } = fields;
@@ -180,7 +184,7 @@ function parseKind(kind: unknown, kinds: readonly string[], fail: Fail): string 
   if (typeof kind !== 'string') return fail('"kind" is missing or not a string');
   if (kinds.includes(kind)) return kind;
   const fix = VERBS.get(kind) ?? suggest(kind, kinds, 'kinds');
-  return fail(`unknown kind ${JSON.stringify(kind)}. ${fix}`);
+  return fail(`unknown kind ${quote(kind)}. ${fix}`);
 }
 
 function invalid(message: string): LispingError {

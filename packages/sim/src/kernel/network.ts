@@ -51,7 +51,9 @@ export class Network<P extends Protocol> {
   /** Set by {@link route}: the list in which to hold the packet, or null to deliver it. */
   held: QueuedEvent<P>[] | null = null;
 
-  private rules: readonly Rule<P>[] = [];
+  /** In the order in which they were added. */
+  private readonly rules = new Set<Rule<P>>();
+  private readonly rulesByFault = new Map<LinkFault, Rule<P>[]>();
   readonly config: NetworkConfig;
   private readonly latencies: Draws;
   private readonly faults: Draws;
@@ -65,24 +67,25 @@ export class Network<P extends Protocol> {
   /** Activates a fault in one direction. Either end may be {@link ANY_NODE}. */
   addFault(fault: LinkFault, from: number, to: number): void {
     const key = mixKey(mixKey(mixKey(fault.at, hashText(fault.kind)), from), to);
-    const otherDirection = this.rules.find((rule) => rule.fault === fault);
+    const siblings = this.rulesByFault.get(fault) ?? [];
     const message = 'message' in fault ? fault.message : undefined;
-    this.rules = [
-      ...this.rules,
-      { fault, from, to, message, key, packets: 0, held: otherDirection?.held ?? [] },
-    ];
+    const rule = { fault, from, to, message, key, packets: 0, held: siblings[0]?.held ?? [] };
+    siblings.push(rule);
+    this.rulesByFault.set(fault, siblings);
+    this.rules.add(rule);
   }
 
   /** The active rules, for fingerprinting the state of a world. */
   get activeRules(): readonly object[] {
-    return this.rules;
+    return [...this.rules];
   }
 
   /** Deactivates a fault and returns the packets that it held, in sending order. */
   removeFault(fault: LinkFault): readonly QueuedEvent<P>[] {
-    const held = this.rules.find((rule) => rule.fault === fault)?.held ?? [];
-    this.rules = this.rules.filter((rule) => rule.fault !== fault);
-    return held;
+    const rules = this.rulesByFault.get(fault) ?? [];
+    this.rulesByFault.delete(fault);
+    for (const rule of rules) this.rules.delete(rule);
+    return rules[0]?.held ?? [];
   }
 
   /**
@@ -103,7 +106,7 @@ export class Network<P extends Protocol> {
     this.fate = 'in-flight';
     this.duplicateDelay = -1;
     this.held = null;
-    if (this.rules.length > 0 && from !== to) this.applyRules(from, to, key, kind);
+    if (this.rules.size > 0 && from !== to) this.applyRules(from, to, key, kind);
   }
 
   private applyRules(from: number, to: number, key: number, kind: string | null): void {

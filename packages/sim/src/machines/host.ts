@@ -51,8 +51,8 @@ export class MachineHost implements Host<UserProtocol> {
   readonly disk: Map<string, unknown> = new Map();
   diskFull = false;
   /** The active faults that slow this disk down. */
-  diskSlowdowns: readonly DiskSlowFault[] = [];
-  crashPoints: readonly CrashPoint[] = [];
+  diskSlowdowns: Iterable<DiskSlowFault> = [];
+  crashPoints: ReadonlySet<CrashPoint> = new Set();
   /** The current incarnation's machine, or null while the node is down. */
   machine: Machine | null = null;
   private readonly context: HostContext;
@@ -124,7 +124,7 @@ export class MachineHost implements Host<UserProtocol> {
     const operation = this.begin(now, process, effect, true);
     // The result does not include the values, so hash them here.
     this.context.world.hash.add(digestOf(effect.values));
-    const crashPoint = this.crashPoints.length === 0 ? null : triggeredCrashPoint(this.crashPoints);
+    const crashPoint = this.crashPoints.size === 0 ? null : triggeredCrashPoint(this.crashPoints);
     if (crashPoint?.fault.when === 'before') return crashPoint.trigger();
     this.enqueueDiskIo(now, operation, crashPoint);
   }

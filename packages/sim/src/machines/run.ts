@@ -325,7 +325,7 @@ export class MachineRun
     process.slowdown = factor;
   }
 
-  setCrashPoints({ name }: Process<UserProtocol>, crashPoints: readonly CrashPoint[]): void {
+  setCrashPoints({ name }: Process<UserProtocol>, crashPoints: ReadonlySet<CrashPoint>): void {
     this.host(name).crashPoints = crashPoints;
   }
 
@@ -337,8 +337,8 @@ export class MachineRun
   apply(_fault: BaseFault, active: ActiveFaults): void {
     for (const [node, host] of this.hosts.entries()) {
       const name = this.names.nodes[node] ?? '';
-      host.diskFull = active.all('disk-full').some(({ target }) => target === name);
-      host.diskSlowdowns = active.all('disk-slow').filter(({ target }) => target === name);
+      host.diskFull = active.all('disk-full', name).size > 0;
+      host.diskSlowdowns = active.all('disk-slow', name);
     }
   }
 }

@@ -2,6 +2,7 @@
 import type { NodeId } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { replicaNode } from '../../src/cluster/nodes.ts';
+import type { BaseFault } from '../../src/faults/fault.ts';
 import { parseLink } from '../../src/faults/target.ts';
 import type { Machine, MachineEffect } from '../../src/machines/machine.ts';
 import { ANY_NODE } from '../../src/kernel/network.ts';
@@ -11,6 +12,27 @@ test('*<->* matches each packet once, and a<->b has two directions', () => {
   const nodeOf = (name: string): NodeId => replicaNode(Number(name));
   expect(parseLink('*<->*', nodeOf)).toEqual([{ from: ANY_NODE, to: ANY_NODE }]);
   expect(parseLink('1<->2', nodeOf)).toHaveLength(2);
+});
+
+test('a link that repeats its nodes a billion times has few directions', () => {
+  const link = `${'1,'.repeat(40_000)}1->${'2,'.repeat(40_000)}3`;
+  expect(parseLink(link, (name) => replicaNode(Number(name)))).toHaveLength(2);
+});
+
+test('overlapping faults begin and end in linear time', () => {
+  const interval = { at: 0, until: 1000 };
+  const faults = Array.from({ length: 20_000 }, (): BaseFault[] => [
+    { ...interval, kind: 'cut', target: 'a->b' },
+    { ...interval, kind: 'slow', target: 'a', factor: 2 },
+    { ...interval, kind: 'disk-slow', target: 'a', factor: 2 },
+  ]).flat();
+  const nodes = { a: worker, b: worker };
+  const atEnd = {
+    'has worked': ({ outputs }: { outputs: readonly unknown[] }) => outputs.length > 0,
+  };
+  expect(() =>
+    simulateMachines({ nodes, seed: 'many', maxEvents: 1e6, duration: 5_000_000, faults, atEnd }),
+  ).not.toThrow();
 });
 
 /** Works in steps of one second, and outputs the time after each. */

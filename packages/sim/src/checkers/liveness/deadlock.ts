@@ -8,7 +8,7 @@ import { replicaNode } from '../../cluster/nodes.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import type { WorldView } from '../../cluster/observer.ts';
-import { totalDelay } from '../../faults/active.ts';
+import { FaultSet } from '../../faults/active.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
 import { explainStall } from './explain-stall.ts';
@@ -25,7 +25,7 @@ export class DeadlockChecker extends BaseChecker {
   readonly interest: Interest = { of: 'primaries' };
   /** The longest time without progress that is allowed. */
   private readonly stallLimit: Microseconds;
-  private readonly activeFaults = new Set<Fault>();
+  private readonly activeFaults = new FaultSet<Fault>();
   private lastProgressAt: Microseconds = 0;
   private isFinished = false;
 
@@ -78,7 +78,7 @@ export class DeadlockChecker extends BaseChecker {
 
   faultEnded(now: Microseconds, fault: Fault): void {
     // Requests issued during the fault may still complete this much later.
-    this.noteProgress(now + totalDelay(this.activeFaults));
+    this.noteProgress(now + this.activeFaults.delay);
     this.activeFaults.delete(fault);
   }
 

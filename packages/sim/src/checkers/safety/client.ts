@@ -18,7 +18,7 @@ import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
 import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 import { seconds } from '../support/seconds.ts';
-import { totalDelay } from '../../faults/active.ts';
+import { FaultSet } from '../../faults/active.ts';
 
 const FIELDS = ['maps', 'mapsDone', 'reduces', 'reducesDone'] as const;
 
@@ -44,7 +44,7 @@ export class ClientChecker extends BaseChecker implements JournalReader {
   private shown: JobProgress | null = null;
   private cancelledAt: Microseconds | null = null;
   private isDecided = false;
-  private readonly activeFaults = new Set<Fault>();
+  private readonly activeFaults = new FaultSet<Fault>();
   /** The end of the last disruption after a cancel, such as a fault or a restart. */
   private quietSince: Microseconds = 0;
 
@@ -142,7 +142,7 @@ export class ClientChecker extends BaseChecker implements JournalReader {
   }
 
   faultEnded(now: Microseconds, fault: Fault): void {
-    this.noteDisruption(now + totalDelay(this.activeFaults));
+    this.noteDisruption(now + this.activeFaults.delay);
     this.activeFaults.delete(fault);
   }
 

@@ -1,3 +1,6 @@
+import { isLispingError } from '@lisping/core';
+import { caseCount } from '@lisping/test-support/cases';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseFaults } from './parse.ts';
 import { swarmFaults } from '../../search/swarm/swarm.ts';
@@ -72,6 +75,25 @@ describe('parseFaults', () => {
       const faults = swarmFaults(`trip ${i}`, { replicas: 5, makespan: 1e7 });
       expect(parseFaults(JSON.parse(JSON.stringify(faults)), 5)).toEqual(faults);
     }
+  });
+
+  test('accepts or rejects a fault with any value in a field', () => {
+    const faults = fc.constantFrom<object>(link, loss, cancel, atWrite, tie, task);
+    const property = fc.property(faults, fc.nat(), fc.jsonValue(), (fault, field, value) => {
+      const names = Object.keys(fault);
+      try {
+        return parseFaults([{ ...fault, [names[field % names.length]!]: value }], 5).length === 1;
+      } catch (error) {
+        return isLispingError(error) && error.code === 'LISPING_E_FAULTS_FILE';
+      }
+    });
+    fc.assert(property, { numRuns: caseCount(1000, { quick: 50 }) });
+  });
+
+  test('shows neither a deep value nor all of a long one', () => {
+    const deep: unknown = JSON.parse('['.repeat(1e4) + ']'.repeat(1e4));
+    expect(() => parseFaults([{ ...cancel, at: deep }], 5)).toThrow('got an array');
+    expect(() => parseFaults([{ ...cancel, kind: 'x'.repeat(1e7) }], 5)).toThrow('x…". Valid');
   });
 
   test('sorts the faults by time', () => {

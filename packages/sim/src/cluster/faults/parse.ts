@@ -16,7 +16,7 @@ import {
   type Rule,
   type RulesByKind,
 } from '../../faults/parse.ts';
-import { checkFixedTarget, checkLink } from '../../faults/target.ts';
+import { checkFixedTarget, checkLink, quote } from '../../faults/target.ts';
 import { MESSAGE_CODE } from '../keys.ts';
 import { nodeOfName } from '../nodes.ts';
 import type { Fault, FaultKind } from './fault.ts';
@@ -89,7 +89,7 @@ function schemaFor(replicas: number, size?: WorkloadSize): FaultSchema<Fault> {
 }
 
 function checkTarget(kind: FaultKind, target: string, replicas: number): string | null {
-  const quoted = JSON.stringify(target);
+  const quoted = quote(target);
   const nodeOf = (name: string): NodeId | null => nodeOfName(name, replicas);
   const nodes = `client, store, primary, successor, replica-0 to replica-${replicas - 1}`;
   const unknown = nodeOf(target) === null ? `unknown node ${quoted}. Valid nodes: ${nodes}` : null;

@@ -8,7 +8,7 @@ import type { OutputView } from '../observer.ts';
 import type { ClientHost } from '../client-host.ts';
 import type { FaultTargets } from '../../faults/injector.ts';
 import type { Fault, FaultKind } from './fault.ts';
-import { totalDelay, type ActiveFaults } from '../../faults/active.ts';
+import type { ActiveFaults, FaultSet } from '../../faults/active.ts';
 import type { JournalFaults, PrimaryHost } from '../primary/host.ts';
 import type { ClusterProcess, ClusterWorld, MapReduce } from '../protocol.ts';
 import type { ReplicaHost } from '../replica/host.ts';
@@ -16,7 +16,7 @@ import type { StoreHost } from '../store/host.ts';
 import type { WorkloadPort } from '../workload-port.ts';
 import type { CrashPoint } from '../../faults/crash-point.ts';
 
-const REPLICA_KINDS = new Set<FaultKind>(['disk-full', 'disk-slow', 'corrupt-reads', 'task']);
+const REPLICA_KINDS = new Set<FaultKind>(['disk-full', 'disk-slow', 'corrupt-reads']);
 const JOURNAL_KINDS = new Set<FaultKind>(['journal-slow', 'journal-cut', 'journal-full']);
 
 interface Members {
@@ -94,7 +94,7 @@ export class ClusterTargets implements FaultTargets<MapReduce> {
     });
   }
 
-  setCrashPoints({ node }: ClusterProcess, crashPoints: readonly CrashPoint[]): void {
+  setCrashPoints({ node }: ClusterProcess, crashPoints: ReadonlySet<CrashPoint>): void {
     const primary = this.members.primaries.get(node);
     const replica = this.replicaAt(node);
     if (primary !== undefined) primary.crashPoints = crashPoints;
@@ -109,28 +109,30 @@ export class ClusterTargets implements FaultTargets<MapReduce> {
   }
 
   /** Recomputes the combined effect of the active faults on the hosts that this kind affects. */
-  private refresh({ kind }: Fault, active: ActiveFaults<Fault>): void {
+  private refresh({ kind, target }: Fault, active: ActiveFaults<Fault>): void {
     const { store, hosts, primaries } = this.members;
-    if (REPLICA_KINDS.has(kind)) {
-      hosts.forEach((host, index) => this.refreshReplica(host, replicaNode(index), active));
+    if (kind === 'task') {
+      const taskFaults = orNone(active.all('task'));
+      for (const { faults } of hosts) faults.taskFaults = taskFaults;
+    } else if (REPLICA_KINDS.has(kind)) {
+      this.refreshReplica(target, active);
     } else if (JOURNAL_KINDS.has(kind)) {
       for (const [node, host] of primaries) {
         const { name } = this.world.process(node);
         host.setJournalFaults(this.world.now, journalFaults(name, active));
       }
     } else {
-      store.store.full = active.all('store-full').length > 0;
-      store.slowBy = totalDelay(active.all('store-slow'));
+      store.store.full = active.all('store-full').size > 0;
+      store.slowBy = active.all('store-slow').delay;
     }
   }
 
-  private refreshReplica({ faults }: ReplicaHost, node: NodeId, active: ActiveFaults<Fault>): void {
-    const { name } = this.world.process(node);
-    const isHere = ({ target }: Fault): boolean => target === name || target === '*';
-    faults.diskFull = active.all('disk-full').some(isHere);
-    faults.slowDisks = active.all('disk-slow').filter(isHere);
-    faults.corruptsReads = active.all('corrupt-reads').some(isHere);
-    faults.taskFaults = active.all('task').filter(isHere);
+  private refreshReplica(name: string, active: ActiveFaults<Fault>): void {
+    const faults = this.replicaNamed(name)?.faults;
+    if (faults === undefined) return;
+    faults.diskFull = active.all('disk-full', name).size > 0;
+    faults.slowDisks = orNone(active.all('disk-slow', name));
+    faults.corruptsReads = active.all('corrupt-reads', name).size > 0;
   }
 
   private replicaNamed(name: string): ReplicaHost | undefined {
@@ -143,11 +145,16 @@ export class ClusterTargets implements FaultTargets<MapReduce> {
   }
 }
 
+/** A host without faults must look like a new one, since the exhaustive search compares them. */
+function orNone<F extends Fault>(faults: FaultSet<F>): Iterable<F> {
+  return faults.size === 0 ? [] : faults;
+}
+
 function journalFaults(name: string, active: ActiveFaults<Fault>): JournalFaults {
-  const isHere = ({ target }: Fault): boolean => target === name || target === 'journal';
+  const targets = [name, 'journal'];
   return {
-    by: totalDelay(active.all('journal-slow').filter(isHere)),
-    cut: active.all('journal-cut').some(isHere),
-    full: active.all('journal-full').some(isHere),
+    by: targets.reduce((sum, target) => sum + active.all('journal-slow', target).delay, 0),
+    cut: targets.some((target) => active.all('journal-cut', target).size > 0),
+    full: targets.some((target) => active.all('journal-full', target).size > 0),
   };
 }

@@ -63,7 +63,7 @@ export class PrimaryHost implements Host<MapReduce> {
    * The armed `crash-at-write` faults. Each counts durable writes, and crashes the process at a
    * given one.
    */
-  crashPoints: readonly CrashPoint[] = [];
+  crashPoints: ReadonlySet<CrashPoint> = new Set();
   private faults = NO_FAULTS;
   private readonly context: HostContext;
   private readonly journal: Journal;
@@ -153,7 +153,7 @@ export class PrimaryHost implements Host<MapReduce> {
   /** Starts a durable write. Each one counts toward the armed `crash-at-write` faults. */
   private write(now: Microseconds, process: ClusterProcess, effect: DurableEffect): void {
     const operation = this.begin(now, process, effect, true);
-    const crashPoint = this.crashPoints.length === 0 ? null : triggeredCrashPoint(this.crashPoints);
+    const crashPoint = this.crashPoints.size === 0 ? null : triggeredCrashPoint(this.crashPoints);
     if (crashPoint?.fault.when === 'before') return crashPoint.trigger();
     if (crashPoint !== null) this.crashingWrites.set(operation, crashPoint);
     if (effect.kind === 'journal-write') {

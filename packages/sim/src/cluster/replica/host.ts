@@ -173,8 +173,8 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     const { world, config } = this.context;
     const { request } = operation;
     let duration = normalDuration;
-    if (this.faults.taskFaults.length > 0 && 'attempt' in request) {
-      const taskFault = this.faults.taskFaultFor(request.attempt);
+    if ('attempt' in request) {
+      const taskFault = this.faults.taskFaultFor(process.name, request.attempt);
       if (taskFault !== null)
         duration = faultedDuration(taskFault, now, normalDuration, config.taskTimeout);
       operation.taskFault = taskFault;
@@ -320,7 +320,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   private writeMapOutput(operation: ClusterOperation, output: StoredMapOutput): CrashPoint | null {
     const { crashPoints } = this.faults;
     const crashPoint =
-      crashPoints.length === 0 || this.isCrashing ? null : triggeredCrashPoint(crashPoints);
+      crashPoints.size === 0 || this.isCrashing ? null : triggeredCrashPoint(crashPoints);
     const when = crashPoint?.fault.when;
     if (when !== 'before') {
       this.disk.add(output);

@@ -6,16 +6,20 @@ import type { CrashPoint } from '../../faults/crash-point.ts';
 
 export class ReplicaFaults {
   diskFull = false;
-  slowDisks: readonly DiskSlowFault[] = [];
+  slowDisks: Iterable<DiskSlowFault> = [];
   /** Whether segments fetched from other replicas are corrupted on arrival. */
   corruptsReads = false;
-  taskFaults: readonly TaskFault[] = [];
-  crashPoints: readonly CrashPoint[] = [];
+  /** Those of all replicas. */
+  taskFaults: Iterable<TaskFault> = [];
+  crashPoints: ReadonlySet<CrashPoint> = new Set();
 
-  /** Returns the fault that affects an attempt starting now, if any. */
-  taskFaultFor({ kind, task }: AttemptId): TaskFault | null {
-    const name = `${kind}-${task}`;
-    return this.taskFaults.find((fault) => fault.task === '*' || fault.task === name) ?? null;
+  /** Returns the fault that affects an attempt starting now on this replica, if any. */
+  taskFaultFor(replica: string, { kind, task }: AttemptId): TaskFault | null {
+    for (const fault of this.taskFaults) {
+      const isHere = fault.target === '*' || fault.target === replica;
+      if (isHere && (fault.task === '*' || fault.task === `${kind}-${task}`)) return fault;
+    }
+    return null;
   }
 }
 
