@@ -1,6 +1,7 @@
 // Compares the decoder of deletion vectors with CRoaring, and gives it malformed vectors.
 import { crc32 } from 'node:zlib';
-import { encodeDeletedRows } from '@lisping/formats/tables';
+import { isLispingError } from '@lisping/core';
+import { countDeletedRows, encodeDeletedRows } from '@lisping/formats/tables';
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { RoaringBitmap32 } from 'roaring-wasm';
@@ -68,6 +69,19 @@ test.each<[string, Buffer]>([
   ['too large', encodeVector([[2 ** 21, [1, 2]]])],
 ])('refuses a vector: %s', (problem, vector) => {
   expect(() => decodeDeletionVector(vector, 2, 'v.bin')).toThrow(problem);
+});
+
+test('a damaged vector has its number of rows, or is refused', () => {
+  const vector = encodeVector([[0, [1, 5, ...series(70_000, 98)]]]);
+  const property = fc.property(fc.nat(vector.length - 1), fc.nat(255), (at, byte) => {
+    try {
+      const damaged = Buffer.from(vector.with(at, byte));
+      return countDeletedRows(decodeDeletionVector(damaged, 100, 'v.bin')) === 100;
+    } catch (error) {
+      return isLispingError(error) && error.code === 'LISPING_E_TABLE_FORMAT';
+    }
+  });
+  fc.assert(property, { numRuns: caseCount(1000, { quick: 50 }) });
 });
 
 test('a change to any byte of a framed vector is detected', () => {

@@ -183,6 +183,23 @@ test("an Avro schema overrules the metastore's columns, and its default is not t
   await expect(read({ rank: 'int?' })).rejects.toMatchObject(failure('TABLE_FORMAT', /default/));
 });
 
+test('an Avro schema that is too deep, or that expands too much, is refused', async () => {
+  const record = (name: string, ...types: string[]): string =>
+    `{"type":"record","name":"${name}","fields":[${types.map((type, at) => `{"name":"f${at}","type":${type}}`).join()}]}`;
+  let doubling = record('T0', '"int"');
+  for (let level = 1; level < 60; level++)
+    doubling = record(`T${level}`, doubling, `"T${level - 1}"`);
+  const deep = record('R', `${'{"type":"array","items":'.repeat(1e4)}"int"${'}'.repeat(1e4)}`);
+  for (const [schema, limit] of [
+    [doubling, /1,000,000 fields/],
+    [deep, /255 levels/],
+  ] as const) {
+    const properties = { 'avro.schema.literal': schema };
+    const { read } = createTable({ columns: {}, storage: STORED_AS.avro, properties }, {});
+    await expect(read({ f0: 'int?' })).rejects.toMatchObject(failure('LIMIT', limit));
+  }
+});
+
 test("Spark's schema replaces its placeholder", async () => {
   const json = JSON.stringify({
     type: 'struct',

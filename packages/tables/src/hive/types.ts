@@ -22,7 +22,7 @@ const SCALARS: ReadonlyMap<string, string> = new Map([
   ['binary', 'bytes'],
 ]);
 /** A quoted name, a punctuation mark, or a word with its arguments, such as `decimal(9,2)`. */
-const TOKEN = /`[^`]*`|[<>,:]|[^<>,:(]+(?:\([^)]*\))?/g;
+const TOKEN = /`[^`]*`|[<>,:]|[^<>,:(]+(?:\([^()]*\))?/g;
 const DEPTH_MAX = 100;
 
 /**
@@ -31,7 +31,7 @@ const DEPTH_MAX = 100;
  */
 export function parseColumn({ name, type }: MetastoreColumn): TableColumn {
   const tokens = (type.match(TOKEN) ?? []).map((token) => token.trim()).filter(Boolean);
-  const column = parseType(name, tokens, 0);
+  const column = parseType(name, tokens.reverse(), 0);
   return column !== null && tokens.length === 0 ? column : createColumn(name, type);
 }
 
@@ -40,28 +40,30 @@ function createColumn(name: string, type: string, children?: readonly TableColum
 }
 
 /**
- * Removes the tokens of one type from the start of `tokens`. Returns null if they are no known
- * type.
+ * Removes the tokens of one type from `tokens`, which are in reverse order. Returns null if they
+ * are no known type.
  */
 function parseType(name: string, tokens: string[], depth: number): TableColumn | null {
-  const word = tokens.shift()?.toLowerCase();
+  const word = tokens.pop()?.toLowerCase();
   if (word === undefined || depth > DEPTH_MAX) return null;
-  if (tokens[0] !== '<') return createColumn(name, SCALARS.get(word) ?? normalizeArguments(word));
+  if (tokens.at(-1) !== '<')
+    return createColumn(name, SCALARS.get(word) ?? normalizeArguments(word));
   const children: TableColumn[] = [];
   do {
-    tokens.shift(); // `<` or `,`
+    tokens.pop(); // `<` or `,`
     const child = parseType(takeChildName(word, children.length, tokens), tokens, depth + 1);
     if (child === null) return null;
     children.push(child);
-  } while (tokens.at(0) === ',');
-  return tokens.shift() === '>' ? createNested(name, word, children) : null;
+  } while (tokens.at(-1) === ',');
+  return tokens.pop() === '>' ? createNested(name, word, children) : null;
 }
 
 /** Only the fields of a struct have names in the text, each before a colon. */
 function takeChildName(parent: string, position: number, tokens: string[]): string {
   if (parent === 'map') return position === 0 ? 'key' : 'value';
   if (parent !== 'struct') return 'element';
-  const [name = ''] = tokens.splice(0, 2);
+  const name = tokens.pop() ?? '';
+  tokens.pop(); // `:`
   return name.replaceAll('`', '');
 }
 

@@ -205,7 +205,7 @@ export function parseMetadata(value: unknown, source: string): Metadata {
     source,
     formatVersion,
     uuid: json['table-uuid'] ?? undefined,
-    location: json.location.replace(/\/+$/, ''),
+    location: json.location.replace(/(?<!\/)\/+$/, ''),
     lastSequenceNumber: json['last-sequence-number'],
     currentSchemaId: json['current-schema-id'] ?? json.schema?.['schema-id'] ?? 0,
     schemas: new Map(schemas.map((schema) => [schema['schema-id'], schema])),

@@ -36,7 +36,7 @@ export function parseInterval(text: string): number | undefined {
     .toLowerCase()
     .replace(/^interval\s+/, '');
   let total = 0;
-  for (const term of terms.split(/\s+(?=\d)/)) {
+  for (const term of terms.split(/(?<!\s)\s+(?=\d)/)) {
     const [, count, word] = /^(\d+)\s+([a-z]+?)s?$/.exec(term) ?? [];
     const unit = UNITS.find((each) => each.word === word);
     if (unit === undefined) return undefined;
