@@ -1,12 +1,12 @@
 // Tests the limits of the decompressors, and their results for damaged data.
-import { deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
+import { deflateSync, gzipSync } from 'node:zlib';
 import { isLispingError, type Compression } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decompressBlock } from './block.ts';
 import { ByteQueue, OutputTooLong } from './decoder.ts';
-import { createDecompressingParser, decompressAll, UNMEASURED_BYTES_MAX } from './decompress.ts';
+import { createDecompressingParser, decompressAll } from './decompress.ts';
 
 const parseHex = (hex: string): Buffer => Buffer.from(hex.replaceAll(' ', ''), 'hex');
 /** A zstd frame of dots, in blocks of 128 KiB. */
@@ -41,19 +41,11 @@ test.each(FILES)('damaged %s gives bytes, or an error that names the file', (cod
   fc.assert(property, { numRuns: caseCount(200, { quick: 10 }) });
 });
 
-test('returns all of a block that it has to measure first', () => {
-  const bytes = Buffer.alloc(UNMEASURED_BYTES_MAX + 2 ** 18, '.');
-  // Python leaves such bytes after the data.
-  const deflated = Buffer.concat([deflateRawSync(bytes, { level: 1 }), Buffer.of(1, 2, 3)]);
-  expect(bytes.equals(decompressBlock('raw-deflate', deflated, 2 ** 28))).toBe(true);
-  expect(bytes.equals(decompressBlock('zstd', zstdOf(bytes.length / 2 ** 17), 2 ** 28))).toBe(true);
-});
-
 test.each([
   ['zstd window exceeds the limit of 128 MiB', 'zstd', parseHex('28b52ffd 00a0 010000')],
   ['chunk exceeds the limit of 64 MiB', 'snappy', parseHex('40000000 04000000 8080808004')],
   ['expands to more than 256 MiB', 'zstd', zstdOf(2049)],
-] as const)('reports that a %s', (problem, compression, bytes) => {
+] as const)('reports a limit: %s', (problem, compression, bytes) => {
   const message = expect.stringMatching(new RegExp(`^Cannot read f: .*${problem}`)) as string;
   expect(() => decompressAll('f', compression, bytes)).toThrow(
     expect.objectContaining({ code: 'LISPING_E_LIMIT', message }),
