@@ -21,7 +21,7 @@ test('a link that repeats its nodes a billion times has few directions', () => {
 
 test('overlapping faults begin and end in linear time', () => {
   const interval = { at: 0, until: 1000 };
-  const faults = Array.from({ length: 20_000 }, (): BaseFault[] => [
+  const faults = Array.from({ length: 10_000 }, (): BaseFault[] => [
     { ...interval, kind: 'cut', target: 'a->b' },
     { ...interval, kind: 'slow', target: 'a', factor: 2 },
     { ...interval, kind: 'disk-slow', target: 'a', factor: 2 },

@@ -6,7 +6,8 @@
 
 /**
  * Returns a 1-minimal sublist: it fails, but not if any single item is removed. `items` itself must
- * fail. The empty list is tried first. The items keep their order.
+ * fail. The empty list is tried first. The items keep their order. Once `isExhausted`
+ * returns true, the result is the smallest sublist so far.
  *
  * @example
  * ddmin([1, 2, 3, 4], (items) => items.includes(3)); // [3]
@@ -14,11 +15,12 @@
 export function ddmin<T>(
   items: readonly T[],
   fails: (items: readonly T[]) => boolean,
+  isExhausted: () => boolean = () => false,
 ): readonly T[] {
   if (items.length === 0 || fails([])) return [];
   let kept = items;
   let parts = 2;
-  while (kept.length > 1) {
+  while (kept.length > 1 && !isExhausted()) {
     const chunks = split(kept, parts);
     const failingChunk = chunks.find((chunk) => fails(chunk));
     if (failingChunk !== undefined) {

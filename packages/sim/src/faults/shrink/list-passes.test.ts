@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Fault } from '../../cluster/faults/fault.ts';
-import { advanceLaterFault, replaceLastFault, type Trials } from './list-passes.ts';
+import { advanceLaterFault, removeFaults, replaceLastFault, type Trials } from './list-passes.ts';
 
 // The cluster heals when the last fault ends, so a fault can be needed only for its end time.
 test('replaceLastFault extends another fault in place of one that only postpones healing', () => {
@@ -42,4 +42,18 @@ test('advanceLaterFault starts a fault earlier in place of one that only stalls 
   };
   expect(advanceLaterFault(trials)).toBe(true);
   expect(trials.best.faults).toEqual([{ ...pause, at: 1_000 }]);
+});
+
+test('the passes do no more work on a long schedule once the budget is spent', () => {
+  const faults = Array.from({ length: 20_000 }, (_, at) => ({
+    at,
+    kind: 'pause',
+    target: 'a',
+    until: 1e6,
+  }));
+  const best = { seed: 's', faults };
+  const trials = { best, exhausted: true, improves: () => false, valid: () => faults[0]! };
+  removeFaults(trials, 0);
+  replaceLastFault(trials);
+  expect(advanceLaterFault(trials)).toBe(false);
 });

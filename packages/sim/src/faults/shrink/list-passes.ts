@@ -33,10 +33,11 @@ export function derivedSeeds(seed: string, count: number): string[] {
 
 /** Removes unnecessary faults. A sublist that passes is retried with up to `seeds` other seeds. */
 export function removeFaults<F extends FaultRecord>(trials: Trials<F>, seeds: number): void {
-  ddmin(trials.best.faults, (faults) => {
+  const fails = (faults: readonly F[]): boolean => {
     if (trials.improves({ faults })) return true;
     return derivedSeeds(trials.best.seed, seeds).some((seed) => trials.improves({ faults, seed }));
-  });
+  };
+  ddmin(trials.best.faults, fails, () => trials.exhausted);
 }
 
 /** Simplifies each fault as far as possible. */
@@ -67,7 +68,7 @@ function mergeOnce<F extends FaultRecord>(trials: Trials<F>, index: number): boo
   const first = faults[index];
   if (first === undefined) return false;
   return faults.some((second, other) => {
-    const fault = other > index ? merge(first, second, trials.valid) : null;
+    const fault = other > index && !trials.exhausted ? merge(first, second, trials.valid) : null;
     if (fault === null) return false;
     return trials.improves({ faults: faults.toSpliced(other, 1).with(index, fault) });
   });
@@ -98,7 +99,7 @@ export function replaceLastFault<F extends FaultRecord>(trials: Trials<F>): void
   const end = ends.reduce((latest, time) => Math.max(latest, time), 0);
   const last = ends.indexOf(end);
   faults.some((fault: FaultRecord, index) => {
-    if (index === last || typeof fault.until !== 'number') return false;
+    if (trials.exhausted || index === last || typeof fault.until !== 'number') return false;
     const extended = trials.valid({ ...fault, until: end });
     if (extended === null) return false;
     return trials.improves({ faults: faults.with(index, extended).toSpliced(last, 1) });
@@ -111,11 +112,13 @@ export function replaceLastFault<F extends FaultRecord>(trials: Trials<F>): void
  */
 export function advanceLaterFault<F extends FaultRecord>(trials: Trials<F>): boolean {
   const { faults } = trials.best;
-  return faults.some(({ at }, index) =>
-    faults.some((later: FaultRecord, other) => {
-      const advanced = other > index ? trials.valid({ ...later, at }) : null;
-      if (advanced === null) return false;
-      return trials.improves({ faults: faults.with(index, advanced).toSpliced(other, 1) });
-    }),
+  return faults.some(
+    ({ at }, index) =>
+      !trials.exhausted &&
+      faults.some((later: FaultRecord, other) => {
+        const advanced = other > index && !trials.exhausted ? trials.valid({ ...later, at }) : null;
+        if (advanced === null) return false;
+        return trials.improves({ faults: faults.with(index, advanced).toSpliced(other, 1) });
+      }),
   );
 }
