@@ -290,7 +290,7 @@ function readRecord(
     decoder.countValues(readers.length);
     decoder.enter();
     // With `map`, the deepest values would overflow the stack.
-    const values: unknown[] = readers.slice();
+    const values = new Array<unknown>(readers.length);
     for (let at = 0; at < readers.length; at++) values[at] = readers[at]!(decoder);
     decoder.leave();
     return names && (toObject ??= createToObject(names))(values);

@@ -3,7 +3,7 @@
  * and the client. Faults that can overlap are recomputed from all active faults on every change.
  */
 import type { NodeId } from '@lisping/protocol';
-import { CLIENT, nodeOfName, replicaIndex, replicaNode, SUCCESSOR } from '../nodes.ts';
+import { CLIENT, nodeOfName, replicaIndex, SUCCESSOR } from '../nodes.ts';
 import type { OutputView } from '../observer.ts';
 import type { ClientHost } from '../client-host.ts';
 import type { FaultTargets } from '../../faults/injector.ts';
