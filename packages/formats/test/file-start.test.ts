@@ -113,5 +113,5 @@ test('refuses a long line instead of keeping it', () => {
 
 test('refuses to read more than 1 GiB whole', () => {
   const reader = readWholeFile(lines(), { path: 'f', size: 2 ** 30 + 1 });
-  expect(() => complete(Buffer.from('a'), reader)).toThrow('f has more than 1 GiB of data');
+  expect(() => complete(Buffer.from('a'), reader)).toThrow('Cannot read f: it exceeds 1 GiB');
 });

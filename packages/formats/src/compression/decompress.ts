@@ -19,8 +19,8 @@ const DECODERS: Readonly<Record<StreamCodec, () => MemberDecoder>> = {
   zstd: () => decodeZstdFrame,
 };
 
-/** The most that `decompressAll` returns. */
-const FILE_BYTES_MAX = 256 * MIB;
+/** The most bytes to which a file may expand in memory. */
+export const FILE_BYTES_MAX: number = 256 * MIB;
 /** A larger result is measured before it is kept, so that a refusal takes little memory. */
 export const UNMEASURED_BYTES_MAX: number = 64 * MIB;
 /** Ends a decoding in the middle of a chunk, since a few bytes can expand to gigabytes. */
@@ -132,12 +132,15 @@ export function decompressAll(
   try {
     return decodeAll(compression, compressed, FILE_BYTES_MAX);
   } catch (error) {
-    if (!(error instanceof OutputTooLong)) throw toInputError(path, error);
-    const problem = `it expands to more than ${FILE_BYTES_MAX / MIB} MiB, the limit for a simulation`;
-    const hint =
-      'Simulate a smaller input. If it fits in memory, you can also decompress it first.';
-    throw withFileName(limitError(problem, hint), path);
+    throw error instanceof OutputTooLong ? expansionError(path) : toInputError(path, error);
   }
+}
+
+/** The error for a file that a simulation needs whole, and that exceeds `FILE_BYTES_MAX`. */
+export function expansionError(path: string): LispingError {
+  const problem = `it expands to more than ${FILE_BYTES_MAX / MIB} MiB, the limit for a simulation`;
+  const hint = 'Simulate a smaller input. If it fits in memory, you can also decompress it first.';
+  return withFileName(limitError(problem, hint), path);
 }
 
 function toInputError(path: string, cause: unknown): LispingError {

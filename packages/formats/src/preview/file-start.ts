@@ -2,29 +2,32 @@
 // They keep their offsets.
 import {
   compressionOf,
-  isLispingError,
-  LispingError,
-  runParser,
   type InputFile,
   type InputFormat,
   type OnRecord,
   type RangeReader,
   type RecordParser,
 } from '@lisping/core';
-import { createDecompressingParser } from '../compression/decompress.ts';
+import {
+  createDecompressingParser,
+  expansionError,
+  FILE_BYTES_MAX,
+} from '../compression/decompress.ts';
 import { createDecoder } from '../decoder.ts';
 import { detectFileFormat } from '../hive/file-format.ts';
 import { COMMA, isWhiteSpace, OPEN_LIST } from '../json/characters.ts';
+import { isLimitError, limitError, MIB, withFileName } from '../limit-error.ts';
 import { footerOfFirstStripes } from '../orc/first-stripes.ts';
 import { footerOfFirstGroups } from '../parquet/first-groups.ts';
+import { visitRecords } from './first-records.ts';
 
 const CHUNK_BYTES = 64 * 1024;
 /** On a remote file system, each range is one request. */
 const RANGE_BYTES = 4 * 1024 * 1024;
 /** A file of up to this size is kept without a check. */
 const UNCHECKED_BYTES_MAX = 16 * 1024 * 1024;
-/** The largest file that is read whole, after decompression. */
-const WHOLE_BYTES_MAX = 1024 * 1024 * 1024;
+/** The largest uncompressed file that is read whole. */
+const STORED_BYTES_MAX = 1024 * MIB;
 /** The end of a block is looked for this far beyond the limit. */
 const BLOCK_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -122,7 +125,7 @@ function* readFirstRecords(
   if (first.storedBytes === file.size) return first;
   let records = 0;
   let lastOffset = 0;
-  const parser = openTrial(format, { ...file, size: Infinity }, (_, offset) => {
+  const parser = openTrial(format, file, (_, offset) => {
     records++;
     lastOffset = offset;
   });
@@ -146,7 +149,7 @@ function* readFirstRecords(
 }
 
 /**
- * Reads and decompresses all of a file. A large file is first measured and parsed without being
+ * Reads and decompresses all of a file. A large file is first parsed without being
  * kept, so that it is refused before it fills the memory.
  *
  * @param format - Null if it is unknown. Only the size is then checked.
@@ -158,47 +161,55 @@ export function* readWholeFile(
 ): RangeReader<FileStart> {
   const first = yield* readBytes(file, UNCHECKED_BYTES_MAX);
   if (first.storedBytes === file.size) return first;
-  const knownSize = compressionOf(file.path) === null ? file.size : null;
-  if (knownSize !== null) assertFitsSimulation(file, knownSize);
-  let parser = format && openTrial(format, { ...file, size: knownSize ?? Infinity }, () => {});
-  let size = 0;
-  yield* visitBytes(file, (bytes) => {
-    size += bytes.length;
-    assertFitsSimulation(file, size);
-    if (parser?.write(bytes) === false) parser = null;
-    return parser !== null || knownSize === null;
-  });
+  if (compressionOf(file.path) !== null) yield* checkCompressed(format, file);
+  else yield* checkStored(format, file);
   return yield* readBytes(file, Infinity);
 }
 
-function assertFitsSimulation({ path }: InputFile, size: number): void {
-  if (size <= WHOLE_BYTES_MAX) return;
-  const message = `${path} has more than 1 GiB of data, which is the limit for a simulation`;
-  throw new LispingError('LISPING_E_LIMIT', message, {
-    hint: 'A simulation holds its input in memory. Simulate a smaller file, and test this one with `lisping check`.',
+function* checkCompressed(format: InputFormat<unknown> | null, file: InputFile): RangeReader<void> {
+  let parser = format && openTrial(format, file, () => {});
+  let size = 0;
+  yield* visitBytes(file, (bytes) => {
+    if (parser?.write(bytes) === false) parser = null;
+    size += bytes.length;
+    if (size > FILE_BYTES_MAX) throw expansionError(file.path);
+    return true;
   });
 }
 
+function* checkStored(format: InputFormat<unknown> | null, file: InputFile): RangeReader<void> {
+  if (file.size > STORED_BYTES_MAX) {
+    const hint =
+      'A simulation holds its input in memory. Simulate a smaller file, and test this one with `lisping check`.';
+    throw withFileName(limitError('it exceeds 1 GiB, the limit for a simulation', hint), file.path);
+  }
+  if (format === null) return;
+  try {
+    yield* visitRecords(format, file, { chunkBytes: RANGE_BYTES, warn() {}, onRecord: () => true });
+  } catch (error) {
+    // Any other error is left for the task that reads the file to report.
+    if (isLimitError(error)) throw error;
+  }
+}
+
 /**
- * Opens a parser whose `write` returns false at an invalid record, and throws only at a limit. It
- * parses nothing if the format chooses its own ranges. A `size` of Infinity reads a stream.
+ * Opens a parser of a stream. Its `write` returns false at an invalid record, and throws only at a
+ * limit.
  */
 function openTrial(
   format: InputFormat<unknown>,
-  { path, size, base }: InputFile,
+  { path, base }: InputFile,
   onRecord: OnRecord<unknown>,
 ): { readonly write: (bytes: Uint8Array) => boolean } {
-  const split = { file: path, fileSize: size, start: 0, length: size };
+  const split = { file: path, fileSize: Infinity, start: 0, length: Infinity };
   const context = { decode: createDecoder(), base, count() {}, warn() {} };
   let parser: RecordParser | undefined;
   const write = (bytes: Uint8Array): boolean => {
     try {
-      return runParser(path, () => {
-        parser ??= format.open(split, onRecord, context);
-        return parser.nextRange === undefined && parser.write(bytes);
-      });
+      parser ??= format.open(split, onRecord, context);
+      return parser.write(bytes);
     } catch (error) {
-      if (isLispingError(error) && error.code === 'LISPING_E_LIMIT') throw error;
+      if (isLimitError(error)) throw error;
       return false;
     }
   };

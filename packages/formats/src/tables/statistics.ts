@@ -25,14 +25,17 @@ const UNPARSED = { dateFromDays: BigInt, timestampFromMicroseconds: BigInt };
 export function* readStatistics(size: number): RangeReader<FileStatistics> {
   const footer = yield* readFooterBytes(size);
   const metadata = hyparquet().parquetMetadata(footer, { geoparquet: false, parsers: UNPARSED });
-  const chunks = metadata.row_groups.flatMap((group) =>
-    group.columns.flatMap((each) => each.meta_data ?? []),
-  );
+  const statisticsByColumn = new Map<string | undefined, Statistics[]>();
+  for (const chunk of metadata.row_groups.flatMap((group) => group.columns)) {
+    const { path_in_schema: [name] = [], statistics = {} } = chunk.meta_data ?? {};
+    const ofColumn = statisticsByColumn.get(name) ?? [];
+    ofColumn.push(statistics);
+    statisticsByColumn.set(name, ofColumn);
+  }
   const columns = new Map<string, ColumnStatistics>();
   for (const { element } of hyparquet().parquetSchema(metadata).children) {
     if (!holdsIntegers(element)) continue;
-    const ofColumn = chunks.filter(({ path_in_schema: [name] }) => name === element.name);
-    columns.set(element.name, combine(ofColumn.map(({ statistics = {} }) => statistics)));
+    columns.set(element.name, combine(statisticsByColumn.get(element.name) ?? []));
   }
   return { rows: Number(metadata.num_rows), columns };
 }

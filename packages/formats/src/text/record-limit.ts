@@ -1,9 +1,8 @@
 // The limit on the bytes of one record of a text format. A parser holds a record in memory until it
 // ends, so without a limit, one megabyte of gzip without a line break would take gigabytes.
 import { formatCount, LispingError, type RecordRef } from '@lisping/core';
+import { MIB } from '../limit-error.ts';
 import { optionError } from '../options.ts';
-
-const MIB = 1024 * 1024;
 
 /** The default of `maxRecordBytes`. */
 export const RECORD_BYTES_DEFAULT: number = 64 * MIB;

@@ -1,5 +1,6 @@
 // The input format with one record per file.
 import { firstInvalidByte, type InputFormat, isValidUtf8, type OpenSplit } from '@lisping/core';
+import { MIB } from '../limit-error.ts';
 import { assertChoice, assertFormatOptions, optionError } from '../options.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import {
@@ -14,7 +15,6 @@ import { createBufferingParser } from './buffering-parser.ts';
 
 const BOM = '\uFEFF';
 
-const MIB = 1024 * 1024;
 /** The limit for `bytes: true`. */
 const BYTES_MAX = 2048 * MIB;
 /** The default limit for a file whose size shows only while it is read. */

@@ -1,16 +1,23 @@
 // Retries failed tasks. Hadoop gives a task four attempts by default, and so does the local engine,
 // so that a job that depends on retries, or breaks on them, behaves the same on both.
-import { ERRORS, isInfrastructureError, isLispingError, LispingError } from '@lisping/core';
+import {
+  ERRORS,
+  isInfrastructureError,
+  isLispingError,
+  LispingError,
+  type ErrorCode,
+} from '@lisping/core';
 
 const ATTEMPTS_MAX = 4;
+/** The failures that each attempt would meet again. */
+const FINAL_ERRORS: readonly ErrorCode[] = ['LISPING_E_STOPPED', 'LISPING_E_LIMIT'];
 
 /** Called when an attempt has failed and the task will be retried. */
 type OnRetry = (attempt: number, error: LispingError) => void;
 
 /**
  * Calls `attempt` with 0, 1, 2 and 3 until it succeeds. Only failures of the job itself (exit
- * code 1) are retried, and only if `canRetry` allows it. A stop is not, since each attempt would
- * meet it again.
+ * code 1) are retried, and only if `canRetry` allows it.
  */
 export async function withRetries<T>(
   task: string,
@@ -24,7 +31,7 @@ export async function withRetries<T>(
     } catch (error) {
       if (!isLispingError(error)) throw error;
       if (isInfrastructureError(error.code)) throw withoutRecord(error);
-      const isRetryable = ERRORS[error.code].exit === 1 && error.code !== 'LISPING_E_STOPPED';
+      const isRetryable = ERRORS[error.code].exit === 1 && !FINAL_ERRORS.includes(error.code);
       if (!isRetryable || !canRetry()) throw error;
       if (number === ATTEMPTS_MAX - 1)
         throw error.replacing({
