@@ -1,6 +1,8 @@
 // What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
 import {
+  formatCount,
   LispingError,
+  NUMBER_DIGITS_MAX,
   recordText,
   shorten,
   type FileBase,
@@ -11,6 +13,7 @@ import {
 import type { MalformedRecord } from '../malformed.ts';
 import { type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
+import { exceedsDigitLimit } from '../types/spellings.ts';
 import { areUnnamed, findName, findNearName, lookUpName } from './names.ts';
 import { parsePartitionValue, partitionsOf } from './partitions.ts';
 import type { Column } from './column.ts';
@@ -194,6 +197,12 @@ function showValue(value: unknown): string {
 }
 
 function describeMismatch(column: Field, value: unknown): { problem: string; hint: string } {
+  if (typeof value === 'string' && exceedsDigitLimit(column.type, value)) {
+    return {
+      problem: `Column "${column.path}" exceeds the limit of ${formatCount(NUMBER_DIGITS_MAX)} digits for a number`,
+      hint: `Correct the input, or declare the column as 'string${column.isNullable ? '?' : ''}'.`,
+    };
+  }
   const { name } = column.type;
   const expected = name === 'bytes' ? name : `${name.startsWith('i') ? 'an' : 'a'} ${name}`;
   const problem = `Column "${column.path}" must be ${expected}, but is ${shorten(showValue(value), 100)}`;

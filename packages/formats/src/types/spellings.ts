@@ -3,8 +3,9 @@
 // still decides what fits. A spelling with two readings needs an option.
 //
 // Paths, Hive's text and written rows do not use this module, and have only the usual spellings.
+import { hasTooManyDigits } from '@lisping/core';
 import { assertChoice, optionError } from '../options.ts';
-import type { ScalarType } from './column-type.ts';
+import type { ColumnType, ScalarType } from './column-type.ts';
 import { byTypeName, type SimpleScalarName } from './declaration.ts';
 import {
   DECIMAL_MARKS,
@@ -84,6 +85,13 @@ export function checkSpellingOptions(
 /** Returns undefined if the type has no other spellings. */
 export function spellingKindOf(type: ScalarType): SpellingKind | undefined {
   return type.json === 'decimal' ? 'fraction' : KINDS.get(type.name);
+}
+
+/** Returns true if a type is numeric, and a text is a numeral in any spelling that is too long. */
+export function exceedsDigitLimit(type: ColumnType, text: string): boolean {
+  const kind = type.kind === 'scalar' ? spellingKindOf(type) : undefined;
+  if (kind !== 'integer' && kind !== 'fraction') return false;
+  return hasTooManyDigits(toPlainSign(text.trim()).replace(',', '.'));
 }
 
 /**

@@ -6,6 +6,7 @@ import { createFromGetters } from '../../compile.ts';
 import { refuseRead } from '../../schema/read-row.ts';
 import { convertValue } from '../../schema/typed-values.ts';
 import type { Field, ScalarType, StructType } from '../../types/column-type.ts';
+import { exceedsDigitLimit } from '../../types/spellings.ts';
 import { indexOfName } from '../stored-columns.ts';
 import { isInstant, localTimeError } from '../times.ts';
 import { createFindEnd, createUnescape, splitFields } from './delimiters.ts';
@@ -100,7 +101,8 @@ function createLeafParser(
     if (needsZone && parseLocalTime(text) !== undefined) throw localTimeError(source.file, field);
     const stored = parse(text, onRounded);
     if (stored !== undefined) return convertValue(field.type, stored) ?? refuseRead(field, text);
-    if (!field.isNullable) refuseRead(field, text);
+    // Hive may round a decimal with too many digits, so null could be a wrong answer.
+    if (!field.isNullable || exceedsDigitLimit(field.type, text)) refuseRead(field, text);
     if (text !== '') source.onInvalid(field, text);
     return null;
   };

@@ -3,6 +3,7 @@
 import { dateAt, parseDecimal, scaleOf } from '@lisping/core';
 import { daysSince1970 } from '../../types/calendar.ts';
 import { decimalType } from '../../types/decimal.ts';
+import { parseBigint } from '../../types/numbers.ts';
 import { DAY_MS, printDate } from '../../types/time-text.ts';
 
 /**
@@ -54,8 +55,8 @@ function createIntegerParser(bits: number): ParseScalar {
     const match = INTEGER.exec(text);
     if (match === null) return undefined;
     const [, sign, digits, fraction = ''] = match;
-    const value = BigInt(`${sign}0${digits}`);
-    if (BigInt.asIntN(bits, value) !== value) return undefined;
+    const value = parseBigint(`${sign}0${digits}`);
+    if (value === undefined || BigInt.asIntN(bits, value) !== value) return undefined;
     if (/[1-9]/.test(fraction)) onRounded(text);
     return value;
   };
