@@ -2,6 +2,7 @@
 // row of units or totals often fits the columns that the job reads, and no others.
 import { isDecimal } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
+import { namesOf, positionOf } from '../schema/name-index.ts';
 import { findCandidates } from '../schema/names.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import type { CheckedCsvOptions } from './options.ts';
@@ -23,12 +24,12 @@ export class DeclaredColumns {
   /** @param names - The file's columns. */
   constructor(options: CheckedCsvOptions, input: string, names: readonly string[]) {
     const columns = options.table?.all ?? [];
-    const declared = columns.map(({ name }) => name);
+    const declared = namesOf(columns);
     const inPath = partitionsOf(input);
     const sources = columns.flatMap((column) => {
       const [name, other] = findCandidates(names, column.name, declared);
       if (name === undefined || other !== undefined || inPath.has(column.name)) return [];
-      return [{ column, index: names.indexOf(name), constant: null }];
+      return [{ column, index: positionOf(names, name), constant: null }];
     });
     this.names = sources.map(({ index }) => names[index]!);
     this.hasRequired = sources.some(({ column }) => !column.isNullable);

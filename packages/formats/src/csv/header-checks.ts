@@ -1,6 +1,7 @@
 // The errors of a CSV file whose header is invalid, or is not what the schema expects.
 import { type FormatContext, shorten } from '@lisping/core';
 import { malformedError, type MalformedRecord } from '../malformed.ts';
+import { includesName, namesOf } from '../schema/name-index.ts';
 import { findCandidates } from '../schema/names.ts';
 import { missingColumnError } from '../schema/read-row.ts';
 import { acceptsInvalidText } from '../text/invalid-text.ts';
@@ -23,8 +24,10 @@ export function checkHeader(header: FoundHeader, input: string): CsvFields {
     throw malformedError(describeLength(place, options));
   if (typeof row === 'string') throw malformedError(describeSyntax(row, place, options, true));
 
-  const selected = options.table?.matcher.selected.map(({ name }) => name);
-  const duplicate = findDuplicate(row.fields.filter((name) => selected?.includes(name) ?? true));
+  const selected = options.table && namesOf(options.table.matcher.selected);
+  const duplicate = findDuplicate(
+    row.fields.filter((name) => selected === null || includesName(selected, name)),
+  );
   if (duplicate !== undefined) {
     const hint = `Give each column a unique name. ${TITLE_HINT}`;
     throw malformedError({ problem: `Duplicate column "${duplicate}"`, record: place, hint });
@@ -59,7 +62,7 @@ function explainNearest({ options }: FoundHeader, nearest: HeaderCandidate): str
   const { delimiter } = nearest.options;
   if (!options.findsDelimiter && delimiter !== options.delimiter)
     return `The file may need \`delimiter: ${JSON.stringify(delimiter)}\`.`;
-  const names = missing.map(({ name }) => `'${name}'`).join(', ');
+  const names = shorten(missing.map(({ name }) => `'${name}'`).join(', '), 2000);
   const marking = missing.every(({ isNullable }) => isNullable) ? '' : 'add ? to the type, and ';
   return `Its header may be ${JSON.stringify(shorten(record.text, 200))}, which lacks ${names}. Correct the schema. If a column may be absent, ${marking}list it as in \`optional: [${names}]\`.`;
 }
@@ -71,8 +74,9 @@ function explainNearest({ options }: FoundHeader, nearest: HeaderCandidate): str
 export function checkHeaderText(header: FoundHeader, input: string, context: FormatContext): void {
   const { record, options, row } = header;
   if (!record.hasInvalidBytes || typeof row === 'string') return;
+  const declared: string[] = []; // any name of the header may stand for a column
   const isUnmatched = ({ name }: { name: string }): boolean =>
-    /\P{ASCII}/u.test(name) && findCandidates(row.fields, name, []).length === 0;
+    /\P{ASCII}/u.test(name) && findCandidates(row.fields, name, declared).length === 0;
   if (options.table !== null && !options.table.all.some(isUnmatched)) return;
   const place = { input, offset: record.offset, text: record.text };
   acceptsInvalidText(context, 'csv', { record: place }, (malformed) => {

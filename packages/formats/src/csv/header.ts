@@ -2,6 +2,7 @@
 //
 // A schema says which names to look for, so nothing is guessed. For the columns `id` and `city`,
 // the header of `Orders LF id;city LF` is its second record, and the delimiter is a semicolon.
+import { includesName, namesOf } from '../schema/name-index.ts';
 import { findCandidates } from '../schema/names.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import {
@@ -15,6 +16,8 @@ import type { CsvFields } from './rows.ts';
 
 /** The header is among this many first records. */
 export const HEADER_RECORDS_MAX = 20;
+/** The quick test searches a whole record for each name, so it takes only this many. */
+const TESTED_NAMES_MAX = 32;
 
 /** A record or a line as it is in the file. */
 export interface RawRecord {
@@ -120,9 +123,9 @@ function isComplete({ named, missing }: HeaderCandidate): boolean {
 /** Creates a quick test that rules out most rows, so that they need not be parsed. */
 function createNameTest(options: CheckedCsvOptions, path: string): (record: RawRecord) => boolean {
   // Only a word is sure to be in the record as it is, without quotes or escapes.
-  const words = findNeeded(options, path).map(
-    ({ name }) => /[a-z\d]*/.exec(name.toLowerCase())![0],
-  );
+  const words = findNeeded(options, path)
+    .slice(0, TESTED_NAMES_MAX)
+    .map(({ name }) => /[a-z\d]*/.exec(name.toLowerCase())![0]);
   return ({ text }) => {
     const inLowerCase = text.toLowerCase();
     return words.every((word) => inLowerCase.includes(word));
@@ -132,7 +135,7 @@ function createNameTest(options: CheckedCsvOptions, path: string): (record: RawR
 /** Returns the columns that are neither `optional` nor supplied by the path. */
 function findNeeded({ table, optional }: CheckedCsvOptions, path: string): CsvColumn[] {
   const inPath = partitionsOf(path);
-  return table?.all.filter(({ name }) => !inPath.has(name) && !optional.includes(name)) ?? [];
+  return table?.all.filter(({ name }) => !inPath.has(name) && !includesName(optional, name)) ?? [];
 }
 
 function findNearest(candidates: readonly HeaderCandidate[]): HeaderCandidate {
@@ -147,7 +150,7 @@ function readCandidate(
   const row = parseRecord(record.text, options);
   const names = typeof row === 'string' ? [] : row.fields;
   const columns = options.table?.all ?? [];
-  const declared = columns.map(({ name }) => name);
+  const declared = namesOf(columns);
   const absent = new Set(
     columns.filter(({ name }) => findCandidates(names, name, declared).length === 0),
   );

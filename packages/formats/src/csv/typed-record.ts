@@ -1,5 +1,5 @@
 // Converts the fields of a CSV row to the values of a schema.
-import { compile, createToObject, objectLiteral } from '../compile.ts';
+import { compile, COMPILED_COLUMNS_MAX, createToObject, objectLiteral } from '../compile.ts';
 import type { MalformedRecord, OnMalformed } from '../malformed.ts';
 import { mismatchOf } from '../schema/read-row.ts';
 import { copyOfConstant, type ColumnSource } from '../schema/vectors.ts';
@@ -48,7 +48,7 @@ export function createTypedRecords(
       }
       return toObject(values);
     },
-    // Where Node forbids generated code, every row is left to `fromFields`.
+    // Without generated code, every row is left to `fromFields`.
     fromScanned: compileFromScanned(readers) ?? (() => undefined),
   };
 }
@@ -109,6 +109,7 @@ export function createFieldReaders(
 function compileFromScanned(
   readers: readonly FieldReader[],
 ): TypedRecords['fromScanned'] | undefined {
+  if (readers.length > COMPILED_COLUMNS_MAX) return undefined;
   const statements = readers.map(({ index, shortcut }, at) => {
     if (index < 0) return `const value${at} = constant${at}();`;
     const fromBytes = `row.isQuoted(${index}) ? undefined : shortcut${at}(row.bytes, row.start(${index}), row.end(${index}))`;

@@ -8,6 +8,7 @@ import {
 } from '@lisping/core';
 import { optionError } from '../options.ts';
 import { assertOrderIsKnown } from '../schema/column-order.ts';
+import { includesName } from '../schema/name-index.ts';
 import { createValuesOf, spread, type Encoder, type OutputColumns } from '../schema/write-row.ts';
 import { HEAD_BYTES, looksLikeUtf8 } from '../text/signatures.ts';
 import { isRow } from '../types/convert.ts';
@@ -161,7 +162,7 @@ function namedFields(items: readonly unknown[], columns: readonly string[]): unk
     `Emit one field per column: ${columns.join(', ')}. Use null for an empty field.`;
   const named = new Map<string, unknown>();
   for (const [name, field] of items.filter(isRow).flatMap((row) => Object.entries(row))) {
-    if (!columns.includes(name)) throw rowError(`there is no column "${name}"`, hint());
+    if (!includesName(columns, name)) throw rowError(`there is no column "${name}"`, hint());
     if (named.has(name)) throw rowError(`column "${name}" is in both key and value`, hint());
     named.set(name, field);
   }
@@ -170,7 +171,8 @@ function namedFields(items: readonly unknown[], columns: readonly string[]): unk
   if (count !== columns.length) {
     throw rowError(`expected ${columns.length} fields, got ${count}`, hint());
   }
-  return columns.map((name) => (named.has(name) ? named.get(name) : others.shift()));
+  let taken = 0;
+  return columns.map((name) => (named.has(name) ? named.get(name) : others[taken++]));
 }
 
 /** `column` is the field's name or number, for errors. */

@@ -3,6 +3,7 @@ import { plural, shorten, type FileSchema, type InputFile, type RangeReader } fr
 import { csv } from '../csv/csv.ts';
 import { firstRecords } from '../preview/first-records.ts';
 import { findReordered } from '../schema/column-order.ts';
+import { includesName, namesOf } from '../schema/name-index.ts';
 import { isScalar, type Field } from '../types/column-type.ts';
 import {
   findRequired,
@@ -54,12 +55,12 @@ function compareHeader(
   columns: readonly Field[],
   comparison: Comparison,
 ): Misfit | undefined {
-  const names = columns.map(({ name }) => name);
-  if (!header.some((name) => names.includes(name))) {
+  const names = namesOf(columns);
+  if (!header.some((name) => includesName(names, name))) {
     const problem = `starts with the fields ${quoted(header)}, but the output has the header ${quoted(names)}`;
     return { kind: 'layout', problem };
   }
-  const missing = header.find((name) => !names.includes(name));
+  const missing = header.find((name) => !includesName(names, name));
   if (missing !== undefined && comparison.inPath.includes(missing)) {
     const problem = `has the partition column "${missing}" in its header, but Lisping writes it only to the path`;
     return { kind: 'unwritable type', problem };
@@ -81,7 +82,7 @@ function compareWidth(
   columns: readonly Field[],
   comparison: Comparison,
 ): Misfit | undefined {
-  if (first.every((text) => columns.some(({ name }) => name === text)))
+  if (first.every((text) => includesName(namesOf(columns), text)))
     return { kind: 'layout', problem: 'has a header, but the output has none' };
   const [only = ''] = first;
   if (first.length === 1 && columns.length > 1 && only.split(/[,;\t|]/).length === columns.length)

@@ -11,6 +11,7 @@ import { isWrittenAsObject } from '../json/output.ts';
 import { jsonTexts } from '../json/json.ts';
 import { lines } from '../lines/lines.ts';
 import { visitRecords } from '../preview/first-records.ts';
+import { findByName } from '../schema/name-index.ts';
 import type { ColumnType, Field } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import {
@@ -155,7 +156,7 @@ function partsOf(value: unknown, { type, path }: Field): (readonly [unknown, Fie
     case 'struct':
       return members.map(([name, each]) => [
         each,
-        type.fields.find((field) => field.name === name) ?? `${path}.${name}`,
+        findByName(type.fields, name) ?? `${path}.${name}`,
       ]);
   }
 }

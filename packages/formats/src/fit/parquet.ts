@@ -4,6 +4,7 @@ import type { SchemaElement, SchemaTree } from 'hyparquet';
 import { describeLeaf, sizedKindOf } from '../parquet/describe.ts';
 import { readFooter, type Footer } from '../parquet/footer.ts';
 import { isLocalTime, kindOf, shapeOf } from '../parquet/values.ts';
+import { includesName, namesOf, positionIgnoringCase, positionOf } from '../schema/name-index.ts';
 import type { Field } from '../types/column-type.ts';
 import { findMovedForImpala, findOtherZone, findUnreadableByHive } from './hive-parquet.ts';
 import {
@@ -42,8 +43,9 @@ export function* compareParquet(
 ): RangeReader<Fit> {
   const footer = yield* tryReadFooter(size);
   if (footer === null) return 'unknown';
+  const inPath = comparison.inPath.map((name) => ({ name }));
   const inFile = footer.columns.filter(
-    (node) => !comparison.inPath.some((name) => hasName(node, name, comparison)),
+    ({ element }) => findPosition(inPath, element.name, comparison) < 0,
   );
   const misfit = compareFields(inFile, columns, '', comparison);
   if (comparison.dialect === 'hive') {
@@ -55,11 +57,15 @@ export function* compareParquet(
   return findUnreadableByHive(footer, columns) ?? misfit ?? 'fits';
 }
 
-/** Compares names as the readers of the output do. Hive ignores case. */
-function hasName({ element }: SchemaTree, name: string, { dialect }: ParquetComparison): boolean {
+/** Finds a name as the readers of the output do, or returns -1. Hive ignores case. */
+function findPosition(
+  columns: readonly { readonly name: string }[],
+  name: string,
+  { dialect }: ParquetComparison,
+): number {
   return dialect === 'hive'
-    ? element.name.toLowerCase() === name.toLowerCase()
-    : element.name === name;
+    ? positionIgnoringCase(columns, name)
+    : positionOf(namesOf(columns), name);
 }
 
 /**
@@ -75,10 +81,11 @@ export function* compareParquetTypes(
 ): RangeReader<Misfit | string[]> {
   const stored = (yield* tryReadFooter(size))?.columns ?? [];
   const comparison: ParquetComparison = { fate: 'kept', inPath: [], dialect };
+  const elements = stored.map(({ element }) => element);
   const undecided: string[] = [];
   for (const field of columns) {
-    const node = stored.find((each) => hasName(each, field.name, comparison));
-    const isWanted = names?.includes(field.name) ?? node !== undefined;
+    const node = stored[findPosition(elements, field.name, comparison)];
+    const isWanted = names === undefined ? node !== undefined : includesName(names, field.name);
     if (!isWanted) continue;
     const misfit = node && compareField(node, field, comparison);
     if (misfit !== undefined) return misfit;
@@ -108,15 +115,14 @@ function compareFields(
   comparison: ParquetComparison,
 ): Misfit | undefined {
   for (const node of stored) {
-    const field = fields.find(({ name }) => hasName(node, name, comparison));
+    const field = fields[findPosition(fields, node.element.name, comparison)];
     const misfit = field
       ? compareField(node, field, comparison)
       : missingColumn(prefix + node.element.name);
     if (misfit !== undefined) return misfit;
   }
-  const added = fields.filter(
-    ({ name }) => !stored.some((node) => hasName(node, name, comparison)),
-  );
+  const elements = stored.map(({ element }) => element);
+  const added = fields.filter(({ name }) => findPosition(elements, name, comparison) < 0);
   return findRequired(added, comparison);
 }
 

@@ -3,6 +3,7 @@
 // stands for the table.
 import type { FileBase, TableColumn } from '@lisping/core';
 import { assertOrderIsKnown } from '../schema/column-order.ts';
+import { positionIgnoringCase } from '../schema/name-index.ts';
 import { lookUpName, type ColumnName } from '../schema/names.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import type { Column } from '../schema/column.ts';
@@ -46,7 +47,7 @@ export function assertReadableByPosition({ columns, source }: StoredColumns, fil
 
 /** Returns the position of a declared column or field among the stored ones, or -1. */
 export function indexOfName(stored: readonly ColumnName[], { name }: ColumnName): number {
-  return stored.findIndex((column) => column.name.toLowerCase() === name.toLowerCase());
+  return positionIgnoringCase(stored, name);
 }
 
 export function asTableColumn(field: Field): TableColumn {

@@ -11,6 +11,7 @@ import {
   type TableColumn,
   type TableTarget,
 } from '@lisping/core';
+import { positionIgnoringCase } from '../schema/name-index.ts';
 import type { OutputColumns } from '../schema/write-row.ts';
 import { nameInTable, toDeclaration } from '../tables/columns.ts';
 import { fitField } from '../tables/target.ts';
@@ -69,7 +70,7 @@ export function findByName<C extends { readonly name: string }>(
   columns: readonly C[],
   name: string,
 ): C | undefined {
-  return columns.find((column) => column.name.toLowerCase() === name.toLowerCase());
+  return columns[positionIgnoringCase(columns, name)];
 }
 
 /**

@@ -5,6 +5,7 @@
 // string first. With the schema `{ a: 'json' }`, the record `{"a": [1.0, 2]}` becomes
 // `{"a":"[1.0,2]"}`.
 import { findJsonStringEnd, findJsonTokens } from '@lisping/core';
+import { findByName } from '../schema/name-index.ts';
 import { childrenOf, type Field } from '../types/column-type.ts';
 import { isWhiteSpace, QUOTE } from './characters.ts';
 
@@ -52,7 +53,7 @@ class Quoter {
   }
 
   copyStruct(fields: readonly Field[]): string {
-    return this.#copyObject((name) => fields.find((field) => field.name === name));
+    return this.#copyObject((name) => findByName(fields, name));
   }
 
   #copyField(field: Field | undefined): string {
@@ -73,11 +74,11 @@ class Quoter {
     }
   }
 
-  #copyObject(findField: (name: unknown) => Field | undefined): string {
+  #copyObject(findField: (name: string) => Field | undefined): string {
     return this.#copyItems('{', '}', () => {
       const name = this.#copyAny();
       this.#take(':');
-      return `${name}:${this.#copyField(findField(JSON.parse(name)))}`;
+      return `${name}:${this.#copyField(findField(String(JSON.parse(name))))}`;
     });
   }
 

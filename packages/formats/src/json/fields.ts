@@ -77,17 +77,20 @@ export class MissingFields {
     } else if (type.kind === 'map') {
       for (const each of mapValuesOf(value)) this.#visit(each, type.value);
     } else if (type.kind === 'struct' && isRow(value)) {
-      for (const field of type.fields) this.#visitField(value, path, field);
+      this.#visitStruct(value, path, type.fields);
     }
   }
 
-  #visitField(struct: Record<string, unknown>, path: string, field: Field): void {
-    if (Object.hasOwn(struct, field.name)) {
-      this.#unseen.delete(field);
-      this.#visit(struct[field.name], field);
-    } else if (!this.#foundInstead.has(field)) {
-      const paths = Object.keys(struct).map((name) => `${path}.${name}`);
-      this.#foundInstead.set(field, paths);
+  #visitStruct(struct: Record<string, unknown>, path: string, fields: readonly Field[]): void {
+    let paths: readonly string[] | undefined;
+    for (const field of fields) {
+      if (Object.hasOwn(struct, field.name)) {
+        this.#unseen.delete(field);
+        this.#visit(struct[field.name], field);
+      } else if (!this.#foundInstead.has(field)) {
+        paths ??= Object.keys(struct).map((name) => `${path}.${name}`);
+        this.#foundInstead.set(field, paths);
+      }
     }
   }
 }

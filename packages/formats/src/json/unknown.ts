@@ -1,6 +1,7 @@
 // Finds a property that a schema lacks, in parsed JSON or in a row in memory. For the schema
 // `{ stops: [{ name: 'string' }] }`, the record `{"stops":[{"name":"Quay","zone":2}]}` gives
 // `stops[].zone`. With `"Name"` in place of `"name"`, the property is also a misspelled field.
+import { findByName, namesOf } from '../schema/name-index.ts';
 import { findCandidates } from '../schema/names.ts';
 import type { Field, StructType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
@@ -35,7 +36,7 @@ export function findUnknown(
 ): string | undefined {
   if (!isRow(struct)) return undefined;
   return searchItems(Object.keys(struct), (name) => {
-    const field = fields.find((each) => each.name === name);
+    const field = findByName(fields, name);
     if (field === undefined) return prefix + name;
     return searchField(struct[name], field, (inner, type, path) =>
       findUnknown(inner, type.fields, `${path}.`),
@@ -53,10 +54,12 @@ export function findMisspelling(
   declared: readonly string[],
 ): Misspelling | undefined {
   if (!isRow(struct)) return undefined;
+  let keys: readonly string[] | undefined;
   return searchItems(fields, (field) => {
     if (Object.hasOwn(struct, field.name))
       return searchField(struct[field.name], field, findInnerMisspelling);
-    const [key] = findCandidates(Object.keys(struct), field.name, declared);
+    keys ??= Object.keys(struct);
+    const [key] = findCandidates(keys, field.name, declared);
     return key === undefined ? undefined : { field, key };
   });
 }
@@ -65,8 +68,7 @@ function findInnerMisspelling(
   struct: unknown,
   { fields, declared = fields }: StructType,
 ): Misspelling | undefined {
-  const names = declared.map(({ name }) => name);
-  return findMisspelling(struct, fields, names);
+  return findMisspelling(struct, fields, namesOf(declared));
 }
 
 /** Searches the outermost structs in the value of a field. */

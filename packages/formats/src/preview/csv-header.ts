@@ -2,6 +2,7 @@
 //
 // For example, `id,,id` above `1,a,b` is a header, since a word is above a number. So is
 // `land,2025,2026` above `Peru,7,9`.
+import { includesName } from '../schema/name-index.ts';
 import { areTyped } from './guess-spelled.ts';
 
 /** The usual spellings of null, other than an empty field. */
@@ -102,12 +103,16 @@ export function areDistinct(fields: Fields): boolean {
  */
 export function nameByPosition(header: Fields): string[] {
   const names = new Set<string>();
+  /** For each name, the number of its latest copy. */
+  const copies = new Map<string, number>();
   for (const [at, field] of header.entries()) {
     const base = field === '' ? `column${at + 1}` : field.replace(INTEGER, '_$&');
     const isTaken = (name: string): boolean =>
-      names.has(name) || (name !== field && header.includes(name));
+      names.has(name) || (name !== field && includesName(header, name));
     let name = base;
-    for (let copy = 2; isTaken(name); copy++) name = `${base}_${copy}`;
+    let copy = copies.get(base) ?? 1;
+    while (isTaken(name)) name = `${base}_${++copy}`;
+    copies.set(base, copy);
     names.add(name);
   }
   return [...names];

@@ -144,9 +144,11 @@ function trimNames(header: Fields): Fields {
 
 /** Spells the names of a header like the `declared` ones that the reader matches them with. */
 function adoptNames(header: Fields, declared: Fields): Fields {
-  return header.map(
-    (own) => declared.find((name) => findCandidates(header, name, declared)[0] === own) ?? own,
+  // The map keeps the last entry for a key, and the first of the declared names must win.
+  const adopted = new Map(
+    declared.toReversed().map((name) => [findCandidates(header, name, declared)[0], name]),
   );
+  return header.map((own) => adopted.get(own) ?? own);
 }
 
 /** Joined files repeat their header, each perhaps after a byte order mark. */

@@ -1,5 +1,6 @@
 // Guesses the types of a CSV file's columns, and the options that say how their values are spelled.
 import type { CsvTableOptions } from '../csv/options.ts';
+import { includesName } from '../schema/name-index.ts';
 import { orNull } from '../types/declaration.ts';
 import type { SpellingOptions } from '../types/spellings.ts';
 import { noteTextColumn } from './column-notes.ts';
@@ -19,7 +20,7 @@ export function guessTypes(layout: Layout): Types {
   const fieldsByName = collectColumns(layout);
   const nullWords = guessNullWords([...fieldsByName.values()]);
   const optional = [...fieldsByName.keys()].filter((name) =>
-    layout.tables.some(({ names }) => !names.includes(name)),
+    layout.tables.some(({ names }) => !includesName(names, name)),
   );
   const isFilled = (field: string): boolean => field !== '' && !nullWords.includes(field);
   const textsByName = new Map(
@@ -31,8 +32,9 @@ export function guessTypes(layout: Layout): Types {
   let isAllNullable = true;
   for (const [name, fields] of fieldsByName) {
     const texts = textsByName.get(name) ?? [];
-    const type = undecided.includes(name) ? 'string' : guessSpelled(texts, spelling);
-    const hasNulls = texts.length === 0 || texts.length < fields.length || optional.includes(name);
+    const type = includesName(undecided, name) ? 'string' : guessSpelled(texts, spelling);
+    const hasNulls =
+      texts.length === 0 || texts.length < fields.length || includesName(optional, name);
     // Any other type fails at a later `NA`, but a plain string would take it for text.
     const isNullable = hasNulls || (type === 'string' && nullWords.length > 0);
     columns.set(name, orNull(type, isNullable));

@@ -18,7 +18,9 @@ export function createRowChecker(
   read: readonly Field[],
   { unknown }: UnknownOption,
 ): (row: unknown) => unknown {
-  const optional = schema.flatMap((column) => column.optional);
+  // The columns of a schema share one list, which is read only once.
+  const lists = new Set(schema.map((column) => column.optional));
+  const optional = new Set([...lists].flat());
   const conversion: Conversion = {
     scalar:
       ({ type, path }) =>
@@ -29,7 +31,7 @@ export function createRowChecker(
       },
     refuse: (field, value) =>
       value === undefined ? refuseAbsence(field) : refuseValue(field, value),
-    absent: (field) => (optional.includes(field.path) ? null : refuseAbsence(field)),
+    absent: (field) => (optional.has(field.path) ? null : refuseAbsence(field)),
   };
   const type = { kind: 'struct', name: 'struct', fields: schema } as const;
   const convert = createConverter({ name: '', path: '', type, isNullable: false }, conversion);

@@ -9,6 +9,7 @@ import { createMalformedHandler } from '../malformed.ts';
 import type { Field } from '../types/column-type.ts';
 import { withoutRounding } from '../types/exact.ts';
 import type { Column } from './column.ts';
+import { includesName, positionOf } from './name-index.ts';
 import { matchName } from './names.ts';
 import { toComparedColumn } from './overridden-columns.ts';
 import { isOverridden, partitionsOf } from './partitions.ts';
@@ -128,11 +129,11 @@ function locate(column: Column, file: FileNames, context: FormatContext): Column
   const { input, names, declared } = file;
   const name = findStoredName(column, file, context.base);
   if (name !== undefined && !isOverridden(column, input, context.base))
-    return { column, index: names.indexOf(name), constant: null };
+    return { column, index: positionOf(names, name), constant: null };
   const constant = partitionValue(column, input, context.base);
   const compared = toComparedColumn(column, input, context);
   if (name !== undefined && compared !== undefined)
-    return { column: compared, index: names.indexOf(name), constant: null };
+    return { column: compared, index: positionOf(names, name), constant: null };
   if (constant === undefined) reportNotStored(column, input, { found: names, declared }, context);
   return { column, index: -1, constant: constant ?? null };
 }
@@ -146,7 +147,7 @@ function findStoredName(
   { input, names, declared }: FileNames,
   base: FileBase | undefined,
 ): string | undefined {
-  if (names.includes(column.name)) return column.name;
+  if (includesName(names, column.name)) return column.name;
   const isExact = base?.table !== undefined || partitionsOf(input, base).has(column.name);
   if (isExact && column.ignoresCase !== true) return undefined;
   return matchName(names, column, declared, input);

@@ -1,5 +1,6 @@
 // Finds a column of a schema among the names that a file, a directory or a table has.
 import { isMisspelling, LispingError } from '@lisping/core';
+import { includesName, oncePerList } from './name-index.ts';
 
 export interface ColumnName {
   readonly name: string;
@@ -8,7 +9,7 @@ export interface ColumnName {
 }
 
 /** Returns the column's name as `names` spells it, or undefined. An exact match comes first. */
-export function findName(
+function findName(
   names: readonly string[],
   { name, ignoresCase = false }: ColumnName,
 ): string | undefined {
@@ -27,11 +28,25 @@ export function findCandidates(
   names: readonly string[],
   name: string,
   declared: readonly string[],
-): string[] {
-  if (names.includes(name)) return [name];
-  const wanted = foldName(name);
-  return names.filter((each) => foldName(each) === wanted && !declared.includes(each));
+): readonly string[] {
+  if (includesName(names, name)) return [name];
+  return groupUnmatched(names)(declared).get(foldName(name)) ?? [];
 }
+
+/** Groups the `names` that `others` lack by their folded form. */
+const groupUnmatched = oncePerList((names: readonly string[]) =>
+  oncePerList((others: readonly string[]) => {
+    const groups = new Map<string, string[]>();
+    for (const name of names) {
+      if (includesName(others, name)) continue;
+      const folded = foldName(name);
+      const group = groups.get(folded);
+      if (group === undefined) groups.set(folded, [name]);
+      else group.push(name);
+    }
+    return groups;
+  }),
+);
 
 /** Returns the form in which names are equal if they differ only in case or surrounding spaces. */
 export function foldName(name: string): string {
@@ -57,9 +72,8 @@ export function matchName(
     const hint = 'Spell the column exactly as the one that you mean.';
     throw new LispingError('LISPING_E_RECORD', message, { hint });
   }
-  const rival = declared.find(
-    (other) => other !== name && foldName(other) === foldName(name) && !names.includes(other),
-  );
+  const alike = groupUnmatched(declared)(names).get(foldName(name));
+  const rival = alike?.find((other) => other !== name);
   if (rival === undefined) return match;
   const message = `${file} has "${match}", which could be the column "${name}" or "${rival}"`;
   const hint = `Declare "${match}" in the schema with exactly that spelling.`;
@@ -73,7 +87,8 @@ export function findNearName(names: readonly string[], name: string): string | u
   // `item2` is not a misspelling of `item1`.
   const isTypo = (each: string): boolean =>
     isMisspelling(name, each) && withoutDigits(each) !== withoutDigits(name);
-  return names.find((each) => lettersOf(each) === lettersOf(name)) ?? names.find(isTypo);
+  const letters = lettersOf(name);
+  return names.find((each) => lettersOf(each) === letters) ?? names.find(isTypo);
 }
 
 /** Returns the column's entry in a map by name. */

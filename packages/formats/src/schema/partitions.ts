@@ -17,6 +17,7 @@ import { parseScalar } from '../types/declaration.ts';
 import { BIGINT, NUMBER } from '../types/numbers.ts';
 import { checkWellFormed, STRING } from '../types/strings.ts';
 import { DATE, DATETIME, TIMESTAMP } from '../types/times.ts';
+import { findByName } from './name-index.ts';
 import { lookUpName, type ColumnName } from './names.ts';
 import { createFieldWriter } from './write-row.ts';
 
@@ -104,7 +105,7 @@ export function typedRangesBelow(
 ): Map<string, ColumnRange<unknown>> {
   const typed = new Map<string, ColumnRange<unknown>>();
   for (const [name, range] of ranges ?? []) {
-    const column = columns.find((each) => each.name === name);
+    const column = findByName(columns, name);
     if (column === undefined || !isScalar(column) || !column.type.canSkipByRange) continue;
     const min = parsePartitionValue(column, range.min);
     const max = parsePartitionValue(column, range.max);

@@ -14,7 +14,8 @@ import type { MalformedRecord } from '../malformed.ts';
 import { type Field } from '../types/column-type.ts';
 import { allowNullHint, formOf } from '../types/convert.ts';
 import { exceedsDigitLimit } from '../types/spellings.ts';
-import { areUnnamed, findName, findNearName, lookUpName } from './names.ts';
+import { findByName, includesName, oncePerList, positionIgnoringCase } from './name-index.ts';
+import { areUnnamed, findNearName, lookUpName } from './names.ts';
 import { parsePartitionValue, partitionsOf } from './partitions.ts';
 import type { Column } from './column.ts';
 
@@ -53,8 +54,10 @@ export function reportNotStored(
     throw new LispingError('LISPING_E_TABLE_FORMAT', message, { hint });
   }
   if (column.isNullable && mayBeAbsent(column, context.base)) return;
-  const others = found.filter((name) => !declared.includes(name));
-  const remedy = suggestMatch(column, others, context.base) ?? suggestAbsence(column);
+  const remedy = (): string => {
+    const others = found.filter((name) => !includesName(declared, name));
+    return suggestMatch(column, others, context.base) ?? suggestAbsence(column);
+  };
   reportAbsence('LISPING_W_MISSING_COLUMN.schema', column, { file, found, remedy }, context);
 }
 
@@ -71,14 +74,15 @@ export function reportMissing(
   context: FormatContext,
 ): void {
   if (column.isNullable && mayBeAbsent(column, context.base)) return;
-  const remedy = suggestAbsence(column);
+  const remedy = (): string => suggestAbsence(column);
   reportAbsence('LISPING_W_MISSING_COLUMN.records', column, { file, found, remedy }, context);
 }
 
 interface Absence {
   readonly file: string;
   readonly found: readonly string[];
-  readonly remedy: string;
+  /** It may search all names of the file, so it is called only for a report that is shown. */
+  readonly remedy: () => string;
 }
 
 function reportAbsence(
@@ -87,9 +91,9 @@ function reportAbsence(
   { file, found, remedy }: Absence,
   context: FormatContext,
 ): void {
-  if (!isNullable) throw missingColumnError(path, file, found, remedy);
+  if (!isNullable) throw missingColumnError(path, file, found, remedy());
   context.warn(kind, () => {
-    const { message, hint } = missingColumnError(path, file, found, remedy);
+    const { message, hint } = missingColumnError(path, file, found, remedy());
     return { message: `${message}, so it is null there`, hint };
   });
 }
@@ -121,11 +125,11 @@ export function mayBeAbsent(column: Column, base: FileBase | undefined): boolean
   // If the table has the column, the file is from before that column was added.
   if (inTable !== undefined) return inTable.mustBeStored !== true;
   if (isUnused(column)) return true;
-  return column.optional.includes(column.path) && findInOtherCase(column, base) === undefined;
+  return includesName(column.optional, column.path) && findInOtherCase(column, base) === undefined;
 }
 
 export function isUnused({ path, unused = [] }: Column): boolean {
-  return unused.includes(path);
+  return includesName(unused, path);
 }
 
 /** Looks for a column in the file's table, whose names must be spelled exactly, ignoring case. */
@@ -138,14 +142,21 @@ export function findTableField(
   { path, ignoresCase = false }: Column,
   base: FileBase | undefined,
 ): TableColumn | undefined {
-  const search = (field: TableColumn, at: string): TableColumn[] => {
-    if (findName([at], { name: path, ignoresCase }) !== undefined) return [field];
-    const pathOf = ({ name }: TableColumn): string =>
-      field.type === 'list' ? `${at}[]` : `${at}.${name}`;
-    return field.children?.flatMap((child) => search(child, pathOf(child))) ?? [];
-  };
-  return base?.table?.columns.flatMap((column) => search(column, column.name))[0];
+  if (base?.table === undefined) return undefined;
+  const all = listTableFields(base.table.columns);
+  return (ignoresCase ? all[positionIgnoringCase(all, path)] : findByName(all, path))?.field;
 }
+
+/** Lists a table's columns and nested fields, each with its path as its name. */
+const listTableFields = oncePerList((columns: readonly TableColumn[]) => {
+  const list = (field: TableColumn, path: string): { name: string; field: TableColumn }[] => {
+    const pathOf = ({ name }: TableColumn): string =>
+      field.type === 'list' ? `${path}[]` : `${path}.${name}`;
+    const nested = field.children?.flatMap((child) => list(child, pathOf(child))) ?? [];
+    return [{ name: path, field }, ...nested];
+  };
+  return columns.flatMap((column) => list(column, column.name));
+});
 
 export function missingColumnError(
   name: string,

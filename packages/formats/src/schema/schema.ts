@@ -20,6 +20,7 @@ import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../ty
 import { createRowChecker } from './check-row.ts';
 import { createColumnMatcher, type AdaptColumn, type ColumnMatcher } from './column-matcher.ts';
 import type { Column } from './column.ts';
+import { findByName } from './name-index.ts';
 import { restoringOverridden } from './overridden-columns.ts';
 import { typedConstantsBelow, typedRangesBelow } from './partitions.ts';
 import { findUnusedPaths, pruneFields } from './prune-fields.ts';
@@ -90,8 +91,8 @@ export function columnsOf(format: string, options: Partial<SchemaOptions>): Colu
     ...parseColumn(name, declared, invalid),
     optional,
   }));
-  const allowed = columns.flatMap(nullablePaths);
-  if (Array.isArray(optional) && optional.every((name: string) => allowed.includes(name)))
+  const allowed = new Set(columns.flatMap(nullablePaths));
+  if (Array.isArray(optional) && optional.every((name: string) => allowed.has(name)))
     return columns;
   throw optionError(
     format,
@@ -131,7 +132,7 @@ export function inputOf(
   const { adaptColumn } = options;
   const skips = skipsMalformed(format, options);
   const find = (name: string): Column => {
-    const column = columns.find((each) => each.name === name);
+    const column = findByName(columns, name);
     if (column !== undefined) return column;
     const hint = `The columns are: ${columns.map((each) => each.name).join(', ')}.`;
     const message = `Cannot select "${name}": the schema of ${format}() has no such column`;
@@ -151,7 +152,7 @@ export function inputOf(
     // fewer columns could then change the rows, so none may be pruned.
     prunable: skips ? undefined : columns.map(({ name }) => name),
     columnNames: columns.map(({ name }) => name),
-    typeNameOf: (name) => columns.find((each) => each.name === name)?.type.name,
+    typeNameOf: (name) => findByName(columns, name)?.type.name,
     constantsBelow(directory) {
       const adapted = columns.map((column) => adaptColumn?.(column, directory.base) ?? column);
       return typedConstantsBelow(adapted, directory);
@@ -233,7 +234,7 @@ export function outputOf(
   return {
     ...writer({ columns, inPath: [] }),
     typeOf(name) {
-      const column = columns.find((each) => each.name === name);
+      const column = findByName(columns, name);
       if (column === undefined) return undefined;
       const { type, isNullable } = asScalar(format, column, 'the name of a directory');
       return isNullable ? `${type.name}?` : type.name;

@@ -47,7 +47,7 @@ export class RowParser implements FieldSource {
    */
   readonly #starts: number[] = [0];
   /** The positions of the fields that are parsed. */
-  readonly #usedPositions: number[] = [];
+  readonly #usedPositions = new Set<number>();
   #fieldCount = 0;
   #offset = 0;
 
@@ -85,10 +85,7 @@ export class RowParser implements FieldSource {
   acceptsInvalid(text: string, offset: number, marked: string): boolean {
     for (let start = 0, position = 0; start <= marked.length; position++) {
       const end = this.#findEnd(marked, start);
-      if (
-        this.#usedPositions.includes(position) &&
-        marked.slice(start, end).includes(INVALID_MARK)
-      ) {
+      if (this.#usedPositions.has(position) && marked.slice(start, end).includes(INVALID_MARK)) {
         const found = { record: { input: this.file, offset, text } };
         return acceptsInvalidText(this.#context, 'hive', found, this.#onMalformed);
       }
@@ -119,7 +116,7 @@ export class RowParser implements FieldSource {
   #createGetter(column: Column, position: number): (line: string) => unknown {
     const stored = this.#stored.columns[position];
     assert(stored !== undefined, 'only a stored column is parsed');
-    this.#usedPositions.push(position);
+    this.#usedPositions.add(position);
     const parse = createFieldParser(stored, column, 1, this);
     const shortcut = isScalar(column)
       ? chooseShortcut(stored.type, column.type, this.layout)
