@@ -7,6 +7,12 @@ import { header, table, wrap } from './terminal/layout.ts';
 import type { Output } from './terminal/output.ts';
 
 const CELL_LENGTH = 60;
+/**
+ * A name from a file may have any length, and notes quote names. Measuring the width of a text
+ * beyond ASCII takes quadratic time.
+ */
+const HEADING_LENGTH = 1000;
+const NOTE_LENGTH = 4000;
 /** Deeper values are elided, since printing them would overflow the stack. */
 const DEPTH_MAX = 500;
 /** The helper to print for a tagged column type: `['map', 'int']` is printed as `mapOf('int')`. */
@@ -35,7 +41,7 @@ export function formatHead(head: Head, output: Output): string {
   const sections = [
     formatTable(head, output),
     call,
-    notes.map((note) => wrap(escapeLine(note), 0, output.width)).join('\n'),
+    notes.map((note) => wrap(shorten(escapeLine(note), NOTE_LENGTH), 0, output.width)).join('\n'),
   ];
   return formatPage([file, format], sections, warnings, output);
 }
@@ -66,7 +72,8 @@ function formatTable({ columns, rows }: Table, output: Output): string {
   const cells = rows.map((row) =>
     columns.map((name) => (Object.hasOwn(row, name) ? cellOf(row[name]) : '')),
   );
-  return table(columns.map(escapeLine), cells, output);
+  const headings = columns.map((name) => shorten(escapeLine(name), HEADING_LENGTH));
+  return table(headings, cells, output);
 }
 
 function cellOf(value: unknown): string {

@@ -13,9 +13,9 @@ import { AVRO, HEAD_BYTES, ORC, PARQUET, SEQUENCE_FILE } from '../text/signature
 import { DATETIME } from '../types/times.ts';
 import { columnsOf } from '../schema/schema.ts';
 import { withNote, type ColumnTypes, type Content, type Row } from './content.ts';
-import type { Read } from './first-records.ts';
 import { HIVE_NAMES_NOTE, looksLikeHiveText, readHiveContent } from './guess-hive.ts';
 import { refine } from './refine.ts';
+import type { ReadRows } from './width.ts';
 
 const HIVE_TIMES_NOTE =
   "For the days and times that Hive shows, read it with hive({ schema, timeZone }), and declare each time as 'datetime?'.";
@@ -34,7 +34,7 @@ interface DescribedRows {
  */
 export function* readBinaryContent(
   file: InputFile,
-  read: Read,
+  read: ReadRows,
   fileCount: number,
 ): RangeReader<Content | null> {
   const head = yield { start: 0, length: Math.min(file.size, HEAD_BYTES) };
@@ -43,11 +43,15 @@ export function* readBinaryContent(
   if (PARQUET.test(signature)) return yield* readParquet(file, read, fileCount);
   if (ORC.test(signature)) return yield* readOrc(file, read);
   if (AVRO.test(signature)) return yield* readAvro(file, read);
-  if (SEQUENCE_FILE.test(signature)) return yield* readSequenceFile(read);
+  if (SEQUENCE_FILE.test(signature)) return yield* readSequenceFile(file, read);
   return null;
 }
 
-function* readParquet({ size }: InputFile, read: Read, fileCount: number): RangeReader<Content> {
+function* readParquet(
+  { size }: InputFile,
+  read: ReadRows,
+  fileCount: number,
+): RangeReader<Content> {
   const isWholeTable = fileCount === 1;
   const rows = yield* read(parquet());
   const { columns, rowCount, isFromHive } = yield* parquetColumns(size, isWholeTable);
@@ -56,7 +60,7 @@ function* readParquet({ size }: InputFile, read: Read, fileCount: number): Range
   return isFromHive ? withNote(content, HIVE_TIMES_NOTE) : content;
 }
 
-function* readOrc({ path, size }: InputFile, read: Read): RangeReader<Content> {
+function* readOrc({ path, size }: InputFile, read: ReadRows): RangeReader<Content> {
   const rows = yield* read(orcWithoutUnions());
   const described = yield* orcColumns(path, size);
   const content = toContent('orc', { rows, described, isComplete: false });
@@ -64,7 +68,7 @@ function* readOrc({ path, size }: InputFile, read: Read): RangeReader<Content> {
   return withNote({ ...content, format: 'hive' }, HIVE_NAMES_NOTE);
 }
 
-function* readAvro({ path, size }: InputFile, read: Read): RangeReader<Content> {
+function* readAvro({ path, size }: InputFile, read: ReadRows): RangeReader<Content> {
   const rows = yield* read<Row>(avro());
   const described = yield* avroColumns(path, size);
   const content = toContent('avro', { rows, described, isComplete: false });
@@ -72,11 +76,11 @@ function* readAvro({ path, size }: InputFile, read: Read): RangeReader<Content> 
   return /(^|\/)\d{6}_\d[^/]*$/.test(path) ? withNote(content, HIVE_TIMES_NOTE) : content;
 }
 
-function* readSequenceFile(read: Read): RangeReader<Content> {
+function* readSequenceFile({ path }: InputFile, read: ReadRows): RangeReader<Content> {
   const rows = (yield* read(sequenceFile())).map(([key, value]) => ({ key, value }));
   const values = rows.flatMap(({ value }) => (typeof value === 'string' ? [value] : []));
   if (rows.every(hasEmptyKey) && looksLikeHiveText(values))
-    return yield* readHiveContent(values, read);
+    return yield* readHiveContent(values, path, read);
   return {
     format: 'sequenceFile',
     options: {},

@@ -12,6 +12,7 @@ import { ENDING_BYTES, parseExcerpt } from './excerpt.ts';
 import { areMostlyTyped, areTyped } from './guess-spelled.ts';
 import { DECIMAL_MARK } from './readings.ts';
 import type { Sample } from './sample.ts';
+import { listColumns } from './width.ts';
 
 const FOOTER_LINES_MAX = 10;
 const EXAMPLE_LENGTH = 60;
@@ -100,7 +101,8 @@ function classifyTotal(
     labelAt >= 0 &&
     !column(labelAt).includes(fields[labelAt] ?? '') &&
     !fields.slice(0, labelAt).some(isPresent);
-  const sumCount = fields.filter((field, at) => isWhole && isSum(field, column(at))).length;
+  const summed = isWhole ? listColumns(above) : [];
+  const sumCount = fields.filter((field, at) => isSum(field, summed[at] ?? [])).length;
   const numberCount = fields.filter((field) =>
     DECIMAL_MARK.values.some((mark) => DECIMAL_MARK.read(field, mark) !== undefined),
   ).length;

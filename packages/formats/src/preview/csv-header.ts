@@ -4,6 +4,7 @@
 // `land,2025,2026` above `Peru,7,9`.
 import { includesName } from '../schema/name-index.ts';
 import { areTyped } from './guess-spelled.ts';
+import { listColumns } from './width.ts';
 
 /** The usual spellings of null, other than an empty field. */
 export const NULLS: readonly string[] = ['NA', 'N/A', 'NULL', 'null', '\\N'];
@@ -23,9 +24,10 @@ interface Column {
 
 export function looksLikeHeader(first: Fields, others: readonly Fields[]): boolean {
   const rows = others.slice(0, COMPARED_ROWS);
+  const fieldsBelow = listColumns(rows);
   const columns = first.map((top, at) => ({
     top,
-    below: rows.map((fields) => fields[at] ?? '').filter(isPresent),
+    below: (fieldsBelow[at] ?? []).filter(isPresent),
   }));
   // `yes` is a word, but above `no` and `yes` it is one of the values.
   const hasWordAboveValues = columns.some(

@@ -12,9 +12,10 @@ import {
 } from './csv-header.ts';
 import { countLinesAbove, splitRecords, type CsvFile } from './csv-records.ts';
 import { classifySubheader } from './csv-subheader.ts';
-import type { Excerpt } from './excerpt.ts';
+import { keepLines, type Excerpt } from './excerpt.ts';
 import { areMostlyTyped, areTyped } from './guess-spelled.ts';
 import type { Sample } from './sample.ts';
+import { assertColumnCount, countRowsAllowed, listColumns } from './width.ts';
 
 const TITLE_LENGTH = 40;
 
@@ -39,7 +40,29 @@ export interface Layout {
   readonly notes: readonly string[];
 }
 
-export function guessLayout(sample: Sample): Layout {
+/**
+ * Returns the layout, and the part of the sample that it covers. That is less than all if the rows
+ * lack most of many columns, since every row gets a cell for each.
+ *
+ * @throws `LISPING_E_LIMIT` if there are too many columns.
+ */
+export function guessLayout(whole: Sample): { layout: Layout; sample: Sample } {
+  const layout = guessLayoutOfAll(whole);
+  const { tables } = layout;
+  const [first, ...others] = whole.excerpts;
+  const width = new Set(tables.flatMap(({ names }) => names)).size;
+  assertColumnCount(width, first.file.path);
+  const bytes = whole.excerpts.reduce((sum, excerpt) => sum + excerpt.bytes.length, 0);
+  const allowed = countRowsAllowed(width, bytes);
+  if (tables.reduce((sum, { rows }) => sum + rows.length, 0) <= allowed)
+    return { layout, sample: whole };
+  const later = others.map((excerpt) => keepLines(excerpt, allowed / whole.excerpts.length));
+  const excerpts = [keepLines(first, allowed), ...later] as const;
+  const sample = { ...whole, excerpts, isComplete: false };
+  return { layout: guessLayoutOfAll(sample), sample };
+}
+
+function guessLayoutOfAll(sample: Sample): Layout {
   const { dialect, files } = splitRecords(sample);
   const [file] = files;
   const hasPreamble =
@@ -170,9 +193,8 @@ function noteTitles(file: CsvFile): string[] {
 
 function noteDoubtfulHeader(header: Fields, rows: readonly Fields[]): string[] {
   // In a file of only text, nothing tells a header from a row.
-  const isAllText = header.every(
-    (_, at) => !areMostlyTyped(rows.map((fields) => fields[at] ?? '').filter(isPresent)),
-  );
+  const columns = listColumns(rows);
+  const isAllText = header.every((_, at) => !areMostlyTyped((columns[at] ?? []).filter(isPresent)));
   const hasTypedName = header.some((name) => areTyped([name]));
   if (!isAllText && !hasTypedName) return [];
   const plainText = isAllText ? ' For plain text, use lines().' : '';

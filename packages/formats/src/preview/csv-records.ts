@@ -9,6 +9,7 @@ import { countTitles } from './csv-titles.ts';
 import { keepLines, parseExcerpt, type Excerpt, type Rejected } from './excerpt.ts';
 import { areMostlyTyped } from './guess-spelled.ts';
 import { readFirstLines, type Sample } from './sample.ts';
+import { assertColumnCount, listColumns } from './width.ts';
 
 /** The lines that show where the table of a file starts. */
 const START_LINES = 200;
@@ -117,6 +118,8 @@ function chooseSyntax(parse: (syntax: CsvDialect) => CsvFile[]): {
 } {
   const attempt = (syntax: CsvDialect) => {
     const files = parse(syntax);
+    for (const { records, excerpt } of files)
+      assertColumnCount(records[0]?.length ?? 0, excerpt.file.path);
     const count = files.reduce((sum, { validCount }) => sum + validCount, 0);
     const invalid = files.reduce((sum, { invalidCount }) => sum + invalidCount, 0);
     const padded = files.reduce((sum, file) => sum + countPaddedColumns(file), 0);
@@ -135,8 +138,9 @@ function chooseSyntax(parse: (syntax: CsvDialect) => CsvFile[]): {
 /** A few spaces in a column of text do not count, since text stays as it was typed. */
 function countPaddedColumns({ records }: CsvFile): number {
   const [top = [], ...rows] = records.slice(0, PADDED_RECORDS);
+  const columns = listColumns(rows);
   return top.filter((name, at) => {
-    const fields = [name, ...rows.map((row) => row[at] ?? '')].filter((field) => field !== '');
+    const fields = [name, ...(columns[at] ?? [])].filter((field) => field !== '');
     const padded = fields.filter((field) => /^[ \t]|[ \t]$/.test(field));
     if (padded.length === 0) return false;
     const values = fields.slice(1).map((field) => field.trim());

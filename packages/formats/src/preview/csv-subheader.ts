@@ -5,6 +5,7 @@
 import { USUAL_NULL } from '../csv/field-hints.ts';
 import { isPresent, type Fields } from './csv-header.ts';
 import { areTyped } from './guess-spelled.ts';
+import { listColumns } from './width.ts';
 
 const COMPARED_ROWS = 100;
 const RULE = /^[-=]+$/;
@@ -17,10 +18,10 @@ export function classifySubheader([first = [], ...rows]: readonly Fields[]):
   const cells = first.map((field) => field.trim());
   if (cells.every((cell) => RULE.test(cell)) && cells.some((cell) => cell.length > 1))
     return 'dashes';
-  const compared = rows.slice(0, COMPARED_ROWS);
+  const columns = listColumns(rows.slice(0, COMPARED_ROWS));
   const isUnit = (cell: string, at: number): boolean => {
     if (!UNIT.test(cell) || USUAL_NULL.test(cell) || /^nan$/i.test(cell)) return false;
-    const below = compared.map((fields) => fields[at] ?? '').filter(isPresent);
+    const below = (columns[at] ?? []).filter(isPresent);
     return areTyped(below) && !areTyped([cell, ...below]);
   };
   // A word in the first column alone is more likely a key than a unit.

@@ -9,8 +9,8 @@ import { createFindEnd, DEFAULT_TEXT_LAYOUT, splitFields } from '../hive/text/de
 import { createScalarParser } from '../hive/text/scalars.ts';
 import { mapOf, orNull, type Declaration } from '../types/declaration.ts';
 import type { Content, Row } from './content.ts';
-import type { Read } from './first-records.ts';
 import { guessFromText } from './guess.ts';
+import { assertColumnCount, countRowsAllowed, listColumns, type ReadRows } from './width.ts';
 
 const { delimiters, nullText } = DEFAULT_TEXT_LAYOUT;
 /** Hive nests no deeper unless a table asks for it. */
@@ -33,30 +33,35 @@ export function looksLikeHiveText(lines: readonly string[]): boolean {
 
 /**
  * Guesses the columns from `texts`, the first lines of a file, and reads its first rows with them.
+ *
+ * @throws `LISPING_E_LIMIT` if there are too many columns.
  */
-export function* readHiveContent(texts: readonly string[], read: Read): RangeReader<Content> {
-  const { schema, optional } = guessHiveColumns(texts);
+export function* readHiveContent(
+  texts: readonly string[],
+  file: string,
+  read: ReadRows,
+): RangeReader<Content> {
+  const { schema, optional } = guessHiveColumns(texts, file);
+  const rowsAllowed = countRowsAllowed(Object.keys(schema).length);
   const options = optional.length === 0 ? {} : { optional };
   return {
     format: 'hive',
     options,
     columns: new Map(Object.entries(schema)),
-    rows: yield* read<Row>(hive({ schema, ...options })),
+    rows: yield* read<Row>(hive({ schema, ...options }), rowsAllowed),
     notes: [`The types are a guess from ${plural(texts.length, 'row')}.`, HIVE_NAMES_NOTE],
   };
 }
 
-function guessHiveColumns(lines: readonly string[]): HiveGuess {
+function guessHiveColumns(lines: readonly string[], file: string): HiveGuess {
   const rows = lines.map((line) => splitAt(line, 0));
   const widths = [...new Set(rows.map(({ length }) => length))];
-  const names = Array.from({ length: Math.max(...widths) }, (_, at) => `column${at + 1}`);
-  const guessAt = (at: number): Declaration =>
-    guessField(
-      rows.map((fields) => fields[at] ?? nullText),
-      1,
-    );
+  const width = Math.max(...widths);
+  assertColumnCount(width, file);
+  const columns = listColumns(rows);
+  const names = Array.from({ length: width }, (_, at) => `column${at + 1}`);
   return {
-    schema: Object.fromEntries(names.map((name, at) => [name, guessAt(at)])),
+    schema: Object.fromEntries(names.map((name, at) => [name, guessField(columns[at] ?? [], 1)])),
     optional: names.slice(Math.min(...widths)),
   };
 }

@@ -12,6 +12,7 @@ import type { ColumnTypes, Row } from './content.ts';
 import { guessQuoted } from './guess-spelled.ts';
 import { guessNumeric } from './guess.ts';
 import { DATE_ORDER, findProof, noteProof } from './readings.ts';
+import { COLUMNS_MAX } from './width.ts';
 
 /** Rare names are data from this number on, if their values are of one kind. */
 const MAP_NAMES_MIN = 32;
@@ -34,6 +35,8 @@ interface Place {
   readonly spelling: SpellingOptions;
   /** The texts of the values that got no better type than text, by their path. */
   readonly untyped: Map<string, readonly string[]>;
+  /** How many more fields the schema may get. An object that would exceed this stays `json`. */
+  readonly budget: { fields: number };
 }
 
 export function collectProperties(objects: readonly Row[]): Properties {
@@ -75,7 +78,8 @@ export function guessColumns(properties: Properties): {
 } {
   const guess = (spelling: SpellingOptions) => {
     const untyped: Place['untyped'] = new Map();
-    const columns = new Map(guessFields(properties, { path: [], spelling, untyped }));
+    const budget = { fields: COLUMNS_MAX };
+    const columns = new Map(guessFields(properties, { path: [], spelling, untyped, budget }));
     return { columns, spelling, untyped };
   };
   const plain = guess({});
@@ -87,6 +91,7 @@ export function guessColumns(properties: Properties): {
 
 /** Guesses the type of each property. One that some object lacks allows null. */
 function guessFields({ objectCount, byName }: Properties, place: Place): [string, Declaration][] {
+  place.budget.fields -= byName.size;
   return [...byName].map(([name, values]) => [
     name,
     guessChild(values.length < objectCount ? [...values, null] : values, place, name),
@@ -129,6 +134,8 @@ function guessString(texts: readonly string[], { path, spelling, untyped }: Plac
 
 function guessObject(properties: Properties, place: Place): Declaration {
   if (properties.byName.size === 0) return 'json';
-  if (!areNamesData(properties)) return Object.fromEntries(guessFields(properties, place));
-  return mapOf('string', guessChild([...properties.byName.values()].flat(), place, 'value'));
+  if (areNamesData(properties))
+    return mapOf('string', guessChild([...properties.byName.values()].flat(), place, 'value'));
+  if (properties.byName.size > place.budget.fields) return 'json';
+  return Object.fromEntries(guessFields(properties, place));
 }

@@ -1,5 +1,5 @@
 // Guesses the call of `jsonLines()` or `json()` that reads a sample.
-import { replaceBigIntegers, type InputFormat } from '@lisping/core';
+import { replaceBigIntegers, shorten, type InputFormat } from '@lisping/core';
 import { hasEmbedded } from '../json/embedded.ts';
 import { MissingFields } from '../json/fields.ts';
 import { jsonLines } from '../json/json-lines.ts';
@@ -14,6 +14,7 @@ import { toSchema } from './content.ts';
 import { areNamesData, collectProperties, guessColumns } from './guess-json.ts';
 import { areMostlyObjects, parseJsonRecords, type JsonRecord } from './json-records.ts';
 import { guardUnread, type Candidate, type Sample } from './sample.ts';
+import { COLUMNS_MAX, countRowsAllowed } from './width.ts';
 
 type CreateFormat = (options: JsonLinesOptions & Partial<SchemaOptions>) => InputFormat<unknown>;
 const FORMATS: Readonly<Record<'json' | 'jsonLines', CreateFormat>> = { json, jsonLines };
@@ -23,10 +24,13 @@ export function guessJsonCall(sample: Sample): Candidate {
   const records = files.flat();
   const values = records.map(({ value }) => value);
   const properties = collectProperties(values.filter(isRow));
-  const hasColumns = areMostlyObjects(values) && properties.byName.size > 0;
+  const width = properties.byName.size;
+  const hasColumns = areMostlyObjects(values) && width > 0 && width <= COLUMNS_MAX;
   // A record cannot be a map. It is read without a schema instead, unless that would change its
-  // numbers.
-  if (!hasColumns || (areNamesData(properties) && !records.some(needsExactNumbers)))
+  // numbers, and a column for each name is affordable.
+  const prefersSchema = (): boolean =>
+    records.length <= countRowsAllowed(width) && records.some(needsExactNumbers);
+  if (!hasColumns || (areNamesData(properties) && !prefersSchema()))
     return guessUntypedCall(format, records, sample);
 
   const { columns, spelling, notes } = guessColumns(properties);
@@ -67,7 +71,7 @@ function guessUntypedCall(
   if (quotesIntegers) notes.push('`bigints` reads integers beyond 2^53 as strings.');
   const [rounded] = records.flatMap(({ text }) => findRoundedNumbers(quoteBigIntegers(text)));
   if (rounded !== undefined)
-    notes.push(`It rounds numbers such as ${rounded} to the nearest double.`);
+    notes.push(`It rounds numbers such as ${shorten(rounded, 60)} to the nearest double.`);
   const options = { ...textOptions, ...(quotesIntegers && ({ bigints: 'string' } as const)) };
   return {
     format,

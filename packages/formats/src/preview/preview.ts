@@ -7,10 +7,11 @@ import { lines } from '../lines/lines.ts';
 import { readBinaryContent } from './binary-content.ts';
 import { toPreview, type Content, type Preview } from './content.ts';
 import { addEnding, readExcerpt, type Excerpt } from './excerpt.ts';
-import { firstRecords, RECORD_BYTES_MAX, type Read } from './first-records.ts';
+import { firstRecords, RECORD_BYTES_MAX } from './first-records.ts';
 import { looksLikeHiveText, readHiveContent } from './guess-hive.ts';
 import { createSample } from './sample.ts';
 import { guessTextContent } from './text-content.ts';
+import type { ReadRows } from './width.ts';
 
 export type { Preview } from './content.ts';
 
@@ -48,8 +49,10 @@ export async function preview<S extends Source>(
 ): Promise<Preview & { readonly shown: S }> {
   const [shown = sources[0], ...others] = await dropEmptyFiles(sources);
   const { file, run } = shown;
-  const wanted = { min: count + 1, max: Math.max(count + 1, SAMPLE_ROWS) };
-  const read: Read = (format) => firstRecords(format, file, wanted, warn);
+  const read: ReadRows = (format, rowsAllowed = Infinity) => {
+    const max = Math.max(count + 1, Math.min(rowsAllowed, SAMPLE_ROWS));
+    return firstRecords(format, file, { min: count + 1, max }, warn);
+  };
   const content =
     (await run(readBinaryContent(file, read, sources.length))) ??
     (await readTextContent(shown, others, { count, read, warn }));
@@ -71,7 +74,7 @@ async function dropEmptyFiles<S extends Source>(sources: readonly S[]): Promise<
 async function readTextContent(
   { file, run }: Source,
   others: readonly Source[],
-  { count, read, warn }: { count: number; read: Read; warn: FormatContext['warn'] },
+  { count, read, warn }: { count: number; read: ReadRows; warn: FormatContext['warn'] },
 ): Promise<Content> {
   const later = await readExcerpts(others, BUDGET_BYTES / 2);
   let limitBytes = later.reduce((left, { bytes }) => left - bytes.length, BUDGET_BYTES);
@@ -81,7 +84,7 @@ async function readTextContent(
     const first = await run(addEnding(start));
     const sample = createSample([first, ...later], others.length + 1);
     if (looksLikeHiveText(sample.firstLines))
-      return await run(readHiveContent(await run(read(lines())), read));
+      return await run(readHiveContent(await run(read(lines())), file.path, read));
     const content = guessTextContent(sample, count, warn);
     const hasEnoughRows = first.isWhole || content.rows.length >= Math.max(count, 1);
     const isRecordTooLong =

@@ -39,8 +39,7 @@ function tryFormats(sample: Sample, count: number, warn: Warn): Verdict {
   if (sample.firstLines.every((line) => line.trim() === '')) return { problem: 'It has no rows.' };
   if (looksLikeJson(sample.firstLines))
     return tryCall(() => guessJsonCall(sample), sample, count + 1, warn);
-  const limited = limitLines(sample);
-  const layout = guessLayout(limited);
+  const { layout, sample: limited } = guessLayout(limitLines(sample));
   if (looksLikeProse(sample.firstLines, layout)) return { problem: PROSE };
   const verdict = tryCall(() => guessCsvCall(layout, limited, count + 1), limited, count + 1, warn);
   return 'content' in verdict ? verdict : { problem: `${verdict.problem} ${DIRTY_CSV_HINT}` };
