@@ -7,12 +7,8 @@ import { header, table, wrap } from './terminal/layout.ts';
 import type { Output } from './terminal/output.ts';
 
 const CELL_LENGTH = 60;
-/**
- * A name from a file may have any length, and notes quote names. Measuring the width of a text
- * beyond ASCII takes quadratic time.
- */
+/** A name from a file may have any length, and every row is padded to it. */
 const HEADING_LENGTH = 1000;
-const NOTE_LENGTH = 4000;
 /** Deeper values are elided, since printing them would overflow the stack. */
 const DEPTH_MAX = 500;
 /** The helper to print for a tagged column type: `['map', 'int']` is printed as `mapOf('int')`. */
@@ -41,7 +37,7 @@ export function formatHead(head: Head, output: Output): string {
   const sections = [
     formatTable(head, output),
     call,
-    notes.map((note) => wrap(shorten(escapeLine(note), NOTE_LENGTH), 0, output.width)).join('\n'),
+    notes.map((note) => wrap(escapeLine(note), 0, output.width)).join('\n'),
   ];
   return formatPage([file, format], sections, warnings, output);
 }

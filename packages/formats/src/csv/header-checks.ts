@@ -30,7 +30,11 @@ export function checkHeader(header: FoundHeader, input: string): CsvFields {
   );
   if (duplicate !== undefined) {
     const hint = `Give each column a unique name. ${TITLE_HINT}`;
-    throw malformedError({ problem: `Duplicate column "${duplicate}"`, record: place, hint });
+    throw malformedError({
+      problem: `Duplicate column "${shorten(duplicate, 200)}"`,
+      record: place,
+      hint,
+    });
   }
 
   if (rival !== undefined) {

@@ -7,7 +7,7 @@ const TOLERANCE = 1e-6;
 
 /** Matches the start of a field that may label a total. */
 export const TOTAL_LABEL: RegExp =
-  /^(?:(?:grand |sub-?)?tota(?:ls?|le|al|ux)|sum(?:m[ae])?|gesamt\w*|итого|合[計计]|[總総总][計计]|합계)(?!\p{L})/iu;
+  /^(?:(?:grand |sub-?)?tota(?:ls?|le|al|ux)|sum(?:m[ae])?|gesamt\w{0,100}|итого|合[計计]|[總総总][計计]|합계)(?!\p{L})/iu;
 
 /** Returns true for `Total` or `Sum:`, but not for `Total Energies`. */
 export function isTotalLabel(field: string): boolean {

@@ -28,6 +28,8 @@ import {
  * out a null.
  */
 const SAMPLE_OBJECTS = 100;
+/** Deeper properties are not compared, since visiting them could overflow the stack. */
+const DEPTH_MAX = 500;
 
 export function* compareJson(
   file: InputFile,
@@ -76,15 +78,16 @@ export function visitPaths(
   file: InputFile,
   onPath: (path: string) => boolean,
 ): RangeReader<number> {
-  const visit = (value: unknown, path: string): boolean => {
-    if (Array.isArray(value)) return value.every((item) => visit(item, `${path}[]`));
+  const visit = (value: unknown, path: string, depth: number): boolean => {
+    if (depth > DEPTH_MAX) return true;
+    if (Array.isArray(value)) return value.every((item) => visit(item, `${path}[]`, depth + 1));
     if (!isRow(value)) return true;
     return Object.entries(value).every(([name, inner]) => {
       const innerPath = path === '' ? name : `${path}.${name}`;
-      return onPath(innerPath) && visit(inner, innerPath);
+      return onPath(innerPath) && visit(inner, innerPath, depth + 1);
     });
   };
-  return visitObjects(file, true, (object) => visit(object, ''));
+  return visitObjects(file, true, (object) => visit(object, '', 0));
 }
 
 /**

@@ -1,5 +1,11 @@
 // Reads the rows of JSON Lines with a schema.
-import { digitsOf, mayHaveBigInteger, parseDecimal, type FormatContext } from '@lisping/core';
+import {
+  digitsOf,
+  mayHaveBigInteger,
+  parseDecimal,
+  shorten,
+  type FormatContext,
+} from '@lisping/core';
 import { createToObject } from '../compile.ts';
 import { malformedError, type MalformedRecord, type OnMalformed } from '../malformed.ts';
 import type { ColumnMatcher } from '../schema/column-matcher.ts';
@@ -106,7 +112,7 @@ function shown(value: unknown, depth = 0): unknown {
 }
 
 function describeMisspelling({ field, key }: Misspelling): Omit<MalformedRecord, 'record'> {
-  const spelling = JSON.stringify(key);
+  const spelling = JSON.stringify(shorten(key, 200));
   return {
     problem: `Column "${field.path}" is spelled ${spelling}`,
     hint: `Keys of JSON must match in case and spaces. Spell it ${spelling} in the schema. If the input has both spellings, declare both with ?, and combine them in map().`,

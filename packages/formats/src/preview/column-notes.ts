@@ -8,6 +8,7 @@ import { DATE_ORDER, DECIMAL_MARK, listReadings, type Choice } from './readings.
 type Texts = readonly string[];
 
 const CELL_LENGTH = 40;
+const AMOUNT_LENGTH_MAX = 1000;
 const AMOUNT = /^[-(]?\p{Sc}\s?-?[\d.,\s]+\)?$|^-?\d[\d.,\s]*[\p{Sc}%]$/u;
 const SHORT_YEAR = /^\d\d?([-/])(?:\d\d?|[a-z]{3})\1\d\d(?: |$)|^[0-3]\d\.[01]\d\.\d\d$/i;
 /** A negative amount in accounts, such as `(4.50)` or `45.90-`. */
@@ -65,7 +66,7 @@ function explainSigns(texts: Texts): string | undefined {
   const signed = texts.find((text) => SIGNED.test(text));
   if (signed !== undefined && areTyped(unsigned))
     return `a number would lose the plus sign of ${quote(signed)}. If it is not a code, declare a numeric type.`;
-  const isDebit = (text: string): boolean => DEBIT.test(text.trim());
+  const isDebit = (text: string): boolean => matchesAmount(DEBIT, text.trim());
   const debit = texts.find(isDebit);
   if (debit !== undefined && areMostlyTyped(texts.map((text) => (isDebit(text) ? '0' : text))))
     return `a negative number needs a minus sign in front, unlike ${quote(debit)}. Convert it in map().`;
@@ -75,11 +76,16 @@ function explainSigns(texts: Texts): string | undefined {
 function explainUnreadable(texts: Texts): string | undefined {
   const [first] = texts;
   if (first === undefined) return undefined;
-  if (texts.every((text) => AMOUNT.test(text)))
+  if (texts.every((text) => matchesAmount(AMOUNT, text)))
     return `a number cannot have a unit, as in ${quote(first)}. Convert it in map().`;
   if (texts.every((text) => SHORT_YEAR.test(text)))
     return `a day needs a year of four digits, unlike ${quote(first)}. Convert it in map().`;
   return undefined;
+}
+
+/** With the flag `u`, a repetition overflows the stack at a few million characters. */
+function matchesAmount(pattern: RegExp, text: string): boolean {
+  return text.length <= AMOUNT_LENGTH_MAX && pattern.test(text);
 }
 
 /** Names a cell that is not like most of its column. */

@@ -56,10 +56,16 @@ export function guessLayout(whole: Sample): { layout: Layout; sample: Sample } {
   const allowed = countRowsAllowed(width, bytes);
   if (tables.reduce((sum, { rows }) => sum + rows.length, 0) <= allowed)
     return { layout, sample: whole };
-  const later = others.map((excerpt) => keepLines(excerpt, allowed / whole.excerpts.length));
-  const excerpts = [keepLines(first, allowed), ...later] as const;
+  const later = others.map((excerpt) => cutAfter(excerpt, allowed / whole.excerpts.length));
+  const excerpts = [cutAfter(first, allowed), ...later] as const;
   const sample = { ...whole, excerpts, isComplete: false };
   return { layout: guessLayoutOfAll(sample), sample };
+}
+
+/** Ends the file after `count` lines. The reader would otherwise hold back these few lines. */
+function cutAfter(excerpt: Excerpt, count: number): Excerpt {
+  const start = keepLines(excerpt, count);
+  return start === excerpt ? excerpt : { ...start, isWhole: true };
 }
 
 function guessLayoutOfAll(sample: Sample): Layout {

@@ -11,6 +11,7 @@ import { createDecoder } from '../decoder.ts';
 import { visitRecords } from './first-records.ts';
 
 const LF = 0x0a;
+const CR = 0x0d;
 const CHUNK_BYTES = 256 * 1024;
 /**
  * A decoder may need this much input beyond the size of its output, since it decodes whole blocks.
@@ -81,13 +82,19 @@ export function* addEnding(excerpt: Excerpt): RangeReader<Excerpt> {
 
 /** Cuts an excerpt after `count` lines, if it has more. */
 export function keepLines(excerpt: Excerpt, count: number): Excerpt {
+  const { bytes } = excerpt;
   let end = 0;
-  for (let line = 0; line < count; line++) {
-    const lineFeed = excerpt.bytes.indexOf(LF, end);
-    if (lineFeed < 0) return excerpt;
-    end = lineFeed + 1;
+  for (let lines = 0; lines < count; end++) {
+    if (end === bytes.length) return excerpt;
+    if (endsLine(bytes, end)) lines++;
   }
-  return { ...excerpt, bytes: excerpt.bytes.subarray(0, end), isWhole: false };
+  return { ...excerpt, bytes: bytes.subarray(0, end), isWhole: false };
+}
+
+/** Returns true for an LF, and for a CR without one. In UTF-16, a zero lies between the two. */
+function endsLine(bytes: Buffer, at: number): boolean {
+  if (bytes[at] !== CR) return bytes[at] === LF;
+  return bytes[bytes[at + 1] === 0 ? at + 2 : at + 1] !== LF;
 }
 
 /**

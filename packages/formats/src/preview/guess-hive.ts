@@ -73,28 +73,33 @@ function splitAt(text: string, level: number): string[] {
 /** Every field of Hive allows null. A struct looks like a list, and is read as one. */
 function guessField(fields: readonly string[], level: number): Declaration {
   const texts = fields.filter((text) => text !== nullText);
-  if (!texts.some((text) => isNested(text, level))) return orNull(guessScalar(texts), true);
+  if (!texts.some(createNestingTest(level))) return orNull(guessScalar(texts), true);
   const lists = texts.filter((text) => text !== '').map((text) => splitAt(text, level));
-  const maps = lists.map((items) => items.map((item) => splitAt(item, level + 1)));
-  if (!maps.every((entries) => isMap(entries, level + 2)))
-    return orNull([guessField(lists.flat(), level + 1)], true);
-  const values = maps.flat().map(([, value = nullText]) => value);
+  const items = lists.flat();
+  if (!lists.every((entries) => isMap(entries, level + 1)))
+    return orNull([guessField(items, level + 1)], true);
+  const values = items.map((entry) => splitAt(entry, level + 1)[1] ?? nullText);
   return orNull(mapOf('string', guessField(values, level + 2)), true);
 }
 
-/** Returns true if a text has a delimiter of this level or a deeper one. */
-function isNested(text: string, level: number): boolean {
-  return level <= LEVEL_MAX && (splitAt(text, level).length > 1 || isNested(text, level + 1));
+/** Creates a test for whether a text has a delimiter of this level or a deeper one. */
+function createNestingTest(level: number): (text: string) => boolean {
+  if (level > LEVEL_MAX) return () => false;
+  const findEnd = createFindEnd(DEFAULT_TEXT_LAYOUT, level);
+  const isDeeper = createNestingTest(level + 1);
+  return (text) => findEnd(text, 0) < text.length || isDeeper(text);
 }
 
-/** Returns true if a map would lose none of these entries. */
-function isMap(entries: readonly (readonly string[])[], innerLevel: number): boolean {
-  const keys = entries.map(([key = nullText]) => key);
-  return (
-    entries.every(({ length }) => length === 2) &&
-    new Set(keys).size === keys.length &&
-    keys.every((key) => key !== nullText && !isNested(key, innerLevel))
-  );
+/** Returns true if a map would lose none of these entries. `level` is that of a key's end. */
+function isMap(entries: readonly string[], level: number): boolean {
+  const isNested = createNestingTest(level + 1);
+  const keys = new Set<string>();
+  for (const entry of entries) {
+    const [key = nullText, ...values] = splitAt(entry, level);
+    if (values.length !== 1 || key === nullText || keys.has(key) || isNested(key)) return false;
+    keys.add(key);
+  }
+  return true;
 }
 
 function guessScalar(texts: readonly string[]): Declaration {

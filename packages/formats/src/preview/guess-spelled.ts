@@ -16,7 +16,8 @@ const SPELLINGS: readonly SpellingOptions[] = [
   { decimalMark: ',', dateOrder: 'dmy' },
 ];
 const VERSION = /^\d{4}\.(?:\d\.\d+|\d+\.\d)$/;
-const DIGIT_GROUPS = /^\d+(?:[. ]\d+){2,}$/;
+/** The limit on the groups keeps a long field from overflowing the stack. */
+const DIGIT_GROUPS = /^\d+(?:[. ]\d+){2,200}$/;
 const DOTTED_DAY = /^\d\d?\.\d\d?\.(?:1[89]|20)\d\d$/;
 /** The cells that show whether a column is mostly typed. */
 const COMPARED_CELLS = 100;

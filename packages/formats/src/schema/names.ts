@@ -84,9 +84,11 @@ export function matchName(
 export function findNearName(names: readonly string[], name: string): string | undefined {
   const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[\s_-]/g, '');
   const withoutDigits = (text: string): string => text.replaceAll(/\d/g, '');
-  // `item2` is not a misspelling of `item1`.
+  // `item2` is not a misspelling of `item1`. The lengths spare a long name the edit distance.
   const isTypo = (each: string): boolean =>
-    isMisspelling(name, each) && withoutDigits(each) !== withoutDigits(name);
+    Math.abs(each.length - name.length) <= 1 &&
+    isMisspelling(name, each) &&
+    withoutDigits(each) !== withoutDigits(name);
   const letters = lettersOf(name);
   return names.find((each) => lettersOf(each) === letters) ?? names.find(isTypo);
 }

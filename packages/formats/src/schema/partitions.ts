@@ -197,7 +197,7 @@ export function createPartitionNamer(
       typeof text === 'string' ? checkWellFormed(text, column.name) : null,
     );
     const name =
-      alphabet === 'ascii' ? hiveName.replace(/\P{ASCII}+/gu, encodeURIComponent) : hiveName;
+      alphabet === 'ascii' ? hiveName.replace(/\P{ASCII}/gu, encodeURIComponent) : hiveName;
     if (name.length * 3 <= NAME_BYTES_MAX || Buffer.byteLength(name) <= NAME_BYTES_MAX) return name;
     const problem = `column "${column.name}" is too long for the name of a directory`;
     throw new InvalidValueError(problem, 'Partition by a column with short values.');

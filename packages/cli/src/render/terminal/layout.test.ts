@@ -26,3 +26,8 @@ test('escapes control characters in the notation of each kind of text', () => {
   expect(escapeJson('{\n"a\u009B"}')).toBe('{\n"a\\u009b"}');
   expect(escapeCommand(shellQuote('a\u001B\tb'))).toBe("'a'$'\\x1b''\tb'");
 });
+
+test('does not wrap a text that quotes a huge field', () => {
+  const field = '語 '.repeat(500_000);
+  expect(wrap(`${field}\n\u001B`, 2, 80)).toBe(`${field}\n  \\x1b`);
+});

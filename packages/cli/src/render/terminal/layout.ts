@@ -18,11 +18,19 @@ const COMMAND = `(?<![^\\s(])\`(?=${COMMAND_START})(?:${QUOTED}|[^\`'\\n])*\``;
 const UNBREAKABLE = new RegExp(String.raw`${COMMAND}|(?<!\w)${QUOTED}(?!\w)`, 'g');
 
 /**
+ * A longer text, which quotes its input, is not wrapped. Measuring the width of a text beyond ASCII
+ * takes quadratic time.
+ */
+const WRAPPED_LENGTH_MAX = 10_000;
+
+/**
  * Escapes plain text and wraps it between words. The caller has already printed `indent` columns;
  * continuation lines are indented to match. Long words, such as paths, are never split. Neither is
  * a command or a flag in backticks, nor a text in single quotes.
  */
 export function wrap(text: string, indent: number, width: number): string {
+  const indentLines = (lines: string): string => lines.replaceAll('\n', `\n${' '.repeat(indent)}`);
+  if (text.length > WRAPPED_LENGTH_MAX) return indentLines(escapeControls(text));
   // Each unbreakable span is wrapped as one word of the same width. NUL delimits that word, since
   // it takes no room and cannot occur in escaped text.
   const spans: string[] = [];
@@ -30,9 +38,10 @@ export function wrap(text: string, indent: number, width: number): string {
     spans.push(span);
     return `\0${'x'.repeat(stringWidth(span))}\0`;
   });
-  return wrapAnsi(masked, Math.max(1, width - indent))
-    .replaceAll('\n', `\n${' '.repeat(indent)}`)
-    .replaceAll(/\0x*\0/g, () => spans.shift() ?? '');
+  return indentLines(wrapAnsi(masked, Math.max(1, width - indent))).replaceAll(
+    /\0x*\0/g,
+    () => spans.shift() ?? '',
+  );
 }
 
 /** Like `wrap`, but joins styled items and breaks lines only between them. */
