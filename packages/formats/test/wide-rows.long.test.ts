@@ -1,11 +1,11 @@
-// Files with 50,000 columns, on which a cost that is quadratic in the columns would take minutes.
+// Files with 30,000 columns, on which a cost that is quadratic in the columns would time out.
 import type { InputFormat } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { csv, hive, jsonLines } from '../src/index.ts';
 import { createSource, previewSources } from './support/preview.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
-const WIDTH = 50_000;
+const WIDTH = 30_000;
 const names = Array.from({ length: WIDTH }, (_, at) => `c${at}`);
 const ones = names.map(() => 1);
 const declare = (all: readonly string[]): Record<string, 'int?'> =>

@@ -2,7 +2,7 @@
 // `{ stops: [{ name: 'string' }] }`, the record `{"stops":[{"name":"Quay","zone":2}]}` gives
 // `stops[].zone`. With `"Name"` in place of `"name"`, the property is also a misspelled field.
 import { findByName, namesOf } from '../schema/name-index.ts';
-import { findCandidates } from '../schema/names.ts';
+import { foldName, groupUnmatched } from '../schema/names.ts';
 import type { Field, StructType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { membersOf } from './numerals.ts';
@@ -54,12 +54,12 @@ export function findMisspelling(
   declared: readonly string[],
 ): Misspelling | undefined {
   if (!isRow(struct)) return undefined;
-  let keys: readonly string[] | undefined;
+  let undeclared: ReadonlyMap<string, readonly string[]> | undefined;
   return searchItems(fields, (field) => {
     if (Object.hasOwn(struct, field.name))
       return searchField(struct[field.name], field, findInnerMisspelling);
-    keys ??= Object.keys(struct);
-    const [key] = findCandidates(keys, field.name, declared);
+    undeclared ??= groupUnmatched(Object.keys(struct), declared);
+    const key = undeclared.get(foldName(field.name))?.[0];
     return key === undefined ? undefined : { field, key };
   });
 }

@@ -60,5 +60,7 @@ function fitsWidth(fields: Fields, { length }: Fields): boolean {
 }
 
 function countFilled(fields: Fields): number {
-  return fields.filter((field) => field.trim() !== '').length;
+  let count = 0;
+  for (const field of fields) if (field.trim() !== '') count++;
+  return count;
 }

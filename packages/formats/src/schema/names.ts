@@ -30,22 +30,27 @@ export function findCandidates(
   declared: readonly string[],
 ): readonly string[] {
   if (includesName(names, name)) return [name];
-  return groupUnmatched(names)(declared).get(foldName(name)) ?? [];
+  return groupUnmatchedOnce(names)(declared).get(foldName(name)) ?? [];
 }
 
 /** Groups the `names` that `others` lack by their folded form. */
-const groupUnmatched = oncePerList((names: readonly string[]) =>
-  oncePerList((others: readonly string[]) => {
-    const groups = new Map<string, string[]>();
-    for (const name of names) {
-      if (includesName(others, name)) continue;
-      const folded = foldName(name);
-      const group = groups.get(folded);
-      if (group === undefined) groups.set(folded, [name]);
-      else group.push(name);
-    }
-    return groups;
-  }),
+export function groupUnmatched(
+  names: readonly string[],
+  others: readonly string[],
+): Map<string, string[]> {
+  const groups = new Map<string, string[]>();
+  for (const name of names) {
+    if (includesName(others, name)) continue;
+    const folded = foldName(name);
+    const group = groups.get(folded);
+    if (group === undefined) groups.set(folded, [name]);
+    else group.push(name);
+  }
+  return groups;
+}
+
+const groupUnmatchedOnce = oncePerList((names: readonly string[]) =>
+  oncePerList((others: readonly string[]) => groupUnmatched(names, others)),
 );
 
 /** Returns the form in which names are equal if they differ only in case or surrounding spaces. */
@@ -72,7 +77,7 @@ export function matchName(
     const hint = 'Spell the column exactly as the one that you mean.';
     throw new LispingError('LISPING_E_RECORD', message, { hint });
   }
-  const alike = groupUnmatched(declared)(names).get(foldName(name));
+  const alike = groupUnmatchedOnce(declared)(names).get(foldName(name));
   const rival = alike?.find((other) => other !== name);
   if (rival === undefined) return match;
   const message = `${file} has "${match}", which could be the column "${name}" or "${rival}"`;
