@@ -19,9 +19,10 @@ import {
   jobEnvironment,
   NO_WATCHERS,
   printSynchronously,
+  usedBytes,
 } from '@lisping/host';
 import { FileSystems, localFileSystem } from '@lisping/io';
-import { createGarbageLimiter, usedBytes } from '@lisping/runtime';
+import { createGarbageLimiter } from '@lisping/runtime';
 import { auditDataset } from './audit/audit.ts';
 import { Budget, Meter } from './budget.ts';
 import { guardPartitionFilters, interceptExit } from './guard.ts';

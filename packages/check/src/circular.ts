@@ -1,18 +1,5 @@
-// Recognizes values that contain themselves. For example, a node from a DOM parser links to its
-// parent, which links back to it. A recursion that merely stops at some depth would follow every
-// path up to that depth, and their number grows exponentially.
-
-/** A deeper value is taken to be circular. */
-const DEPTH_MAX = 100;
-
-/** A recursion throws this to abandon a value that it has found to be circular. */
-export const CIRCULAR: Error = new Error('The value is circular');
-
-/** Returns true if a value is circular. The search ends with the first path that is too deep. */
-export function isCircular(value: unknown, depth = 0): boolean {
-  if (!hasParts(value)) return false;
-  return depth === DEPTH_MAX || partsOf(value).some((part) => isCircular(part, depth + 1));
-}
+// Lists the objects of a tangled value, such as a node from a DOM parser, which links to its
+// parent. A recursion over such a value would not end (see `links.ts` in core).
 
 /**
  * Returns the objects that can be reached from a value, but no more than `countMax`. The search

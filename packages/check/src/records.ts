@@ -1,6 +1,6 @@
 // The parsed input records on which properties are tested.
-import { classOf, isDate, recordText, type RecordRef } from '@lisping/core';
-import { CIRCULAR, findObjects, isCircular } from './circular.ts';
+import { classOf, isDate, isTangled, plainParts, recordText, type RecordRef } from '@lisping/core';
+import { findObjects } from './circular.ts';
 import type { Counterexample } from './result.ts';
 
 /** A record as `map` receives it, and its position for `context.input`. */
@@ -48,27 +48,20 @@ export function firstRecords(
  * of a user's class is shared, because its private fields cannot be copied.
  */
 export function snapshot(value: unknown): unknown {
-  try {
-    return copyTree(value, 0);
-  } catch (error) {
-    if (error !== CIRCULAR) throw error;
-    return copyCircular(value);
-  }
+  return isTangled(value, plainParts) ? copyCircular(value) : copyTree(value, 0);
 }
 
 /** The parts of a value that lie deeper than this are shared. */
 const DEPTH_MAX = 8;
-/** A circular value with this many objects is shared. It may link to the whole of its document. */
+/** A tangled value with this many objects is shared. It may link to the whole of its document. */
 export const CIRCULAR_OBJECTS_MAX = 1000;
 
 function copyTree(value: unknown, depth: number): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  if (depth <= DEPTH_MAX) return copyLevel(value, (part) => copyTree(part, depth + 1));
-  if (isCircular(value)) throw CIRCULAR;
-  return value;
+  if (typeof value !== 'object' || value === null || depth > DEPTH_MAX) return value;
+  return copyLevel(value, (part) => copyTree(part, depth + 1));
 }
 
-/** Copies each object of a circular value once, so that the copy has the same cycles. */
+/** Copies each object of a tangled value once, so that the copy has the same links. */
 function copyCircular(value: unknown): unknown {
   const objects = findObjects(value, CIRCULAR_OBJECTS_MAX);
   if (objects.size === CIRCULAR_OBJECTS_MAX) return value;
@@ -91,10 +84,9 @@ function copyLevel(value: object, copyPart: (part: unknown) => unknown): object 
   if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
   if (isDate(value)) return new Date(value.getTime());
   if (Array.isArray(value)) return value.map((item) => copyPart(item));
-  const prototype = classOf(value);
-  if (prototype !== null && prototype !== Object.prototype) return value;
+  if (plainParts(value) === null) return value;
   const copy: Record<string, unknown> = { ...value };
   for (const name of Object.keys(copy)) copy[name] = copyPart(copy[name]);
-  if (prototype === null) Object.setPrototypeOf(copy, null);
+  if (classOf(value) === null) Object.setPrototypeOf(copy, null);
   return copy;
 }

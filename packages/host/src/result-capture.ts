@@ -4,6 +4,7 @@ import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
 import {
+  isDeeperThan,
   isLispingError,
   isOutputFormat,
   LispingError,
@@ -25,6 +26,8 @@ interface Capture {
 
 const LENGTH_BYTES = 4;
 const CHUNK_BYTES = 256 * 1024;
+/** `deserialize` overflows the stack of the main thread at less than 2,000 levels. */
+const CLONED_DEPTH_MAX = 500;
 
 export function captureResults(file: FileWriter): Capture {
   const errors: unknown[] = [];
@@ -64,15 +67,24 @@ export function withEncodedOutput(job: AnyJob): AnyJob {
 }
 
 /**
- * A structured clone cannot hold a Decimal. A result with one is stored as an encoded row, which is
- * a string.
+ * A structured clone cannot hold a Decimal, and a very deep one cannot be read back. Such a result
+ * is stored as an encoded row, which is a string.
  */
-function serializeResult([key, value]: Result, codec: RowCodec): Buffer {
+function serializeResult(result: Result, codec: RowCodec): Buffer {
+  let clone: Buffer | undefined;
   try {
-    return serialize([key, value]);
+    clone = serialize(result);
+    // Each level takes more than one byte.
+    if (clone.length < CLONED_DEPTH_MAX || !isDeeperThan(result, CLONED_DEPTH_MAX)) return clone;
+    return serializeAsRow(result, codec);
   } catch {
-    return serialize(codec.toText(value === undefined ? [key] : [key, value]));
+    // A job with its own output format may emit what only a clone can hold, such as a cycle.
+    return clone ?? serializeAsRow(result, codec);
   }
+}
+
+function serializeAsRow([key, value]: Result, codec: RowCodec): Buffer {
+  return serialize(codec.toText(value === undefined ? [key] : [key, value]));
 }
 
 function deserializeResult(body: Buffer, codec: RowCodec): Result {

@@ -5,6 +5,7 @@ import {
   errorMessage,
   estimateBytes,
   isPlainObject,
+  isTangled,
   recordText,
   shorten,
   type Invocation,
@@ -13,7 +14,6 @@ import {
 import { createRowCodec } from '@lisping/formats';
 import { hashText, mixKey } from '@lisping/host/instruments';
 import { isOutOfBudget } from '../budget.ts';
-import { isCircular } from '../circular.ts';
 import { LINES_MAX, toExcerpt, type Excerpt } from '../harness/difference.ts';
 
 /**
@@ -77,11 +77,11 @@ export function fingerprintOf(value: unknown): string {
 
 /**
  * Replaces each long string in a huge value by its prefix and its length, so that a probe does not
- * cost far more than the real call. A circular value is replaced by its description. Other values
+ * cost far more than the real call. A tangled value is replaced by its description. Other values
  * are returned unchanged.
  */
 function withoutBulk(value: unknown): unknown {
-  if (isCircular(value)) return recordText(value);
+  if (isTangled(value)) return recordText(value);
   if (estimateBytes(value) <= VALUE_BYTES_MAX) return value;
   const clip = (item: unknown): unknown => {
     if (typeof item === 'string')

@@ -12,6 +12,8 @@ export interface RecordVariant<T = unknown> {
 }
 
 const MAX_FIELDS = 16;
+/** Deeper fields are not varied, since each variant copies all the objects above its field. */
+const MAX_DEPTH = 8;
 const MAX_WORDS = 12;
 /**
  * The length of a long word. A regular expression that backtracks exponentially hangs on it, but a
@@ -22,26 +24,31 @@ const LONG_TEXT = 2_000;
 
 export const VERY_LONG = 'is very long';
 
-export function variantsOf(value: unknown): RecordVariant[] {
+export function variantsOf(value: unknown, depth = 0): RecordVariant[] {
   if (typeof value === 'string') return textVariants(value);
   if (value instanceof Uint8Array) return byteVariants(value);
+  if (depth === MAX_DEPTH) return [];
   if (Array.isArray(value)) {
     const items: readonly unknown[] = value;
-    return fieldVariants([...items.entries()], (index, field) => items.with(index, field));
+    return fieldVariants([...items.entries()], depth, (index, field) => items.with(index, field));
   }
   if (typeof value !== 'object' || value === null) return [];
-  return fieldVariants(Object.entries(value), (name, field) => ({ ...value, [name]: field }));
+  return fieldVariants(Object.entries(value), depth, (name, field) => ({
+    ...value,
+    [name]: field,
+  }));
 }
 
 function fieldVariants<Name>(
   fields: readonly (readonly [Name, unknown])[],
+  depth: number,
   withField: (name: Name, field: unknown) => unknown,
 ): RecordVariant[] {
   return fields.slice(0, MAX_FIELDS).flatMap(([name, field]) =>
     // Only JSON nests arrays, and it allows empty ones.
     [
       ...(Array.isArray(field) ? [{ change: 'is empty', value: [] }] : []),
-      ...variantsOf(field),
+      ...variantsOf(field, depth + 1),
     ].map(({ change, value }) => ({
       change: `has a field ${JSON.stringify(name)} that ${change}`,
       value: withField(name, value),

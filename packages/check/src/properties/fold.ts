@@ -5,8 +5,7 @@
 // A fold is a combiner of the form `{ start, add, merge }`. Each law compares adding a key's values
 // in order with other ways to fold them. For example, a sum whose `start()` returns 1 changes when
 // it is merged with `start()`.
-import { isDeepStrictEqual } from 'node:util';
-import { cloneValue, json, type AnyJob, type FoldDefinition } from '@lisping/core';
+import { cloneValue, deepEqual, json, type AnyJob, type FoldDefinition } from '@lisping/core';
 import {
   cut,
   findDifference,
@@ -79,7 +78,7 @@ export function screenFor(
   return (values) => {
     try {
       const total = addAll(fold, values);
-      return evaluations.some((evaluate) => !isDeepStrictEqual(total, evaluate(fold, values)));
+      return evaluations.some((evaluate) => !deepEqual(total, evaluate(fold, values)));
     } catch {
       return true;
     }
@@ -120,7 +119,7 @@ function lawsOf(subject: Subject): Law[] {
         // If reduce() calls a faulty merge() too, that can hide the fault in a single accumulator.
         'merged by reduce()': (fold, values) => {
           const total = addAll(fold, values);
-          if (isDeepStrictEqual(total, mergeAll(fold, totals(fold, values, [0])))) return total;
+          if (deepEqual(total, mergeAll(fold, totals(fold, values, [0])))) return total;
           return Unmerged.from(totals(fold, values, [0]));
         },
       },

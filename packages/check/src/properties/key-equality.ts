@@ -1,7 +1,7 @@
 // Warns of keys that look like two spellings of one key, such as "Oslo" and "oslo". The shuffle
 // groups by bytes, so they are reduced separately. Two keys are suspect if a rule, such as
 // lowercasing, makes them equal, or if `reduce` itself writes both with the same spelling.
-import { compareStrings, isStruct, parseJson } from '@lisping/core';
+import { compareStrings, isStruct, isTangled, parseJson } from '@lisping/core';
 import { finalOutcome } from '../harness/downstream.ts';
 import { keyText, watchingReduce, type Pair, type Subject } from '../harness/harness.ts';
 import { describeRecords, type InputRecord } from '../records.ts';
@@ -67,7 +67,7 @@ export const keyEquality: Property = property('key-equality', (subject) => {
     if (onlyForFields && !areFields) continue;
     const seen = new Map<string, string>();
     for (const [keyBytes, second] of keys) {
-      if (!isData(second.pair.key)) continue;
+      if (isTangled(second.pair.key) || !isData(second.pair.key)) continue;
       const form = canonical(second.pair.key, apply);
       const first = keys.get(seen.get(form) ?? keyBytes)!;
       seen.set(form, keyBytes);
@@ -102,7 +102,7 @@ export function mergedByReduce(subject: Subject): Finding | null {
   const seen = new Map<string, { readonly text: string; readonly keyBytes: string }>();
   let found: { readonly texts: string[]; readonly keys: string[]; spelling: string } | undefined;
   const watched = watchingReduce(plan, ({ key, keyBytes }, [emitted, value]) => {
-    if (found !== undefined) return false;
+    if (found !== undefined || isTangled([emitted, value])) return false;
     const text = keyText(job, key);
     const inKey = fieldsOf(emitted);
     const inValue = fieldsOf(value);
@@ -153,7 +153,9 @@ function fieldsOf(item: unknown): string[] {
     return isComposite ? Object.values(item).flatMap(fieldsOf) : [];
   }
   const parsed = /^[[{"]/.test(item) ? parseJson(item) : undefined;
-  return parsed === undefined || parsed === null ? item.split('\t') : fieldsOf(parsed);
+  return parsed === undefined || parsed === null || isTangled(parsed)
+    ? item.split('\t')
+    : fieldsOf(parsed);
 }
 
 /** Returns JSON with sorted properties, after applying a rule to each string. */

@@ -1,12 +1,15 @@
 // Checks that a value survives a JSON round trip. NaN, nested undefined, Date, Map and class
 // instances do not. Two changes are accepted: -0 becomes 0, and an object without a prototype gets
 // one.
+import { checkNesting } from './nesting.ts';
 
-/** The nesting limit, which also stops the check on circular references. */
-export const DEPTH_MAX = 2000;
-
-/** Returns whether `JSON.parse(JSON.stringify(value))` equals `value`. */
-export function isJson(value: unknown, depth = 0): boolean {
+/**
+ * Returns whether `JSON.parse(JSON.stringify(value))` equals `value`. If not, it adds the names
+ * that lead to the invalid part to `path`, starting with the last.
+ *
+ * @throws `LISPING_E_VALUE` for a value that `checkNesting` refuses.
+ */
+export function isJson(value: unknown, depth = 0, path?: string[]): boolean {
   switch (typeof value) {
     case 'string':
     case 'boolean':
@@ -15,8 +18,10 @@ export function isJson(value: unknown, depth = 0): boolean {
       return Number.isFinite(value);
     case 'object':
       if (value === null) return true;
-      if (depth === DEPTH_MAX) return false;
-      return Array.isArray(value) ? isJsonArray(value, depth) : isJsonObject(value, depth);
+      checkNesting(value, depth);
+      return Array.isArray(value)
+        ? isJsonArray(value, depth, path)
+        : isJsonObject(value, depth, path);
     case 'bigint':
     case 'function':
     case 'symbol':
@@ -49,16 +54,22 @@ export function classOf(object: object): object | null {
   return isObjectPrototype(prototype) ? Object.prototype : prototype;
 }
 
-function isJsonArray(array: readonly unknown[], depth: number): boolean {
+function isJsonArray(array: readonly unknown[], depth: number, path?: string[]): boolean {
   if (!isPlainArray(array)) return false;
-  for (let i = 0; i < array.length; i++) if (!isJson(array[i], depth + 1)) return false;
+  for (let i = 0; i < array.length; i++) {
+    if (isJson(array[i], depth + 1, path)) continue;
+    path?.push(String(i));
+    return false;
+  }
   return true;
 }
 
-function isJsonObject(object: object, depth: number): boolean {
+function isJsonObject(object: object, depth: number, path?: string[]): boolean {
   if (!isPlainObject(object)) return false;
   for (const key of Object.keys(object)) {
-    if (!isJson(Reflect.get(object, key), depth + 1)) return false;
+    if (isJson(Reflect.get(object, key), depth + 1, path)) continue;
+    path?.push(key);
+    return false;
   }
   return true;
 }

@@ -2,35 +2,23 @@
 import { isDecimal } from '../decimal/decimal.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
-import { DEPTH_MAX, isJson, isPlainArray, isPlainObject } from './json-check.ts';
+import { isJson } from './json-check.ts';
 
 /** Builds the error for a value that `isJson` rejected. */
 export function jsonError(value: unknown): InvalidValueError {
+  const names: string[] = [];
+  isJson(value, 0, names);
   let path = '';
   let inner = value;
-  for (let depth = 0; depth < DEPTH_MAX; depth++) {
-    const bad = firstInvalidChild(inner);
-    if (bad === null) {
-      const location = path === '' ? '' : ` at ${path}`;
-      return new InvalidValueError(
-        `JSON cannot represent ${describeProblem(inner)}${location}`,
-        hintFor(inner),
-      );
-    }
-    path += Array.isArray(inner) ? `[${bad}]` : `${path === '' ? '' : '.'}${bad}`;
-    inner = Reflect.get(Object(inner), bad);
+  for (const name of names.reverse()) {
+    path += Array.isArray(inner) ? `[${name}]` : `${path === '' ? '' : '.'}${name}`;
+    inner = Reflect.get(Object(inner), name);
   }
+  const location = path === '' ? '' : ` at ${path}`;
   return new InvalidValueError(
-    `the object is circular or nested more than ${DEPTH_MAX} levels deep`,
-    'Remove the circular reference, or flatten the object.',
+    `JSON cannot represent ${describeProblem(inner)}${location}`,
+    hintFor(inner),
   );
-}
-
-/** Returns the key of the first invalid child, or null if the value itself is the problem. */
-function firstInvalidChild(value: unknown): string | null {
-  if (typeof value !== 'object' || value === null) return null;
-  if (!(Array.isArray(value) ? isPlainArray(value) : isPlainObject(value))) return null;
-  return Object.keys(value).find((key) => !isJson(Reflect.get(value, key))) ?? null;
 }
 
 function describeProblem(value: unknown): string {

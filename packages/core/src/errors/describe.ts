@@ -1,6 +1,7 @@
 // Formats arbitrary user values for error messages.
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { hasDecimalBrand } from '../decimal/brand.ts';
+import { allParts, isTangled, type PartsOf } from '../links.ts';
 
 /** Enough bytes to fill the excerpt of a record that an error shows. */
 const DECODED_BYTES_MAX = 1000;
@@ -70,17 +71,23 @@ function constructorName(value: object): string | undefined {
   }
 }
 
-/** Formats a record: a string as it is, bytes as lossy UTF-8, and anything else as JSON. */
+/**
+ * Formats a record: a string as it is, bytes as lossy UTF-8, and anything else as JSON. A record
+ * without such a text, such as a circular one, is only described.
+ */
 export function recordText(record: unknown): string {
   if (typeof record === 'string') return record;
   if (record instanceof Uint8Array)
     return decodeUtf8(record, 0, Math.min(record.length, DECODED_BYTES_MAX));
   try {
+    if (isTangled(record, printedParts)) return describeValue(record);
     return JSON.stringify(record, withTypes) ?? describeValue(record);
   } catch {
     return describeValue(record);
   }
 }
+
+const printedParts: PartsOf = (object) => ('toJSON' in object ? null : allParts(object));
 
 /** Shows the values that JSON would refuse, or make look like another type. */
 function withTypes(this: Record<string, unknown>, key: string, value: unknown): unknown {

@@ -3,6 +3,7 @@
 // the value after an encoder has failed.
 import { projectionAt, WHOLE, type Projection } from '../codec/projection.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
+import { DEPTH_MAX } from '../links.ts';
 
 /** An error about one value, to which `withPath` can add the value's place. */
 export class RefusedValueError extends InvalidValueError {
@@ -17,7 +18,7 @@ export class RefusedValueError extends InvalidValueError {
 
   /** Returns the error with the path from `root`, which replaces any earlier path. */
   within(root: unknown, projection: Projection): RefusedValueError {
-    const path = findPath(this.#value, root, projection, new Set());
+    const path = findPath(this.#value, root, projection, new Set(), 0);
     if (path === null) return this;
     return new RefusedValueError(this.#value, this.#reason, this.hint, path.replace(/^\./, ''));
   }
@@ -43,25 +44,26 @@ export function remedyFor(value: unknown): string | undefined {
   return undefined;
 }
 
+/** `searched` has the objects that need no further search, since they have been entered. */
 function findPath(
   wanted: unknown,
   value: unknown,
   projection: Projection,
-  ancestors: Set<object>,
+  searched: Set<object>,
+  depth: number,
 ): string | null {
   if (Object.is(value, wanted)) return '';
   if (typeof value !== 'object' || value === null) return null;
-  if (ArrayBuffer.isView(value) || ancestors.has(value)) return null;
-  ancestors.add(value);
+  if (ArrayBuffer.isView(value) || searched.has(value) || depth === DEPTH_MAX) return null;
+  if (projection === WHOLE) searched.add(value);
   const names = Array.isArray(value)
     ? value.keys()
     : Object.keys(value).filter((name) => projection === WHOLE || projection.has(name));
   for (const name of names) {
     const inner: unknown = Reflect.get(value, name);
-    const rest = findPath(wanted, inner, projectionAt(projection, name), ancestors);
+    const rest = findPath(wanted, inner, projectionAt(projection, name), searched, depth + 1);
     if (rest !== null) return printStep(name) + rest;
   }
-  ancestors.delete(value);
   return null;
 }
 

@@ -5,7 +5,7 @@
 // encoding loses: the order of its properties and its numeric types. Among equal rows, the one with
 // the smallest form is kept, here the first, so that the result does not depend on which row
 // arrives first.
-import { ByteWriter, isStruct, setProperty, type RowCodec } from '@lisping/core';
+import { ByteWriter, checkNesting, isStruct, setProperty, type RowCodec } from '@lisping/core';
 import type { Aggregate } from './aggregate.ts';
 import { MIN_PACKING } from './aggregators.ts';
 import { compareUtf8, textBytesOf } from './encoding.ts';
@@ -64,7 +64,7 @@ function createCanonicalWriter(codec: RowCodec): (out: ByteWriter, row: unknown)
   let rank = 0;
   return (out, row) => {
     if (!isStruct(row)) {
-      const value = canonical(row);
+      const value = canonical(row, 0);
       writer.write(out, value);
       // A canonical scalar has no columns to order, so it has the first rank.
       return Object.is(value, row) ? 0 : codec.toText(row);
@@ -73,7 +73,7 @@ function createCanonicalWriter(codec: RowCodec): (out: ByteWriter, row: unknown)
     let isRanked = sorted.length <= RANKED_COLUMNS_MAX;
     for (let at = 0; at < sorted.length; at++) {
       const value = row[sorted[at]!];
-      values[at] = typeof value === 'string' ? value : canonical(value);
+      values[at] = typeof value === 'string' ? value : canonical(value, 1);
       if (!Object.is(values[at], value)) isRanked = false;
     }
     writer.writeColumns(out, sorted, values);
@@ -86,14 +86,19 @@ function createCanonicalWriter(codec: RowCodec): (out: ByteWriter, row: unknown)
   };
 }
 
-function canonical(row: unknown): unknown {
-  if (Array.isArray(row)) return row.map(canonical);
-  if (!isStruct(row)) return canonicalScalar(row);
-  return Object.fromEntries(
-    Object.keys(row)
-      .sort(compareUtf8)
-      .map((name) => [name, canonical(row[name])]),
-  );
+function canonical(row: unknown, depth: number): unknown {
+  if (!Array.isArray(row) && !isStruct(row)) return canonicalScalar(row);
+  checkNesting(row, depth);
+  // `map` would add two frames for each level, which the stack of a main thread cannot hold.
+  if (Array.isArray(row)) {
+    const items: unknown[] = [];
+    for (const item of row) items.push(canonical(item, depth + 1));
+    return items;
+  }
+  const struct = {};
+  for (const name of Object.keys(row).sort(compareUtf8))
+    setProperty(struct, name, canonical(row[name], depth + 1));
+  return struct;
 }
 
 /**

@@ -4,6 +4,7 @@
 //
 // A "sortable row" is the row's sort key, a separator, and the encoded row, which breaks ties.
 import {
+  checkNesting,
   InvalidValueError,
   KEY_PART_END,
   KEY_TAGS,
@@ -53,28 +54,29 @@ export function createSortKey(operator: Operator, columns: readonly SortColumn[]
  * Appends a value in ascending order. Unlike other keys, a sort key may contain `desc()` at any
  * depth.
  */
-export function writeAscending(out: ByteWriter, value: unknown): void {
+export function writeAscending(out: ByteWriter, value: unknown, depth = 0): void {
   if (Array.isArray(value)) {
+    checkNesting(value, depth);
     out.writeByte(KEY_TAGS.array);
     try {
-      for (const item of value) writeAscending(out, item);
+      for (const item of value) writeAscending(out, item, depth + 1);
     } catch (error) {
-      throw withPath(error, value);
+      throw depth === 0 ? withPath(error, value) : error;
     }
     out.writeByte(KEY_PART_END);
   } else if (isDescending(value)) {
-    writeDescending(out, value.descending);
+    writeDescending(out, value.descending, depth);
   } else {
     assertOrdered(value);
     writeKeyPart(out, value, NATIVE_TEXT.encode);
   }
 }
 
-function writeDescending(out: ByteWriter, value: unknown): void {
+function writeDescending(out: ByteWriter, value: unknown, depth = 0): void {
   if (isDescending(value)) throw new InvalidValueError('desc() is nested', 'Remove both calls.');
   out.writeByte(DESCENDING);
   const start = out.length;
-  writeAscending(out, value);
+  writeAscending(out, value, depth);
   mirror(out, start);
 }
 

@@ -13,6 +13,7 @@ import {
   type TaskConfig,
 } from '@lisping/core';
 import { NATIVE_TEXT } from '@lisping/formats';
+import { THREAD_HEAP } from '@lisping/host';
 import { taskEnvironment, type TaskEnvironment } from './environment.ts';
 import type { ReadSplit } from './hdfs-access.ts';
 import { readManifestLine } from './manifest.ts';
@@ -59,6 +60,7 @@ export function runTask(options: Task): ChildResult {
       Object.entries(settings.files ?? {}).map(([name, link]) => [name, resolve(link)]),
     ),
     scratchDirectory: process.cwd(),
+    heap: THREAD_HEAP,
     ...NATIVE_TEXT,
     onStatus: options.onStatus,
     onLate: options.onLate,

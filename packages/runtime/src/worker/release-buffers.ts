@@ -1,6 +1,6 @@
 // Collects garbage earlier than V8 would, so that a run stays near its memory budget.
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { getHeapStatistics } from 'node:v8';
+import { collectGarbage, usedBytes } from '@lisping/host';
 
 /** Below this, a collection costs more time than the memory is worth. */
 const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
@@ -10,8 +10,6 @@ const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
  * the next one.
  */
 const HEAP_GROWTH = 0.25;
-
-let gc = globalThis.gc;
 
 /**
  * Frees the buffers of a finished task, if they are a significant part of its budget. V8 would
@@ -35,22 +33,4 @@ export function createGarbageLimiter(memoryBytes: number): () => void {
     const allowance = getHeapStatistics().used_heap_size * HEAP_GROWTH + GARBAGE_BYTES_MIN;
     limit = Math.max(memoryBytes, usedBytes() + allowance);
   };
-}
-
-/** The memory of this thread's heap and buffers. */
-export function usedBytes(): number {
-  const { external_memory: buffers, used_heap_size: heap } = getHeapStatistics();
-  return buffers + heap;
-}
-
-/** Runs a full collection, even if Node was started without `--expose-gc`. */
-export function collectGarbage(): void {
-  // V8 rejects cached code while the flag differs, so restore it. All threads share the flag, and
-  // another thread may restore it too early, so retry.
-  while (gc === undefined) {
-    setFlagsFromString('--expose-gc'); // adds `gc` to new contexts only
-    gc = runInNewContext('globalThis.gc') as typeof gc;
-    setFlagsFromString('--no-expose-gc');
-  }
-  gc();
 }

@@ -7,8 +7,9 @@ import {
   watchLeftovers,
   type HostOptions,
   type Watchers,
+  collectGarbage,
+  usedBytes,
 } from '@lisping/host';
-import { collectGarbage, usedBytes } from './release-buffers.ts';
 
 /** The most memory that an idle task thread may hold. */
 const IDLE_BYTES_MAX = 64 * 1024 * 1024;

@@ -4,7 +4,7 @@
 // For example, a `map` that skips a line equal to the previous one goes wrong only if a split
 // separates two equal lines. Mapping the input in reverse finds those lines, since the other one of
 // the two is then skipped.
-import { isDeepStrictEqual } from 'node:util';
+import { deepEqual } from '@lisping/core';
 import { collectPairs, type Pair, type Subject } from '../../harness/harness.ts';
 import { spread } from '../../harness/read.ts';
 import { oncePerSubject } from '../../properties/invariance.ts';
@@ -21,8 +21,7 @@ export const dependOnPredecessors: (subject: Subject) => ReadonlySet<InputRecord
     const reversed = new WeakMap<InputRecord, Pair[]>();
     collectPairs(subject, subject.records.toReversed(), reversed);
     const suspects = subject.records.filter(
-      (record) =>
-        reversed.has(record) && !isDeepStrictEqual(reversed.get(record), subject.pairsOf(record)),
+      (record) => reversed.has(record) && !deepEqual(reversed.get(record), subject.pairsOf(record)),
     );
     return new Set(spread(suspects, SUSPECTS_MAX));
   },

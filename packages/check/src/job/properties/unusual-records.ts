@@ -1,6 +1,5 @@
 // Variants of the job's own records do not make it hang or exit. It may reject them with an error.
-import { recordText, type AnyJob } from '@lisping/core';
-import { isCircular } from '../../circular.ts';
+import { isTangled, recordText, type AnyJob } from '@lisping/core';
 import type { Subject } from '../../harness/harness.ts';
 import {
   passed,
@@ -26,7 +25,7 @@ function test(subject: Subject): Finding {
   const originals = originalsOf(subject);
   // In a changed copy of a node, each child would still link to the original as its parent. The
   // format never gives such a record, so a hang on it would prove nothing.
-  if (originals.some(({ value }) => isCircular(value))) {
+  if (originals.some(({ value }) => isTangled(value))) {
     return skipped('The records are circular or very deep, so they cannot be varied');
   }
   const variants = originals

@@ -3,7 +3,9 @@
 // `estimateBytes` counts only the values of an object, which suits a row, since all rows share
 // their names. An accumulator may instead use an object as a table. For `{ 300: 1 }`, V8 allocates
 // an array with 300 holes, and for an object with hundreds of names a hash table.
-import { estimateBytes } from './clone-value.ts';
+import { isTangled } from '../../links.ts';
+import { isSelfContained } from './clone-value.ts';
+import { estimateTree, MEASURED_DEPTH_MAX, OBJECT_BYTES } from './value-size.ts';
 
 /** If more properties than about this many are added one by one, V8 keeps them in a hash table. */
 const FAST_PROPERTIES_MAX = 16;
@@ -13,15 +15,22 @@ const DENSE_INDEX_MAX = 1024;
 /** An element of that array, which V8 makes half again as long as it needs to be. */
 const ELEMENT_BYTES = 12;
 const DIGIT_NINE = 0x39;
-const DEPTH_MAX = 8;
+/** A longer string may be a rope, which takes 32 bytes for each piece that was appended. */
+const FLAT_LENGTH_MAX = 64;
 
 export function estimateAccumulatorBytes(accumulator: unknown): number {
-  return estimateBytes(accumulator) + estimateTables(accumulator, 0);
+  if (isTangled(accumulator)) return OBJECT_BYTES;
+  return estimateTree(accumulator, 0) + estimateTables(accumulator, 0);
+}
+
+/** Returns whether an accumulator may hold memory that `estimateAccumulatorBytes` does not see. */
+export function mayHideMemory(accumulator: unknown): boolean {
+  return !isSelfContained(accumulator, FLAT_LENGTH_MAX);
 }
 
 /** Estimates the arrays and hash tables that hold the properties of a value's objects. */
 function estimateTables(value: unknown, depth: number): number {
-  if (typeof value !== 'object' || value === null || depth === DEPTH_MAX) return 0;
+  if (typeof value !== 'object' || value === null || depth === MEASURED_DEPTH_MAX) return 0;
   if (ArrayBuffer.isView(value)) return 0;
   let bytes = 0;
   if (Array.isArray(value)) {

@@ -1,11 +1,12 @@
 // The fold table for any fold. It keeps each accumulator as an object, estimates their memory, and
-// lets values wait if the accumulators are large (see `waiting-values.ts`).
+// lets values wait if the accumulators are large (see `waiting-values.ts`). It finds the memory
+// that its estimates miss by watching the heap (see `heap-watch.ts`).
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import { builtInFoldName } from '../../fold/fold.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import { keyText } from '../position.ts';
-import { estimateAccumulatorBytes } from './accumulator-size.ts';
-import { cloneValue, estimateBytes, isSelfContained } from './clone-value.ts';
+import { estimateAccumulatorBytes, mayHideMemory } from './accumulator-size.ts';
+import { cloneValue, isSelfContained, ValueCopier } from './clone-value.ts';
 import { FoldGuard, sharedStartError } from './fold-guard.ts';
 import {
   foldError,
@@ -15,10 +16,12 @@ import {
   type FoldTable,
   type TaskState,
 } from './fold-table.ts';
+import { HeapWatch } from './heap-watch.ts';
 import { KeyBatch, KeyTable, SHORT_KEY_BYTES } from './key-table.ts';
 import type { PairEncoder } from './pair-encoder.ts';
 import type { EncodedPairs } from './pair-writer.ts';
 import { TableMemory } from './table-memory.ts';
+import { NUMBER_BYTES } from './value-size.ts';
 import { WaitPolicy, type WaitingValues } from './waiting-values.ts';
 
 /** The number of a key that has no accumulator yet. */
@@ -40,6 +43,7 @@ export class AccumulatorTable implements FoldTable {
   readonly #primitives = new Map<unknown, number>();
   readonly #shortKey = new KeyBatch(1);
   readonly #scratch = new ByteWriter();
+  readonly #copier = new ValueCopier();
   /** The accumulator of each key. It is undefined while the key's values wait. */
   #accumulators: unknown[] = [];
   /** The waiting values of each key, or null if it has an accumulator. */
@@ -53,6 +57,8 @@ export class AccumulatorTable implements FoldTable {
   readonly #policy: WaitPolicy;
   /** Checks for objects that accumulators share. Null for a built-in fold. */
   readonly #guard: FoldGuard | null;
+  /** Null for a built-in fold, and on a host that does not measure its heap. */
+  readonly #heap: HeapWatch | null;
   /** Present if the fold copies and measures what it keeps. */
   readonly #bytesOf: ((accumulator: unknown) => number) | undefined;
 
@@ -61,6 +67,7 @@ export class AccumulatorTable implements FoldTable {
     this.#bytesOf = job.combine.kind === 'fold' ? job.combine.bytesOf : undefined;
     const isTrusted = builtInFoldName(fold) !== null || this.#bytesOf !== undefined;
     this.#guard = isTrusted ? null : new FoldGuard(job, fold);
+    this.#heap = isTrusted || task.heap === undefined ? null : new HeapWatch(task.heap);
     this.#policy = new WaitPolicy(task.mayValuesWait);
     this.#fold = fold;
     this.#analyzed = functionsOf(fold);
@@ -91,8 +98,10 @@ export class AccumulatorTable implements FoldTable {
     const { count, keyBytes } = this.#keys;
     if (count >= KEYS_MAX) return true;
     const overhead = count * KEY_BYTES + keyBytes + this.#policy.logBytes;
-    if (overhead + this.#memory.estimate <= bytes) return false;
-    return this.#measureIsFull(overhead, bytes);
+    if (overhead + this.#memory.estimate > bytes && this.#measureIsFull(overhead, bytes))
+      return true;
+    const heap = this.#heap;
+    return heap !== null && heap.isSuspicious(bytes) && this.#checkSuspicion(heap, overhead, bytes);
   }
 
   /**
@@ -154,6 +163,29 @@ export class AccumulatorTable implements FoldTable {
     return overhead + measured > bytes / 2;
   }
 
+  #checkSuspicion(heap: HeapWatch, overhead: number, bytes: number): boolean {
+    const isFull = this.#exceedsEstimate(heap, overhead, bytes);
+    if (isFull) heap.noteFull();
+    else heap.noteRoom();
+    return isFull;
+  }
+
+  /**
+   * Returns whether the table exceeds `bytes` although its estimate does not. If it has room, the
+   * estimate stays as it is, so garbage has no effect on when a table of plain data drains.
+   */
+  #exceedsEstimate(heap: HeapWatch, overhead: number, bytes: number): boolean {
+    let measured = overhead;
+    for (const [number, accumulator] of this.#accumulators.entries())
+      measured += this.#waitingValues[number]?.bytes ?? this.#sizeOf(accumulator);
+    if (measured > bytes) return true;
+    if (!this.#accumulators.some(mayHideMemory)) return false;
+    const growth = heap.measureGrowth();
+    if (growth <= bytes) return false;
+    this.#policy.countHidden(growth - measured);
+    return true;
+  }
+
   #sizeOf(accumulator: unknown): number {
     return this.#bytesOf?.(accumulator) ?? estimateAccumulatorBytes(accumulator);
   }
@@ -186,12 +218,13 @@ export class AccumulatorTable implements FoldTable {
 
   #addCopy(number: number, value: unknown): void {
     // Normalize -0, as encoding the value would.
-    const copy = typeof value === 'number' ? (value === 0 ? 0 : value) : cloneValue(value);
+    const copy = typeof value === 'number' ? (value === 0 ? 0 : value) : this.#copier.copy(value);
+    const copyBytes = typeof value === 'number' ? NUMBER_BYTES : this.#copier.bytes;
     const waiting = this.#waitingValues[number];
     const isFirst = number >= this.#keysWithValues;
     if (isFirst) this.#keysWithValues = number + 1;
     if (!waiting) {
-      this.#addAndEstimate(number, this.#accumulators[number], copy, isFirst);
+      this.#addAndEstimate(number, this.#accumulators[number], copy, copyBytes, isFirst);
     } else if (this.#policy.hasRoom(waiting) && isSelfContained(copy)) {
       const bytesBefore = waiting.bytes;
       waiting.add(copy, this.#task.position);
@@ -202,17 +235,22 @@ export class AccumulatorTable implements FoldTable {
       this.#task.onRecord?.(null);
       const accumulator = this.#foldWaiting(number, waiting);
       this.#task.onRecord?.(this.#task.position.offset);
-      this.#addAndEstimate(number, accumulator, copy, true);
+      this.#addAndEstimate(number, accumulator, copy, copyBytes, true);
     }
   }
 
   /** Folds a value into a key's accumulator. `isNew` says that its size has not been measured. */
-  #addAndEstimate(number: number, before: unknown, value: unknown, isNew: boolean): void {
+  #addAndEstimate(
+    number: number,
+    before: unknown,
+    value: unknown,
+    valueBytes: number,
+    isNew: boolean,
+  ): void {
     const accumulator = this.#callAdd(before, value);
     this.#accumulators[number] = accumulator;
-    if (typeof accumulator !== 'object' && typeof accumulator !== 'string') return;
+    if (typeof accumulator === 'number' || typeof accumulator === 'boolean') return;
     try {
-      const valueBytes = estimateBytes(value);
       this.#policy.countValue(valueBytes);
       if (isNew) {
         // A new accumulator, such as a histogram, may be far larger than its first value.

@@ -1,5 +1,6 @@
 // The interface between a map task and the collector that buffers, combines and writes its pairs.
 import type { MapContext, TotalsSink } from '../../job/context.ts';
+import type { HeapGauge } from '../config.ts';
 import type { FailureTracker } from '../failure-tracker.ts';
 import type { CounterSet } from '../counters.ts';
 import type { Position } from '../position.ts';
@@ -13,6 +14,8 @@ export interface CollectorContext {
   readonly context: MapContext;
   /** See `TaskInstructions.mayValuesWait`. */
   readonly mayValuesWait: boolean;
+  /** See `TaskConfig.heap`. */
+  readonly heap?: HeapGauge | undefined;
 }
 
 /** Receives the pairs of one map attempt. */

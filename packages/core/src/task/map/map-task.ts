@@ -108,7 +108,7 @@ export function beginMapTask(
     totalsSink: () => collector.totalsSink,
   });
   const { rewrittenInputs = [], mayValuesWait = false } = instructionsIn(config.parameters);
-  const shared = { counters, position, failures, context, mayValuesWait };
+  const shared = { counters, position, failures, context, mayValuesWait, heap: config.heap };
   const collector: Collector = createCollector(config, shared);
   const { map, mapSetup, mapCleanup } = job;
   let inputRecords = 0;

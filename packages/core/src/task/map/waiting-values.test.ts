@@ -345,7 +345,7 @@ test.each<[string, unknown, boolean]>([
   ['nine levels', nested(9), false],
   ['an instance', { visit: new Visit() }, false],
   ['a Map', [new Map()], false],
-  ['a huge BigInt', [1n << 40_000n], false],
+  ['a huge BigInt', [1n << 40_000n], true],
   ['a function', { read: identity }, false],
   ['a match', /a/.exec('a'), false],
   ['a property named by a symbol', { [Symbol.iterator]: [] }, false],

@@ -105,6 +105,14 @@ export class WaitPolicy {
     this.#initialBytes += bytes;
   }
 
+  /**
+   * Counts memory that no estimate has seen. When the accumulators gained it is unknown, so it
+   * counts as their initial size.
+   */
+  countHidden(bytes: number): void {
+    this.#initialBytes += bytes;
+  }
+
   countValue(bytes: number): void {
     this.#valueBytes += LIST_ENTRY_BYTES + RECORD_BYTES + bytes;
   }
