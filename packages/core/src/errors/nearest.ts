@@ -45,9 +45,13 @@ const MISSPELLED_LENGTH_MIN = 4;
 export function isMisspelling(typed: string, name: string): boolean {
   if (name.length < MISSPELLED_LENGTH_MIN) return false;
   const [a, b] = [typed.toLowerCase(), name.toLowerCase()];
-  const at = a.split('').findIndex((letter, index) => letter !== b[index]);
-  const swapped = a.slice(0, at) + a.charAt(at + 1) + a.charAt(at) + a.slice(at + 2);
-  return editDistance(a, b) <= 1 || swapped === b;
+  if (a === b) return true;
+  let at = 0;
+  while (a[at] === b[at]) at++;
+  const swapped = a.charAt(at + 1) + a.charAt(at) + a.slice(at + 2);
+  // From the first difference on, the rest must agree after one of the four edits.
+  const [restOfA, restOfB] = [a.slice(at + 1), b.slice(at + 1)];
+  return [restOfA, swapped].includes(b.slice(at)) || [restOfA, a.slice(at)].includes(restOfB);
 }
 
 function uniqueCompletion(name: string, known: readonly string[]): string | undefined {

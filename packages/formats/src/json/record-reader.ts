@@ -6,6 +6,7 @@ import {
   mayHaveBigInteger,
   parseJson,
   replaceBigIntegers,
+  shorten,
   type FormatContext,
   type OnRecord,
   type InputFormat,
@@ -43,6 +44,9 @@ import type { UnknownPolicy } from './unknown.ts';
  */
 const EXACT_SCHEMA_HINT =
   "Give the format a schema that declares its column as 'bigint' or as a decimal, such as 'decimal(38,18)'.";
+
+/** An error shows this many characters of a number. */
+const NUMERAL_SHOWN_MAX = 100;
 
 const JSON_OPTIONS: readonly string[] = [
   'schema',
@@ -249,7 +253,7 @@ function readUntyped(source: RecordSource, bigints: 'fail' | 'string'): LineRead
 function assertNoneRounded(file: string, line: string): void {
   const rounded = findRoundedNumbers(line).find((numeral) => /[.e]/i.test(numeral));
   if (rounded === undefined) return;
-  throw roundingError(file, rounded, EXACT_SCHEMA_HINT);
+  throw roundingError(file, shorten(rounded, NUMERAL_SHOWN_MAX), EXACT_SCHEMA_HINT);
 }
 
 function fail(malformed: MalformedRecord): never {
@@ -261,7 +265,7 @@ type Inexact = Omit<MalformedRecord, 'record'>;
 function describeBigInteger(integer: string): Inexact {
   return {
     problem: 'Inexact integer',
-    detail: `${integer} is too large for a number, which loses precision from 2^53 on`,
+    detail: `${shorten(integer, NUMERAL_SHOWN_MAX)} is too large for a number, which loses precision from 2^53 on`,
     hint: "Set `bigints: 'string'` to read such integers as strings.",
   };
 }
@@ -272,7 +276,7 @@ function findOverflow(text: string): Inexact | undefined {
   if (infinite === undefined) return undefined;
   return {
     problem: 'Inexact number',
-    detail: `${infinite} is too large, and would become Infinity`,
+    detail: `${shorten(infinite, NUMERAL_SHOWN_MAX)} is too large, and would become Infinity`,
     hint: "Write it as a JSON string, or declare its column as 'json' in a schema.",
   };
 }

@@ -91,7 +91,7 @@ function guessEncoding(excerpts: Sample['excerpts']): TextOptions {
   if (marked !== undefined) return { encoding: marked };
   const bytes = Buffer.concat(excerpts.map(dropCutCharacter));
   if (isValidUtf8(bytes, 0, bytes.length)) return {};
-  const beyondAscii = bytes.toString().replaceAll(/\p{ASCII}+/gu, '');
+  const beyondAscii = bytes.toString().replaceAll(/[^\x80-\uffff]+/g, '');
   const valid = beyondAscii.replaceAll('\uFFFD', '');
   if (2 * valid.length >= beyondAscii.length) return {};
   // Latin-1 has only control characters in this range.

@@ -185,7 +185,7 @@ export async function readFailure(
   }
   if (status < 500)
     return invalidResponse(from, `HTTP ${status} for ${description}: ${excerpt(text)}`);
-  const page = excerpt(text.replaceAll(/<(style|title)[^]*?<\/\1>|<[^>]*>/g, ' '));
+  const page = excerpt(text.slice(0, 10_000).replaceAll(/<(style|title)[^]*?<\/\1>|<[^>]*>/g, ' '));
   const message = `${description}: HTTP ${status} from ${from}: ${page}`;
   return new HdfsFailure('LISPING_E_HDFS', message, { retryAction: 'retry', indeterminate: true });
 }
