@@ -261,6 +261,7 @@ export class Attempt {
       ),
       capturesResults,
       memoryBytes: TASK_MEMORY_BYTES,
+      isRepeatable: true,
       directory: scratch,
       displayPath: scratch,
     };
