@@ -34,7 +34,7 @@ interface Recording {
   readonly shape: number;
   /** A hash of the source text of the plan's functions. */
   readonly sourceHash: number;
-  /** For each function, the names of the schema columns that occur in its source text. */
+  /** For each function, the names of the schema columns that are words of its source text. */
   readonly columns: readonly (readonly string[])[];
   /** The results of `projectionOf`, in the order of the calls. */
   readonly answers: readonly Entries[];
@@ -68,7 +68,9 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
   const recording: Recording = {
     shape,
     sourceHash: hashText(functions.join()),
-    columns: functions.map((source) => columns.filter((name) => source.includes(name))),
+    columns: functions.map((source) =>
+      [...new Set(source.match(/[\w$]+/g))].filter((word) => columns.has(word)),
+    ),
     answers,
     usesContext,
     assignments,
@@ -105,10 +107,10 @@ function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost):
   // If the task's code was bundled again, its source text differs: a bundler renames variables and
   // folds expressions. So check only that no function reads a column that it did not name on the
   // client. This misses any other difference.
-  const readsNoOtherColumn = (source: string, at: number): boolean =>
-    propertiesIn(source).every(
-      (name) => !columns.includes(name) || recording.columns[at]?.includes(name),
-    );
+  const readsNoOtherColumn = (source: string, at: number): boolean => {
+    const named = new Set(recording.columns[at]);
+    return propertiesIn(source).every((name) => !columns.has(name) || named.has(name));
+  };
   const hasSameFunctions = isRebundled
     ? functions.every(readsNoOtherColumn)
     : hashText(functions.join()) === recording.sourceHash;
@@ -136,7 +138,7 @@ function answerInOrder<T>(answers: readonly T[]): () => T {
  * Returns a hash of a plan without its functions, the source text of each function, and the columns
  * of all schemas.
  */
-function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns: string[] } {
+function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns: Set<string> } {
   const nodes = nodesOf(plan);
   const numbers = new Map<unknown, number>(nodes.map((node, at) => [node, at]));
   const functions: string[] = [];
@@ -149,7 +151,7 @@ function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns:
     return functions.length;
   };
   const shape = JSON.stringify(nodes.map(argumentsOf), replace);
-  return { shape: hashText(shape), functions, columns: [...new Set(nodes.flatMap(schemaOf))] };
+  return { shape: hashText(shape), functions, columns: new Set(nodes.flatMap(schemaOf)) };
 }
 
 /**

@@ -15,6 +15,7 @@ import {
   type SkipObstacle,
 } from '@lisping/core';
 import type { RowFunction } from './logical/expressions.ts';
+import { hasName } from './logical/names.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
 import { Probe, type Outcome, type ProbeHost, type Unknown } from './operators/probe.ts';
 import {
@@ -39,23 +40,22 @@ export function createPartitionFilters(
   passes: readonly Pass[],
   host: ProbeHost,
 ): Map<string, PartitionFilter> {
-  const reads = passes
-    .flatMap(branchesOf)
-    .flatMap(({ source }) =>
-      source.kind === 'input' && source.node.kind === 'read' ? [source.node] : [],
-    );
+  const reads = new Map<string, Set<ReadNode>>();
+  for (const { source } of passes.flatMap(branchesOf)) {
+    if (source.kind !== 'input' || source.node.kind !== 'read') continue;
+    const { name } = source.node;
+    reads.set(name, (reads.get(name) ?? new Set<ReadNode>()).add(source.node));
+  }
   const judge = new DirectoryJudge(host);
   const filters = new Map<string, PartitionFilter>();
-  for (const name of new Set(reads.map((read) => read.name))) {
+  for (const [name, all] of reads) {
     // A directory is skipped only if every read of the input rejects it. All reads must get the
     // same files, because only one of them reports the warnings. The read of an update's search is
     // ignored, since it has no filters and would prevent all skipping. It need not see a skipped
     // file, which the commit removes whole.
-    const ofInput = [...new Set(reads)].filter(
-      (read) => read.name === name && read.update !== 'search',
-    );
+    const ofInput = [...all].filter((read) => read.update !== 'search');
     if (!ofInput.every(isAlwaysFiltered)) continue;
-    const steps = ofInput.flatMap(({ uses = [] }) => uses.flat());
+    const steps = [...new Set(ofInput.flatMap(({ uses = [] }) => uses.flat()))];
     filters.set(name, {
       judge: (directory) => firstObstacle(ofInput, (read) => judge.judge(read, directory)),
       comparedColumns: listRangedColumns(
@@ -116,7 +116,7 @@ class DirectoryJudge {
     const obstacles: SkipObstacle[] = [];
     for (const step of steps) {
       if (step.kind === 'select') {
-        known = narrowKnown(known, (column) => step.columns.includes(column));
+        known = narrowKnown(known, (column) => hasName(step.columns, column));
         continue;
       }
       const probe = new Probe(this.#host);

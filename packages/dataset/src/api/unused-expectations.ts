@@ -11,13 +11,14 @@ import {
 import { describeExpectation } from '../logical/describe.ts';
 import type { Expectation } from '../logical/expressions.ts';
 import type { Node, Plan } from '../logical/nodes.ts';
-import { nodesOf } from '../logical/traverse.ts';
+import { descend, evaluate, type Recursion } from '../logical/recursion.ts';
+import { nodesOf, parentsOf } from '../logical/traverse.ts';
 
 /** Records an expectation about the rows of `parent` as unused. */
 export function declareExpectation(parent: Node, expectation: Expectation): void {
   declarations()?.unusedExpectations.set(expectation.call.site, {
     name: describeExpectation(expectation),
-    sources: sourcesOf([parent]),
+    sources: evaluate(sourcesOf(parent)),
   });
 }
 
@@ -39,10 +40,10 @@ export function unusedExpectationWarnings(
   plan: Plan,
   { analyzer, locate }: ProgramHost,
 ): Warning[] {
-  const read = sourcesOf(plan);
+  const read = new Set(nodesOf(plan).flatMap(ownSourceOf));
   const unused = [...(declarations()?.unusedExpectations ?? [])];
   return unused
-    .filter(([, { sources }]) => sources.some((source) => read.includes(source)))
+    .filter(([, { sources }]) => sources.some((source) => read.has(source)))
     .map(([site, { name }]) => {
       const call = analyzer && locate?.(errorAt(site));
       const isDropped = call !== undefined && analyzer?.isResultDropped(call) === true;
@@ -53,13 +54,24 @@ export function unusedExpectationWarnings(
     });
 }
 
-/**
- * Identifies where the rows come from: the name of each input, and the call site of each
- * `fromRows()`.
- */
-function sourcesOf(roots: readonly Node[]): string[] {
-  return nodesOf(roots).flatMap((node) => {
-    if (node.kind === 'read') return [node.name];
-    return node.kind === 'rows' ? [node.call.site] : [];
-  });
+/** A program may have thousands of expectations, each after the one before. */
+const knownSources = new WeakMap<Node, readonly string[]>();
+
+/** Identifies where the rows of a node come from. */
+function* sourcesOf(node: Node): Recursion<readonly string[]> {
+  const known = knownSources.get(node);
+  if (known !== undefined) return known;
+  let sources: readonly string[] = ownSourceOf(node);
+  for (const parent of parentsOf(node)) {
+    const ofParent = yield* descend(sourcesOf(parent));
+    sources = sources.length === 0 ? ofParent : [...new Set([...sources, ...ofParent])];
+  }
+  knownSources.set(node, sources);
+  return sources;
+}
+
+/** Returns the name of a node's input, or the call site of its `fromRows()`, or nothing. */
+function ownSourceOf(node: Node): string[] {
+  if (node.kind === 'read') return [node.name];
+  return node.kind === 'rows' ? [node.call.site] : [];
 }

@@ -11,7 +11,7 @@ import {
   type SourceAnalyzer,
   type Warning,
 } from '@lisping/core';
-import { findType, type ComparedType } from './column-types.ts';
+import { ColumnTypes, type ComparedType } from './column-types.ts';
 import { gravestOf } from './gravest-warning.ts';
 import type { Node, Plan } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
@@ -39,11 +39,15 @@ const TYPE_NAMES: Partial<Record<ComparedType, string>> = {
 /** Returns the warnings for a plan as the API has built it, at most one for each node. */
 export function identityWarningsOf(plan: Plan, { analyzer, parameter }: ProgramHost): Warning[] {
   if (analyzer === undefined) return [];
-  return nodesOf(plan).flatMap((node) => gravestOf(checkNode(node, analyzer, parameter)) ?? []);
+  const types = new ColumnTypes(analyzer);
+  return nodesOf(plan).flatMap(
+    (node) => gravestOf(checkNode(node, types, analyzer, parameter)) ?? [],
+  );
 }
 
 function checkNode(
   node: Node,
+  types: ColumnTypes,
   analyzer: SourceAnalyzer,
   parameter: ProgramHost['parameter'],
 ): Warning[] {
@@ -56,7 +60,7 @@ function checkNode(
           `${method}() tests a Decimal ${PROBLEM}`,
         );
       if (rowAt === undefined) return [];
-      const typeOf = (path: Path) => findType(parent, path, analyzer);
+      const typeOf = (path: Path) => types.find(parent, path);
       const isWanted = (path: Path): boolean => typeOf(path) in TYPE_NAMES;
       return analyzer
         .comparisonsIn(f, rowAt, isWanted, parameter)

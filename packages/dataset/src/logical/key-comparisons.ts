@@ -2,7 +2,7 @@
 // example, the `int` 7 is not the `string` '7', and no `day` is a `timestamp`. The tasks find the
 // same for keys without a schema, but only once they have seen both sides.
 import { createWarning, type SourceAnalyzer, type Warning } from '@lisping/core';
-import { findType, isTimeType, type ComparedType } from './column-types.ts';
+import { ColumnTypes, isTimeType, type ComparedType } from './column-types.ts';
 import { describeNode } from './describe.ts';
 import type { JoinKey } from './expressions.ts';
 import type { JoinNode, Node, Plan } from './nodes.ts';
@@ -16,13 +16,14 @@ const TIME_HINT =
 
 /** Returns the warnings for a plan as the API has built it. */
 export function keyWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined): Warning[] {
-  return nodesOf(plan).flatMap((node) => (node.kind === 'join' ? checkJoin(node, analyzer) : []));
+  const types = new ColumnTypes(analyzer);
+  return nodesOf(plan).flatMap((node) => (node.kind === 'join' ? checkJoin(node, types) : []));
 }
 
-function checkJoin(join: JoinNode, analyzer: SourceAnalyzer | undefined): Warning[] {
+function checkJoin(join: JoinNode, types: ColumnTypes): Warning[] {
   if (join.keys === null) return [];
   const typesOf = (rows: Node, key: JoinKey): ComparedType[] =>
-    [key].flat().map((each) => findType(rows, placeIn(each, []), analyzer));
+    [key].flat().map((each) => types.find(rows, placeIn(each, [])));
   const others = typesOf(join.other, join.keys.other);
   return typesOf(join.left, join.keys.left).flatMap((left, at) => {
     const other = others[at] ?? 'other';

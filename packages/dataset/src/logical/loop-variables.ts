@@ -8,15 +8,21 @@ import { callError } from './call.ts';
 import type { Node, Plan, VariableNode } from './nodes.ts';
 import { nodesOf, parentsOf } from './traverse.ts';
 
+const NO_VARIABLES: ReadonlySet<VariableNode> = new Set();
+
 /** The variables of the enclosing loops on which each node of a plan depends. */
 export class LoopVariables {
   readonly #variables = new Map<Node, ReadonlySet<VariableNode>>();
+  readonly #hasLoop: boolean;
 
   constructor(plan: Plan) {
-    for (const node of nodesOf(plan)) this.of(node);
+    const nodes = nodesOf(plan);
+    this.#hasLoop = nodes.some(({ kind }) => kind === 'variable');
+    for (const node of nodes) this.of(node);
   }
 
   of(node: Node): ReadonlySet<VariableNode> {
+    if (!this.#hasLoop) return NO_VARIABLES;
     const known = this.#variables.get(node);
     if (known !== undefined) return known;
     const variables = new Set(parentsOf(node).flatMap((parent) => [...this.of(parent)]));

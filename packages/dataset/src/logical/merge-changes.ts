@@ -6,6 +6,7 @@
 // limit keeps. Wherever that is not certain, a column counts as reaching the table.
 import { NOTHING, WHOLE, type ColumnSet, type SourceAnalyzer } from '@lisping/core';
 import type { JoinKey } from './expressions.ts';
+import { hasName } from './names.ts';
 import type { FlatMapGroupsNode, JoinNode, Node, Plan } from './nodes.ts';
 import { isSemiOrAntiJoin } from './properties.ts';
 import { nodesOf, parentsOf } from './traverse.ts';
@@ -121,7 +122,7 @@ function only(names: readonly string[]): ColumnSet {
 
 function without({ names, isComplement }: ColumnSet, removed: readonly string[]): ColumnSet {
   if (isComplement) return { names: [...names, ...removed], isComplement };
-  return only(names.filter((name) => !removed.includes(name)));
+  return only(names.filter((name) => !hasName(removed, name)));
 }
 
 function unite(a: ColumnSet, b: ColumnSet): ColumnSet {
@@ -131,5 +132,5 @@ function unite(a: ColumnSet, b: ColumnSet): ColumnSet {
 }
 
 export function hasColumn({ names, isComplement }: ColumnSet, name: string): boolean {
-  return names.includes(name) !== isComplement;
+  return hasName(names, name) !== isComplement;
 }

@@ -22,6 +22,7 @@ export function sampledPartOf(node: Node): Projection {
 
 /** Returns the `read` whose rows reach `node` through filters only, if there is one. */
 export function readBeneathFilters(node: Node): ReadNode | undefined {
-  if (node.kind === 'filter' || node.kind === 'keyFilter') return readBeneathFilters(node.parent);
-  return node.kind === 'read' ? node : undefined;
+  let source = node;
+  while (source.kind === 'filter' || source.kind === 'keyFilter') source = source.parent;
+  return source.kind === 'read' ? source : undefined;
 }

@@ -7,7 +7,8 @@
 import { isOutputFormat, type DeclaredColumns, type UpdateFacts } from '@lisping/core';
 import type { Node, Plan, ReadNode, WriteNode } from './nodes.ts';
 import { dropsRecords } from './properties.ts';
-import { nodesOf } from './traverse.ts';
+import { descend, evaluate, type Recursion } from './recursion.ts';
+import { listConsumers, nodesOf } from './traverse.ts';
 
 export interface UpdatePath {
   readonly read: ReadNode;
@@ -17,13 +18,21 @@ export interface UpdatePath {
 
 /** Returns the first path from a read of `input` to `node`, or null if there is none. */
 export function findPath(node: Node, input: string): UpdatePath | null {
-  if (node.kind === 'read')
-    return node.name === input && !dropsRecords(node) ? { read: node, steps: [] } : null;
-  for (const parent of passedParents(node)) {
-    const path = findPath(parent, input);
-    if (path !== null) return { ...path, steps: [...path.steps, node] };
+  const visited = new Set<Node>();
+  const steps: Node[] = [];
+  function* findRead(last: Node): Recursion<ReadNode | null> {
+    if (last.kind === 'read') return last.name === input && !dropsRecords(last) ? last : null;
+    visited.add(last);
+    for (const parent of passedParents(last)) {
+      const read = visited.has(parent) ? null : yield* descend(findRead(parent));
+      if (read === null) continue;
+      steps.push(last);
+      return read;
+    }
+    return null;
   }
-  return null;
+  const read = evaluate(findRead(node));
+  return read && { read, steps };
 }
 
 /**
@@ -44,24 +53,28 @@ function passedParents(node: Node): readonly Node[] {
 export function updateFactsOf(plan: Plan): UpdateFacts[] {
   const [write, other] = plan;
   if (write === undefined || other !== undefined) return [];
-  return [...inputsOf(write)].map((input) => {
+  const consumers = listConsumers(plan);
+  const reads = nodesOf(plan).filter((node) => node.kind === 'read');
+  return [...new Set(reads.map(({ name }) => name))].map((input) => {
     const path = findPath(write.parent, input);
-    const obstacle =
-      path === null ? describeEnd(write.parent, input) : findSchemaObstacle(path.read, write);
-    return { input, obstacle };
+    if (path !== null) return { input, obstacle: findSchemaObstacle(path.read, write) };
+    const derived = new Set<Node>(reads.filter(({ name }) => name === input));
+    for (const node of derived) for (const each of consumers.get(node) ?? []) derived.add(each);
+    return { input, obstacle: describeEnd(write.parent, derived) };
   });
 }
 
-function inputsOf(node: Node): Set<string> {
-  return new Set(nodesOf([node]).flatMap((each) => (each.kind === 'read' ? each.name : [])));
-}
-
-/** Names the operator at which the way back from `node` to the input ends. */
-function describeEnd(node: Node, input: string): string {
-  const parents = passedParents(node);
-  const next = parents.find((parent) => inputsOf(parent).has(input));
-  if (next !== undefined) return describeEnd(next, input);
-  return `the table's rows pass through ${node.call.method}()`;
+/**
+ * Names the operator at which the way back from `node` to an input ends. `derived` holds the nodes
+ * that depend on that input.
+ */
+function describeEnd(node: Node, derived: ReadonlySet<Node>): string {
+  let end = node;
+  for (;;) {
+    const next = passedParents(end).find((parent) => derived.has(parent));
+    if (next === undefined) return `the table's rows pass through ${end.call.method}()`;
+    end = next;
+  }
 }
 
 /** Says why reading and writing a row might change it, or returns null. */

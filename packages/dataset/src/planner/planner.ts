@@ -5,7 +5,11 @@
 // `g` in its reduce tasks. A step is an operator that takes one row at a time. A branch is one
 // input of a pass: a source and its map steps. An adaptive join is one that the driver may turn
 // into a broadcast at run time, so both ways are planned.
+//
+// The methods that follow the plan to its sources are generators, so that a long program cannot
+// overflow the stack (logical/recursion.ts).
 import { type FinalShuffle, assert, WHOLE } from '@lisping/core';
+import type { MethodCall } from '../logical/call.ts';
 import { LoopVariables } from '../logical/loop-variables.ts';
 import type {
   ByteOrderNode,
@@ -30,7 +34,8 @@ import {
   isStep,
   streamedParent,
 } from '../logical/properties.ts';
-import { countUses, parentsOf } from '../logical/traverse.ts';
+import { descend, evaluate, type Recursion } from '../logical/recursion.ts';
+import { countUses, nodesOf, parentsOf } from '../logical/traverse.ts';
 import { planAlternatives } from './adaptive-join.ts';
 import { joinInput, pruning, validated } from './copies.ts';
 import {
@@ -52,7 +57,7 @@ import {
 /** Cuts a plan into passes and loops. The rules must already have been applied to the plan. */
 export function planPasses(plan: Plan): Block {
   const planner = new Planner(plan);
-  for (const write of plan) planner.addOutput(write);
+  for (const write of plan) evaluate(planner.addOutput(write));
   return planner.program;
 }
 
@@ -71,10 +76,17 @@ interface AdaptivePlan {
   readonly broadcast: readonly Branch[];
 }
 
+/** A branch to which the planner still appends steps. */
+interface OpenBranch extends Branch {
+  readonly steps: FusedStep[];
+}
+
 class Planner {
   readonly program: (Pass | Loop)[] = [];
   readonly #uses: ReadonlyMap<Node, number>;
   readonly #variables: LoopVariables;
+  /** The steps that can run in the reduce tasks of the shuffle before them. */
+  readonly #reduceSteps = new Set<Node>();
   /** The pass that stores the rows of each node. */
   readonly #stored = new Map<Node, Pass>();
   /** The pass that collects the rows of each node in one part, for a broadcast. */
@@ -88,30 +100,37 @@ class Planner {
    */
   readonly #fixedShares = new Map<JoinNode, number>();
   /**
-   * The nodes that an earlier branch runs. A repeated node must not increment its counters again.
+   * The nodes that an earlier branch runs, by their calls. A repeated node must not increment its
+   * counters again.
    */
-  readonly #counted: (SourceNode | StepNode)[] = [];
+  readonly #counted = new Map<MethodCall, readonly Node[]>();
   /** The loops whose bodies are being planned, outermost first. */
   readonly #openLoops: { readonly variable: VariableNode; readonly body: (Pass | Loop)[] }[] = [];
 
   constructor(plan: Plan) {
     this.#uses = countUses(plan);
     this.#variables = new LoopVariables(plan);
+    for (const step of nodesOf(plan).filter(isStep)) {
+      const parent = streamedParent(step);
+      const isInReduce = isShuffle(parent) || this.#reduceSteps.has(parent);
+      if (isInReduce && this.#isUsedOnce(parent) && !this.#isInOuterBlock(parent, step))
+        this.#reduceSteps.add(step);
+    }
   }
 
-  addOutput(output: WriteNode): void {
+  *addOutput(output: WriteNode): Recursion<void> {
     if (output.search !== undefined)
-      this.program.push({ ...this.#storingPass(output.search), isSearch: true });
+      this.program.push({ ...(yield* this.#storingPass(output.search)), isSearch: true });
     const joins = this.#joinsLeadingTo(output.parent);
     // One task may hold the broadcast tables of all these joins, so they share the memory limit
     // equally.
     for (const { join } of joins) this.#fixedShares.set(join, 1 / joins.length);
     const [last] = joins;
     if (last === undefined) {
-      const pass = this.#passInFixedOrder(output.parent);
+      const pass = yield* this.#passInFixedOrder(output.parent);
       this.program.push({ ...pass, output, finalShuffle: finalShuffleFor(pass, output) });
     } else {
-      this.program.push(this.#writingJoin(output, last.join, last.steps));
+      this.program.push(yield* this.#writingJoin(output, last.join, last.steps));
     }
   }
 
@@ -128,10 +147,10 @@ class Planner {
   }
 
   /** Returns a new pass that gives the rows of a node in the same order on every engine. */
-  #passInFixedOrder(node: Node): Pass {
+  *#passInFixedOrder(node: Node): Recursion<Pass> {
     const chain = this.#reduceChainOf(node);
-    if (chain !== null && this.#isUsedOnce(node)) return this.#shufflePass(chain);
-    const branches = this.#branches(node);
+    if (chain !== null && this.#isUsedOnce(node)) return yield* this.#shufflePass(chain);
+    const branches = yield* this.#branches(node);
     if (branches.every(({ source }) => source.kind === 'input')) return mapOnlyPass(branches);
     return shufflePass(inByteOrder('write', node, { isInOnePart: false }), [branches]);
   }
@@ -141,20 +160,22 @@ class Planner {
    * if there is none.
    */
   #reduceChainOf(node: Node): ReduceChain | null {
-    if (isShuffle(node)) return { shuffle: node, steps: [] };
-    if (!isStep(node)) return null;
-    const parent = streamedParent(node);
-    if (!this.#isUsedOnce(parent) || this.#isInOuterBlock(parent, node)) return null;
-    const chain = this.#reduceChainOf(parent);
-    return chain && { ...chain, steps: [...chain.steps, node] };
+    if (!isShuffle(node) && !this.#reduceSteps.has(node)) return null;
+    const steps: StepNode[] = [];
+    let shuffle: Node = node;
+    for (; isStep(shuffle); shuffle = streamedParent(shuffle)) steps.push(shuffle);
+    assert(isShuffle(shuffle), 'the steps of a reduce follow a shuffle');
+    return { shuffle, steps: steps.toReversed() };
   }
 
-  #shufflePass({ shuffle, steps }: ReduceChain): ShufflePass {
-    const inputs = parentsOf(shuffle).map((parent, at) =>
-      this.#branchesOfParent(shuffle, parent).map((branch) => asInputOf(shuffle, at, branch)),
-    );
-    const sample = shuffle.kind === 'totalSort' ? this.#samplePass(shuffle) : null;
-    const fused = steps.map((step) => this.#fuse(step));
+  *#shufflePass({ shuffle, steps }: ReduceChain): Recursion<ShufflePass> {
+    const inputs: Branch[][] = [];
+    for (const [at, parent] of parentsOf(shuffle).entries()) {
+      const branches = yield* this.#branches(parent, shuffle);
+      inputs.push(branches.map((branch) => asInputOf(shuffle, at, branch)));
+    }
+    const sample = shuffle.kind === 'totalSort' ? yield* this.#samplePass(shuffle) : null;
+    const fused = yield* this.#fuseAll(steps);
     return { ...shufflePass(shuffle, inputs), steps: fused, sample };
   }
 
@@ -162,8 +183,8 @@ class Planner {
    * Returns the pass that samples the keys of a total sort, from the sort's `sampledRead` if it has
    * one.
    */
-  #samplePass(sort: TotalSortNode): Pass {
-    const pass = this.#storingPass({ ...sort, kind: 'sample' });
+  *#samplePass(sort: TotalSortNode): Recursion<Pass> {
+    const pass = yield* this.#storingPass({ ...sort, kind: 'sample' });
     const { sampledRead: node } = sort;
     if (node === undefined || pass.kind !== 'shuffle') return pass;
     const narrow = (branch: Branch): Branch =>
@@ -175,12 +196,12 @@ class Planner {
    * Returns the pass that shuffles a join and runs the steps after it, and the branches that give
    * the same rows if the driver skips that pass.
    */
-  #planAdaptive(join: JoinNode, steps: readonly StepNode[]): AdaptivePlan {
-    const left = this.#branchesOfParent(join, join.left);
-    const other = this.#branchesOfParent(join, join.other);
+  *#planAdaptive(join: JoinNode, steps: readonly StepNode[]): Recursion<AdaptivePlan> {
+    const left = yield* this.#branches(join.left, join);
+    const other = yield* this.#branches(join.other, join);
     const fixedShare = this.#fixedShares.get(join);
     const { passes, shuffled, broadcast } = planAlternatives(join, { left, other }, fixedShare);
-    const fused = steps.map((step) => this.#fuse(step));
+    const fused = yield* this.#fuseAll(steps);
     return {
       pass: { ...shufflePass(join, shuffled), steps: fused, join: passes },
       broadcast: broadcast.map((branch) => withSteps(branch, fused)),
@@ -190,8 +211,8 @@ class Planner {
   /**
    * Returns a pass that stores the rows of `node`, which is an adaptive `join` followed by `steps`.
    */
-  #storingJoin(node: Node, join: JoinNode, steps: readonly StepNode[]): ShufflePass {
-    const { pass, broadcast } = this.#planAdaptive(join, steps);
+  *#storingJoin(node: Node, join: JoinNode, steps: readonly StepNode[]): Recursion<ShufflePass> {
+    const { pass, broadcast } = yield* this.#planAdaptive(join, steps);
     const standIn = mapOnlyPass(broadcast.map((branch) => withSteps(branch, pruning(node))));
     return { ...withPruning(pass, node), join: { ...pass.join, standIn } };
   }
@@ -200,8 +221,12 @@ class Planner {
    * Returns a pass that runs an adaptive `join` and `steps`, and writes `output` with no extra
    * shuffle if possible.
    */
-  #writingJoin(output: WriteNode, join: JoinNode, steps: readonly StepNode[]): ShufflePass {
-    const { pass, broadcast } = this.#planAdaptive(join, steps);
+  *#writingJoin(
+    output: WriteNode,
+    join: JoinNode,
+    steps: readonly StepNode[],
+  ): Recursion<ShufflePass> {
+    const { pass, broadcast } = yield* this.#planAdaptive(join, steps);
     const standIn = { ...mapOnlyPass(broadcast), output };
     const orderingStandIn = orderingPass(output, broadcast);
     return { ...pass, output, join: { ...pass.join, standIn, orderingStandIn } };
@@ -212,10 +237,14 @@ class Planner {
    * `steps`. One branch reads the output of the shuffle pass. The others run the broadcast join in
    * the consumer's own map tasks.
    */
-  #branchesOfAdaptive(node: Node, join: JoinNode, steps: readonly StepNode[]): Branch[] {
+  *#branchesOfAdaptive(
+    node: Node,
+    join: JoinNode,
+    steps: readonly StepNode[],
+  ): Recursion<Branch[]> {
     const known = this.#fused.get(node);
     if (known !== undefined) return known.map(repeated);
-    const { pass: joining, broadcast } = this.#planAdaptive(join, steps);
+    const { pass: joining, broadcast } = yield* this.#planAdaptive(join, steps);
     const pass = withPruning(joining, node);
     this.#blockOf(node).push(pass);
     const branches = [
@@ -228,94 +257,110 @@ class Planner {
 
   /**
    * Returns the branches that produce the rows of a node in map tasks, and plans any passes that
-   * they read.
+   * they read. Pass the `consumer` of the rows if that may lie in a loop that the node does not.
    */
-  #branches(node: Node): Branch[] {
-    const chain = this.#reduceChainOf(node);
-    if (chain !== null && isAdaptiveJoin(chain.shuffle) && this.#isUsedOnce(node))
-      return this.#branchesOfAdaptive(node, chain.shuffle, chain.steps);
-    if (node.kind === 'loop' || node.kind === 'cache' || chain !== null)
-      return [branchReading(this.#store(node))];
-    if (node.kind === 'read' || node.kind === 'rows')
-      return [branchFrom({ kind: 'input', node, isRepeated: this.#markCounted(node) })];
-    if (node.kind === 'variable') return [branchFrom({ kind: 'variable', variable: node })];
-    if (node.kind === 'union')
-      return node.parents.flatMap((parent) => this.#branchesOfParent(node, parent));
-    assert(isStep(node), 'the rules have replaced every other node');
-    const branches = this.#branchesOfParent(node, streamedParent(node));
-    const step = this.#fuse(node);
-    return branches.map((branch) => withSteps(branch, [step]));
+  *#branches(node: Node, consumer = node): Recursion<Branch[]> {
+    const branches: OpenBranch[] = [];
+    yield* descend(this.#addBranches(consumer, node, branches));
+    return branches;
   }
 
   /**
-   * Returns the branches that give `consumer` the rows of its parent `node`. Loop-invariant rows
-   * are computed once, and stored before the loop.
+   * Adds to `branches` those that give `consumer` the rows of `node`. Loop-invariant rows are
+   * computed once, and stored before the loop.
    */
-  #branchesOfParent(consumer: Node, node: Node): Branch[] {
+  *#addBranches(consumer: Node, node: Node, branches: OpenBranch[]): Recursion<void> {
+    const add = (branch: Branch) => branches.push({ ...branch, steps: [...branch.steps] });
     const isInvariant = node.kind !== 'variable' && this.#isInOuterBlock(node, consumer);
-    return isInvariant ? [branchReading(this.#store(node))] : this.#branches(node);
+    const chain = this.#reduceChainOf(node);
+    if (!isInvariant && chain !== null && isAdaptiveJoin(chain.shuffle) && this.#isUsedOnce(node)) {
+      (yield* this.#branchesOfAdaptive(node, chain.shuffle, chain.steps)).forEach(add);
+    } else if (isInvariant || node.kind === 'loop' || node.kind === 'cache' || chain !== null) {
+      add(branchReading(yield* this.#store(node)));
+    } else if (node.kind === 'read' || node.kind === 'rows') {
+      add(branchFrom({ kind: 'input', node, isRepeated: this.#markCounted(node) }));
+    } else if (node.kind === 'variable') {
+      add(branchFrom({ kind: 'variable', variable: node }));
+    } else if (node.kind === 'union') {
+      for (const parent of node.parents) yield* descend(this.#addBranches(node, parent, branches));
+    } else {
+      assert(isStep(node), 'the rules have replaced every other node');
+      const first = branches.length;
+      yield* descend(this.#addBranches(node, streamedParent(node), branches));
+      const step = yield* this.#fuse(node);
+      for (const { steps } of branches.slice(first)) steps.push(step);
+    }
+  }
+
+  *#fuseAll(nodes: readonly StepNode[]): Recursion<FusedStep[]> {
+    const steps: FusedStep[] = [];
+    for (const node of nodes) steps.push(yield* this.#fuse(node));
+    return steps;
   }
 
   /** Returns a step, and plans the passes that must run before it. */
-  #fuse(node: StepNode): FusedStep {
-    if (node.kind === 'expect' && node.verdict !== undefined) this.#store(node.verdict);
+  *#fuse(node: StepNode): Recursion<FusedStep> {
+    if (node.kind === 'expect' && node.verdict !== undefined) yield* this.#store(node.verdict);
     return {
       node,
       isRepeated: this.#markCounted(node),
-      side: node.kind === 'broadcastJoin' ? this.#storeInOnePart(node.other) : null,
+      side: node.kind === 'broadcastJoin' ? yield* this.#storeInOnePart(node.other) : null,
     };
   }
 
   /** Returns the pass that stores the rows of a node, and plans that pass on first use. */
-  #store(node: Node): Pass {
-    const pass = this.#stored.get(node) ?? this.#planStorage(node);
+  *#store(node: Node): Recursion<Pass> {
+    const pass = this.#stored.get(node) ?? (yield* descend(this.#planStorage(node)));
     this.#stored.set(node, pass);
     return pass;
   }
 
-  #planStorage(node: Node): Pass {
-    if (node.kind === 'loop') return this.#planLoop(node).next;
-    if (node.kind === 'cache') return this.#store(node.parent);
-    const pass = this.#storingPass(node);
+  *#planStorage(node: Node): Recursion<Pass> {
+    if (node.kind === 'loop') return (yield* this.#planLoop(node)).next;
+    if (node.kind === 'cache') return yield* this.#store(node.parent);
+    const pass = yield* this.#storingPass(node);
     this.#blockOf(node).push(pass);
     return pass;
   }
 
   /** Returns a new pass that stores the rows of a node, without adding the pass to a block. */
-  #storingPass(node: Node): Pass {
+  *#storingPass(node: Node): Recursion<Pass> {
     const chain = this.#reduceChainOf(node);
     if (chain === null)
-      return mapOnlyPass(this.#branches(node).map((branch) => withSteps(branch, pruning(node))));
-    if (isAdaptiveJoin(chain.shuffle)) return this.#storingJoin(node, chain.shuffle, chain.steps);
-    return withPruning(this.#shufflePass(chain), node);
+      return mapOnlyPass(
+        (yield* this.#branches(node)).map((branch) => withSteps(branch, pruning(node))),
+      );
+    if (isAdaptiveJoin(chain.shuffle))
+      return yield* this.#storingJoin(node, chain.shuffle, chain.steps);
+    return withPruning(yield* this.#shufflePass(chain), node);
   }
 
   /**
    * Returns a pass that stores the rows of a node in one part and in a deterministic order, for a
    * broadcast.
    */
-  #storeInOnePart(node: Node): Pass {
+  *#storeInOnePart(node: Node): Recursion<Pass> {
     const chain = this.#reduceChainOf(node);
-    if (chain !== null && isGlobalAggregate(chain.shuffle)) return this.#store(node);
+    if (chain !== null && isGlobalAggregate(chain.shuffle)) return yield* this.#store(node);
     const pass =
       this.#storedInOnePart.get(node) ??
-      this.#store(inByteOrder('collect for broadcast', node, { isInOnePart: true }));
+      (yield* this.#store(inByteOrder('collect for broadcast', node, { isInOnePart: true })));
     this.#storedInOnePart.set(node, pass);
     return pass;
   }
 
-  #planLoop(node: LoopNode): Loop {
-    const initial = this.#store(node.initial);
+  *#planLoop(node: LoopNode): Recursion<Loop> {
+    const initial = yield* this.#store(node.initial);
     const body: (Pass | Loop)[] = [];
     this.#openLoops.push({ variable: node.variable, body });
-    let next = this.#store(node.next);
+    let next = yield* this.#store(node.next);
     // The driver can carry only the output of a pass directly in this body to the next round. If
     // `next` is stored elsewhere, such as in another loop, add a pass that copies it.
     if (!body.includes(next)) {
       next = mapOnlyPass([branchReading(next)]);
       body.push(next);
     }
-    const changes = node.changes && this.#store(node.changes);
+    const changes = node.changes && (yield* this.#store(node.changes));
     this.#openLoops.pop();
     const loop: Loop = { kind: 'loop', node, body, initial, next, changes };
     this.#blockOf(node).push(loop);
@@ -348,15 +393,16 @@ class Planner {
    */
   #markCounted(node: SourceNode | StepNode): boolean {
     if (node.kind === 'read' && node.update === 'search') return true; // a search counts nothing
-    const isKnown = this.#counted.some((counted) => countsAlike(counted, node));
-    if (!isKnown) this.#counted.push(node);
+    const counted = this.#counted.get(node.call) ?? [];
+    const isKnown = counted.some((each) => countsAlike(each, node));
+    if (!isKnown) this.#counted.set(node.call, [...counted, node]);
     return isKnown;
   }
 }
 
-/** Returns true if running both nodes would increment the same counters twice. */
+/** Returns true if running both nodes of one call would increment the same counters twice. */
 function countsAlike(a: Node, b: Node): boolean {
-  if (a.call !== b.call || a.kind !== b.kind) return false;
+  if (a.kind !== b.kind) return false;
   // The two results of `tryRead` parse the same records.
   if (a.kind === 'read' && b.kind === 'read') return a.columns === b.columns;
   // A rule may copy a step. The copy has the same functions, which do the counting.

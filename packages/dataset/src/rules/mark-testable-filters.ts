@@ -9,13 +9,15 @@
 import { NOTHING, WHOLE } from '@lisping/core';
 import type { Node, Plan } from '../logical/nodes.ts';
 import { isSemiOrAntiJoin } from '../logical/properties.ts';
-import { transformUp } from '../logical/traverse.ts';
+import { nodesOf, transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
 export function markTestableFilters(plan: Plan, { analysis }: RuleContext): Plan {
   if (analysis === undefined) return plan;
-  return transformUp(plan, (node) => {
-    if (node.kind !== 'filter' || !followsTable(node.parent)) return node;
+  const ofTables = new Set<Node>();
+  for (const node of nodesOf(plan)) if (followsTable(node, ofTables)) ofTables.add(node);
+  return transformUp(plan, (node, original) => {
+    if (node.kind !== 'filter' || !ofTables.has(original)) return node;
     // A filter that uses its context may count the rows that it drops.
     if (analysis.mayUseContext(node.f)) return node;
     // A filter such as `(row) => row.x > 0 && taken++ < 100` must be called once for each row.
@@ -30,10 +32,13 @@ export function markTestableFilters(plan: Plan, { analysis }: RuleContext): Plan
   });
 }
 
-/** Returns true if a node has the rows of a table's `read`, or some of them. */
-function followsTable(node: Node): boolean {
+/**
+ * Returns true if a node has the rows of a table's `read`, or some of them. `earlier` holds the
+ * parents for which that is true.
+ */
+function followsTable(node: Node, earlier: ReadonlySet<Node>): boolean {
   if (node.kind === 'read') return node.format.table !== undefined;
-  if (node.kind === 'union') return node.parents.some(followsTable);
-  if (node.kind === 'join') return isSemiOrAntiJoin(node) && followsTable(node.left);
-  return (node.kind === 'filter' || node.kind === 'select') && followsTable(node.parent);
+  if (node.kind === 'union') return node.parents.some((parent) => earlier.has(parent));
+  if (node.kind === 'join') return isSemiOrAntiJoin(node) && earlier.has(node.left);
+  return (node.kind === 'filter' || node.kind === 'select') && earlier.has(node.parent);
 }

@@ -8,23 +8,59 @@
 // selects and unions, because any other step could change a column, or must see all rows.
 import { NOTHING, type SourceAnalyzer } from '@lisping/core';
 import type { LeadingStep, Node, Plan } from '../logical/nodes.ts';
-import { nodesOf, parentsOf, transformUp } from '../logical/traverse.ts';
+import { descend, evaluate, type Recursion } from '../logical/recursion.ts';
+import { listConsumers, nodesOf, transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
 export function pushFiltersIntoRead(plan: Plan, { analyzer }: RuleContext): Plan {
   if (analyzer === undefined) return plan;
-  const nodes = nodesOf(plan);
-  const usesOf = (node: Node): LeadingStep[][] =>
-    nodes
-      .filter((child) => parentsOf(child).includes(node))
-      .flatMap((child) => {
-        if (child.kind === 'union') return usesOf(child);
-        const step = asLeadingStep(child, analyzer);
-        return step === null ? [[]] : usesOf(child).map((later) => [step, ...later]);
-      });
+  const consumers = listConsumers(plan);
+  const steps = new Map<Node, LeadingStep | null>();
+  const stepOf = (node: Node): LeadingStep | null => {
+    const step = steps.get(node) ?? asLeadingStep(node, analyzer);
+    steps.set(node, step);
+    return step;
+  };
+  const lastUnions = findLastUnions(plan, consumers);
+  const usesOf = (read: Node): LeadingStep[][] => {
+    const uses: LeadingStep[][] = [];
+    const path: LeadingStep[] = [];
+    function* follow(node: Node): Recursion<void> {
+      for (const consumer of consumers.get(lastUnions.get(node) ?? node) ?? []) {
+        const step = stepOf(consumer);
+        if (consumer.kind === 'union') {
+          yield* descend(follow(consumer));
+        } else if (step === null) {
+          uses.push([...path]);
+        } else {
+          path.push(step);
+          yield* descend(follow(consumer));
+          path.pop();
+        }
+      }
+    }
+    evaluate(follow(read));
+    return uses;
+  };
   return transformUp(plan, (node, original) =>
     node.kind === 'read' && node.format.table ? { ...node, uses: usesOf(original) } : node,
   );
+}
+
+/**
+ * For each node whose only consumer is a union, returns the last union of the chain that follows.
+ * In `a.union(b).union(c)…`, each of thousands of datasets would otherwise follow that whole chain.
+ */
+function findLastUnions(
+  plan: Plan,
+  consumers: ReadonlyMap<Node, readonly Node[]>,
+): ReadonlyMap<Node, Node> {
+  const last = new Map<Node, Node>();
+  for (const node of nodesOf(plan).toReversed()) {
+    const [only, other] = consumers.get(node) ?? [];
+    if (only?.kind === 'union' && other === undefined) last.set(node, last.get(only) ?? only);
+  }
+  return last;
 }
 
 function asLeadingStep(node: Node, analyzer: SourceAnalyzer): LeadingStep | null {

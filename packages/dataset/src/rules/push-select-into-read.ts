@@ -30,9 +30,9 @@ function remainingColumns(
   { format }: ReadNode,
   dropped: readonly string[],
 ): readonly string[] | null {
-  const all = format.table?.prunable ?? [];
-  const remaining = all.filter((name) => !dropped.includes(name));
-  return remaining.length > 0 && dropped.every((name) => all.includes(name)) ? remaining : null;
+  const remaining = new Set(format.table?.prunable);
+  if (!dropped.every((name) => remaining.delete(name))) return null;
+  return remaining.size > 0 ? [...remaining] : null;
 }
 
 function narrow(

@@ -7,16 +7,17 @@
 // output would not be sorted, although the run had paid for the sort.
 import type { Node, Plan } from '../logical/nodes.ts';
 import { keepsOrder, sourceOfOrder } from '../logical/properties.ts';
+import { descend, evaluate, type Recursion } from '../logical/recursion.ts';
 
 export function sortOutputs(plan: Plan): Plan {
   return plan.map((write) =>
     sourceOfOrder(write.parent).kind === 'sort'
-      ? { ...write, parent: withTotalSort(write.parent) }
+      ? { ...write, parent: evaluate(withTotalSort(write.parent)) }
       : write,
   );
 }
 
-function withTotalSort(node: Node): Node {
+function* withTotalSort(node: Node): Recursion<Node> {
   if (node.kind === 'sort') return { ...node, kind: 'totalSort' };
-  return keepsOrder(node) ? { ...node, parent: withTotalSort(node.parent) } : node;
+  return keepsOrder(node) ? { ...node, parent: yield* descend(withTotalSort(node.parent)) } : node;
 }

@@ -10,9 +10,9 @@ import type { Node, Plan } from '../logical/nodes.ts';
 import { transformUp } from '../logical/traverse.ts';
 
 export function warnOfTiedChanges(plan: Plan): Plan {
-  const limits: readonly Node[] = listChangeLimits(plan);
+  const indexes = new Map<Node, number>(listChangeLimits(plan).map((limit, at) => [limit, at]));
   return transformUp(plan, (node, original): Node => {
-    const changeIndex = limits.indexOf(original);
+    const changeIndex = indexes.get(original) ?? -1;
     if (changeIndex < 0 || node.kind !== 'flatMapGroups' || node.body.kind !== 'limit') return node;
     return { ...node, body: { ...node.body, changeIndex } };
   });
