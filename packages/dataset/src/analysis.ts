@@ -13,11 +13,15 @@ import {
   type FunctionAnalyzer,
   type ProgramHost,
   type Projection,
+  type SourceAnalyzer,
 } from '@lisping/core';
 import type { Node, Plan } from './logical/nodes.ts';
+import { mayShareInstance } from './logical/stateless.ts';
 import { nodesOf } from './logical/traverse.ts';
 
 export interface Analysis extends FunctionAnalyzer {
+  /** As in `ProgramFacts`. */
+  readonly mayShareInstance: boolean;
   /** Serializes the answers so far, for `ProgramFacts.analysis`. */
   readonly toText: () => string;
 }
@@ -36,6 +40,8 @@ interface Recording {
   readonly sourceHash: number;
   /** For each function, the names of the schema columns that are words of its source text. */
   readonly columns: readonly (readonly string[])[];
+  /** As in `ProgramFacts`. Omitted if false. */
+  readonly mayShareInstance?: true;
   /** The results of `projectionOf`, in the order of the calls. */
   readonly answers: readonly Entries[];
   /** The results of `mayUseContext`, in the order of the calls. */
@@ -59,7 +65,7 @@ export function analysisOf(plan: Plan, host: ProgramHost): Analysis | null {
     : record(plan, host.analyzer);
 }
 
-function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
+function record(plan: Plan, analyzer: SourceAnalyzer): Analysis {
   const { shape, functions, columns } = outlinePlan(plan);
   const answers: Entries[] = [];
   const usesContext: boolean[] = [];
@@ -75,8 +81,10 @@ function record(plan: Plan, analyzer: FunctionAnalyzer): Analysis {
     usesContext,
     assignments,
     compared,
+    ...(mayShareInstance(plan, analyzer) && { mayShareInstance: true }),
   };
   return {
+    mayShareInstance: recording.mayShareInstance === true,
     projectionOf(f, result, rowAt) {
       const answer = analyzer.projectionOf(f, result, rowAt);
       answers.push(toEntries(answer));
@@ -117,6 +125,7 @@ function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost):
   if (shape !== recording.shape || !hasSameFunctions) throw otherProgramError();
   const nextProjection = answerInOrder(recording.answers);
   return {
+    mayShareInstance: recording.mayShareInstance === true,
     projectionOf: () => toProjection(nextProjection()),
     mayUseContext: answerInOrder(recording.usesContext),
     assignsOutside: answerInOrder(recording.assignments),

@@ -47,13 +47,20 @@ interface LoadedScript extends ParsedScript {
 export class Locator {
   readonly #scriptsById = new Map<string, LoadedScript | undefined>();
   readonly #callees = new WeakMap<Variable, SourceFunction | undefined>();
+  readonly #inspected = new WeakMap<object, InspectedFunction | undefined>();
+
+  /** Like `inspectFunction`, but asks V8 only once for each function, since that is slow. */
+  inspect(f: object): InspectedFunction | undefined {
+    if (!this.#inspected.has(f)) this.#inspected.set(f, inspectFunction(f));
+    return this.#inspected.get(f);
+  }
 
   /**
    * Returns the syntax node of `f` within its whole script, where the outer variables of `f` can be
    * resolved.
    */
   locate(f: object): SourceFunction | undefined {
-    const inspected = inspectFunction(f);
+    const inspected = this.inspect(f);
     const script = inspected && this.#scriptOf(inspected);
     if (inspected === undefined || script === undefined) return undefined;
     // V8's position is inside the function's text, at or before its parameters.

@@ -7,6 +7,8 @@ export interface Script {
   readonly scopes: ScopeManager;
   /** The variable of each identifier. A global variable has no entry. */
   readonly variables: ReadonlyMap<object, Variable>;
+  /** The functions that end at each offset, outermost first. */
+  readonly functionsByEnd: ReadonlyMap<number | undefined, readonly FunctionNode[]>;
 }
 
 /** The syntax tree of a function, and the parsed script in which its identifiers are resolved. */
@@ -35,7 +37,12 @@ export function parseScript(source: string, isModule: boolean): Script | undefin
   for (const { identifier, resolved } of scopes.scopes.flatMap((scope) => scope.references)) {
     if (resolved !== null) variables.set(identifier, resolved);
   }
-  return { scopes, variables };
+  const functionsByEnd = new Map<number | undefined, FunctionNode[]>();
+  for (const node of scopes.scopes.map(({ block }): Node => block).filter(isFunction)) {
+    const end = node.range?.[1];
+    functionsByEnd.set(end, [...(functionsByEnd.get(end) ?? []), node]);
+  }
+  return { scopes, variables, functionsByEnd };
 }
 
 function parseProgram(source: string, isModule: boolean): Program | undefined {
@@ -96,10 +103,7 @@ function parseFunctionText(text: string): SourceFunction | undefined {
  * the text of a method includes its name, while its syntax node starts after the name.
  */
 export function functionAt(script: Script, start: number, end: number): SourceFunction | undefined {
-  const node = script.scopes.scopes
-    .map((scope): Node => scope.block)
-    .filter(isFunction)
-    .find(({ range }) => range !== undefined && range[0] >= start && range[1] === end);
+  const node = script.functionsByEnd.get(end)?.find(({ range }) => (range?.[0] ?? -1) >= start);
   return node && { node, script };
 }
 
@@ -111,8 +115,13 @@ export function isFunction(node: Node): node is FunctionNode {
   );
 }
 
-export function childrenOf(node: Node): Node[] {
-  return Object.values(node).flat().filter(isNode);
+/** Each question about a function walks its tree, and a loop may pass it to many operators. */
+const knownChildren = new WeakMap<Node, readonly Node[]>();
+
+export function childrenOf(node: Node): readonly Node[] {
+  const children = knownChildren.get(node) ?? Object.values(node).flat().filter(isNode);
+  knownChildren.set(node, children);
+  return children;
 }
 
 function isNode(value: unknown): value is Node {

@@ -6,7 +6,7 @@
 // gives its value. If that is a function, it is analyzed in turn. Whatever is not understood counts
 // as shared.
 import { isDecimal } from '@lisping/core';
-import { inspectFunction, type InspectedFunction } from '@lisping/host';
+import type { InspectedFunction } from '@lisping/host';
 import type { Reference, Scope, Variable } from 'eslint-scope';
 import type { Class, Node } from 'estree';
 import { fixedValueOf } from './bindings.ts';
@@ -68,7 +68,7 @@ class ConstantFinder {
 
   #isConstantFunction(f: object): boolean {
     const alone = parseFunction(f);
-    const inspected = alone && inspectFunction(f);
+    const inspected = alone && this.#locator.inspect(f);
     if (alone === undefined || inspected === undefined) return false;
     // Parsing the whole script takes milliseconds, and only captured variables need it.
     const captures = outerReferencesOf(alone).some(
@@ -102,7 +102,7 @@ class ConstantFinder {
       const node = classOf(variable);
       if (node === undefined) return this.isConstant(value);
       return this.#once(value, () => {
-        const inspected = inspectFunction(value);
+        const inspected = this.#locator.inspect(value);
         return inspected !== undefined && this.#isConstantCode(value, { node, script }, inspected);
       });
     }
@@ -133,9 +133,20 @@ function mayBeAssigned({ defs, references, scope }: Variable): boolean {
     each.type === 'with' || each.references.some(({ identifier }) => identifier.name === 'eval');
   return (
     defs.length !== 1 ||
-    references.some((each) => each.isWrite() && each.init !== true) ||
+    references.some((each) => each.isWrite() && each.init !== true && !isLoopStep(each)) ||
     someScope(scope, isDynamic)
   );
+}
+
+/**
+ * Returns true for the `i++` of `for (let i = 0; i < n; i++)`. It changes the next round's copy of
+ * `i`, and never the copy that a function in the loop's body has captured.
+ */
+function isLoopStep({ identifier, from, resolved }: Reference): boolean {
+  const loop = resolved?.scope.block;
+  if (loop?.type !== 'ForStatement' || from !== resolved?.scope || !loop.update) return false;
+  const isInStep = (node: Node): boolean => node === identifier || childrenOf(node).some(isInStep);
+  return isInStep(loop.update);
 }
 
 /** Returns true if code may keep state in a function, as in `f.count++` or `F.prototype.m = …`. */

@@ -2,7 +2,7 @@
 // runs the job's code, and returns a factory of instances. Each instance runs the file's top level
 // again, so that a `let count = 0` there starts at 0 in every task. This module ships with the job,
 // so it must not import esbuild.
-import { errorAt, type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
+import { type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
 import {
   findPortableSourceLocation,
   Evaluation,
@@ -23,7 +23,7 @@ import {
   type JobParameters,
 } from './evaluate.ts';
 import type { JobModule } from './job-module.ts';
-import { createSourceLocator, type SourceLocator } from './source-locator.ts';
+import { createSiteLocator, createSourceLocator, type SourceLocator } from './source-locator.ts';
 
 /** A job file that was bundled for another machine, and wrapped by `toAsyncFactory`. */
 export interface PortableModule {
@@ -86,6 +86,8 @@ export function evaluateProgram(
     ? { find: (error) => findPortableSourceLocation(error, url) }
     : createSourceLocator(module, url);
   const options = { file, locator, watchers, running: isPortable ? undefined : module.running };
+  const knownSites: string[] = [];
+  const locateSite = createSiteLocator(locator);
   let imported: Evaluate | undefined;
   let removeNewGlobals: (() => void) | undefined;
   let optimizer: Optimizer = { isRebundled: isPortable, optimize };
@@ -120,14 +122,14 @@ export function evaluateProgram(
         if (isPortable) return withFactsOfEvaluation(compiled, evaluation);
         const operators = compiled.facts.operators.map((each) => ({
           ...each,
-          where: locator.find(errorAt(each.site)),
+          where: locateSite(each.site),
         }));
         return withFactsOfEvaluation(
           { ...compiled, facts: { ...compiled.facts, operators } },
           evaluation,
           locator,
         );
-      });
+      }, knownSites);
     },
   };
 }

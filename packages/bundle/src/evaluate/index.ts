@@ -4,5 +4,10 @@ export { displayPath } from './display-path.ts';
 export { trackGlobals } from './evaluate.ts';
 export { makeJobDirectory, removeJobDirectories, withJobDirectory } from './job-directory.ts';
 export { evaluateProgram, type JobFactory } from './evaluate-program.ts';
-export { CALLER_LOCATOR, createSourceLocator, type SourceLocator } from './source-locator.ts';
+export {
+  CALLER_LOCATOR,
+  createSiteLocator,
+  createSourceLocator,
+  type SourceLocator,
+} from './source-locator.ts';
 export { hasJobExtension } from './job-file.ts';

@@ -1,7 +1,7 @@
 // Finds the position in the user's source at which a job threw an error.
 import { dirname, isAbsolute, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isOnlyInLibrary, type SourceRef } from '@lisping/core';
+import { errorAt, isOnlyInLibrary, type SourceRef } from '@lisping/core';
 import {
   decodeSourceName,
   findSourceLocation,
@@ -37,6 +37,18 @@ export function createSourceLocator(
     },
   };
   return { find: (error) => findSourceLocation(error, mapped) };
+}
+
+/**
+ * Returns a function that locates the stack trace of a call. It remembers its results, since a loop
+ * in the program may create thousands of operators at one site.
+ */
+export function createSiteLocator(locator: SourceLocator): (site: string) => SourceRef | undefined {
+  const known = new Map<string, SourceRef | undefined>();
+  return (site) => {
+    if (!known.has(site)) known.set(site, locator.find(errorAt(site)));
+    return known.get(site);
+  };
 }
 
 /**

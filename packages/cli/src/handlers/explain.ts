@@ -1,5 +1,5 @@
 // Implements `lisping explain`: evaluates a program, and describes its passes as plain data.
-import type { SourceLocator } from '@lisping/bundle/evaluate';
+import { createSiteLocator, type SourceLocator } from '@lisping/bundle/evaluate';
 import {
   isOptimized,
   errorAt,
@@ -8,6 +8,7 @@ import {
   type PassOutline,
   type ProgramOutline,
   type SkipObstacle,
+  type SourceRef,
 } from '@lisping/core';
 import {
   assertPartsApply,
@@ -55,15 +56,16 @@ export async function explainJob(
   const { outline, locator, warnings, inputs } = await evaluateOutline(path, options, io);
   const { passes } = outline;
   const parts = predictParts(outline, inputs, options);
+  const locateSite = createSiteLocator(locator);
   const explanation: Explanation = {
     job: outline.facts.name,
     inputs: inputs === null ? [] : explainInputs(outline, inputs, locator),
     passes: passes.map((pass) => ({
-      ...explainPass(visiblePass(pass), parts.get(pass.index) ?? null, locator),
+      ...explainPass(visiblePass(pass), parts.get(pass.index) ?? null, locateSite),
       mayBroadcast: mayBroadcast(outline, pass),
     })),
     loops: passes.flatMap(({ index: last, loops = [] }) =>
-      loops.map(({ site, ...loop }) => ({ ...loop, last, where: locator.find(errorAt(site)) })),
+      loops.map(({ site, ...loop }) => ({ ...loop, last, where: locateSite(site) })),
     ),
     warnings: [...warnings, ...outline.facts.warnings],
   };
@@ -176,14 +178,14 @@ function mayBroadcast(program: ProgramOutline, { join }: PassOutline): boolean {
 function explainPass(
   pass: PassOutline,
   parts: number | null,
-  locator: SourceLocator,
+  locateSite: (site: string) => SourceRef | undefined,
 ): Omit<ExplainedPass, 'mayBroadcast'> {
   const { index, name, inputs, destination, operators, sideFiles } = pass;
   const located = ({ text, side, site, needsAllColumns: cause }: OperatorRef) => ({
     text,
     side,
-    where: locator.find(errorAt(site)),
-    needsAllColumns: cause && { text: cause.text, where: locator.find(errorAt(cause.site)) },
+    where: locateSite(site),
+    needsAllColumns: cause && { text: cause.text, where: locateSite(cause.site) },
   });
   const mapping = [{ text: 'map' }, ...(pass.hasCombine ? [{ text: 'combine' }] : [])];
   const reducing = pass.hasReduce ? [{ text: 'reduce' }] : [];

@@ -95,6 +95,7 @@ export function formatExplanation(
 ): string {
   const place = (where: SourceRef | undefined): string =>
     where === undefined ? '' : output.style('dim', `  ${escapeControls(where.file)}:${where.line}`);
+  const readers = listReaders(passes);
   const lines = passes.flatMap((pass) => {
     const {
       index,
@@ -113,7 +114,7 @@ export function formatExplanation(
     const title =
       output.style('bold', `Pass ${describePass(pass)}`) +
       place((reduce[0] ?? first!.operators.at(-1))?.where);
-    const body = edgesOf(pass, passes, loops).map(([edge, items]) =>
+    const body = edgesOf(pass, [...(readers.get(index) ?? [])], loops).map(([edge, items]) =>
       `  ${edge} ${wrapItems(items.map(escapeControls), ' → ', 6, output.width - margin.length)}`.replaceAll(
         '\n      ',
         '\n  │   → ',
@@ -195,10 +196,20 @@ function partitionRows({ read, skipped, firstSkipped }: InputPartitions, output:
   return [counts, row('Skipped', [...firstSkipped, ...more], output)];
 }
 
+/** Returns the indexes of the passes that read the output of each pass, by its index. */
+function listReaders(passes: readonly ExplainedPass[]): Map<number | undefined, Set<number>> {
+  const readers = new Map<number | undefined, Set<number>>();
+  for (const { index, sideInputs, inputs } of passes) {
+    for (const read of [...sideInputs, ...inputs.flatMap(({ pass, carried }) => [pass, carried])])
+      readers.set(read, (readers.get(read) ?? new Set<number>()).add(index));
+  }
+  return readers;
+}
+
 /** Returns the lines of a pass: one per input, one for the shuffle, and one for its readers. */
 function edgesOf(
   { index, inputs, reduce, mayBroadcast, maySample, output }: ExplainedPass,
-  passes: readonly ExplainedPass[],
+  readers: readonly number[],
   loops: Explanation['loops'],
 ): [edge: string, items: string[]][] {
   const describe = ({ text, side }: Operator): string =>
@@ -214,11 +225,6 @@ function edgesOf(
   const shuffle = maySample ? 'shuffle, after a sample if there are several parts' : 'shuffle';
   const exchange = mayBroadcast ? 'shuffle, or broadcast if a side is small' : shuffle;
   if (reduce.length > 0) edges.push(['╞═ ', [exchange, ...reduce.map(describe)]]);
-  const readers = passes.filter(
-    (other) =>
-      other.sideInputs.includes(index) ||
-      other.inputs.some(({ pass, carried }) => pass === index || carried === index),
-  );
   const testsLoop = loops.some(({ changes }) => changes === index);
   const unreadTarget = testsLoop ? 'the test of the loop' : 'the check of the expectations';
   const target =
@@ -226,7 +232,7 @@ function edgesOf(
       ? [
           readers.length === 0
             ? unreadTarget
-            : `${readers.length > 1 ? 'passes' : 'pass'} ${readers.map((other) => other.index + 1).join(', ')}`,
+            : `${readers.length > 1 ? 'passes' : 'pass'} ${readers.map((other) => other + 1).join(', ')}`,
         ]
       : [
           `output${output.directory && `/${output.directory}`}`,

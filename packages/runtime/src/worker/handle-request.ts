@@ -1,5 +1,5 @@
 // Answers the requests to a worker, on a worker thread or on the calling thread.
-import { outlineProgram } from '@lisping/core';
+import { outlineProgram, type CompiledProgram } from '@lisping/core';
 import { programOf, ReadCache, type Program } from '@lisping/driver';
 import type { FileSystem } from '@lisping/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
@@ -12,7 +12,14 @@ type HandleRequest = (
 
 export function createRequestHandler(host: TaskHost, files: FileSystem): HandleRequest {
   const cache = new ReadCache(files);
-  const program = async (): Promise<Program> => programOf(await host.program(), files, cache);
+  // Outlining a long program takes time, and each of its passes may send requests.
+  const programs = new WeakMap<CompiledProgram, Program>();
+  const program = async (): Promise<Program> => {
+    const compiled = await host.program();
+    const known = programs.get(compiled) ?? programOf(compiled, files, cache);
+    programs.set(compiled, known);
+    return known;
+  };
   return async (request, onEvent) => {
     switch (request.kind) {
       case 'outline':

@@ -52,10 +52,17 @@ export function wrapItems(
   width: number,
 ): string {
   const lines: string[] = [];
+  const separatorWidth = stringWidth(separator);
+  let used = 0;
   for (const item of items) {
-    const joined = `${lines.at(-1)}${separator}${item}`;
-    if (lines.length === 0 || indent + stringWidth(joined) > width) lines.push(item);
-    else lines[lines.length - 1] = joined;
+    const itemWidth = stringWidth(item);
+    used += separatorWidth + itemWidth;
+    if (lines.length === 0 || indent + used > width) {
+      lines.push(item);
+      used = itemWidth;
+    } else {
+      lines[lines.length - 1] += separator + item;
+    }
   }
   return lines.join(`\n${' '.repeat(indent)}`);
 }
