@@ -83,7 +83,7 @@ function handsOn(node: Node, child: Node): boolean | undefined {
  * Returns the operands that a node assigns, deletes, calls as a method, or tests for being
  * undefined.
  */
-function changedOrProbedBy(node: Node): Node[] {
+function changedOrProbedBy(node: Node): readonly Node[] {
   if (node.type === 'CallExpression') return [node.callee];
   if (node.type === 'UpdateExpression' || node.type === 'RestElement') return [node.argument];
   if (node.type === 'UnaryExpression')
@@ -98,7 +98,7 @@ function changedOrProbedBy(node: Node): Node[] {
 /**
  * Returns the operands for which a node has a fallback: the `a` of `a ?? b` or `a?.b`, for example.
  */
-function listOperandsWithFallback(node: Node): Node[] {
+function listOperandsWithFallback(node: Node): readonly Node[] {
   if (node.type === 'MemberExpression') return node.optional ? [node.object] : [];
   if (node.type === 'LogicalExpression' && node.operator !== '&&')
     return node.left.type === 'LogicalExpression' ? [node.left.right] : [node.left];

@@ -142,7 +142,7 @@ class Visitor {
    * visiting the last child first takes fewer rounds.
    */
   #visitOperands(node: ES.Node): void {
-    for (const child of childrenOf(node).reverse()) this.#visit(child, WHOLE);
+    for (const child of childrenOf(node).toReversed()) this.#visit(child, WHOLE);
   }
 
   /**

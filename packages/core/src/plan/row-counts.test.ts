@@ -15,7 +15,7 @@ test.each([
   'with room for %i counters and %i operators, a count is whole or absent',
   (room, positions, expected) => {
     const limited = limitRowCounters(counters, room, positions);
-    expect([0, 1, 2].map((position) => rowCountsIn(limited, position)?.in)).toEqual(expected);
+    expect([0, 1, 2].map((position) => rowCountsIn(limited, 3)[position]?.in)).toEqual(expected);
     expect(Object.keys(limited).length).toBeLessThanOrEqual(room + 1);
   },
 );

@@ -66,12 +66,19 @@ export function rowCountersOf(position: number, counts: RowCounts): [name: strin
   ]);
 }
 
-/** Returns the counts of the operator at a position, or null if a task has had no room for them. */
-export function rowCountsIn(counters: Counters, position: number): RowCounts | null {
-  for (let at = 0; at <= position; at++) if (`${PREFIX}${at}.${LOST}` in counters) return null;
-  const counts = new RowCounts();
-  for (const name of NAMES) counts[name] = counters[`${PREFIX}${position}.${name}`] ?? 0;
-  return counts;
+/**
+ * Returns the counts of a pass's `operators`, by position. The list ends before the first operator
+ * for whose counts a task has had no room.
+ */
+export function rowCountsIn(counters: Counters, operators: number): RowCounts[] {
+  const all: RowCounts[] = [];
+  for (let position = 0; position < operators; position++) {
+    if (`${PREFIX}${position}.${LOST}` in counters) break;
+    const counts = new RowCounts();
+    for (const name of NAMES) counts[name] = counters[`${PREFIX}${position}.${name}`] ?? 0;
+    all.push(counts);
+  }
+  return all;
 }
 
 /**

@@ -13,9 +13,23 @@ import type { Stored, StoredOutputs } from './stored-outputs.ts';
  */
 export type EndsLoop = (after: { readonly round: number; readonly isLast: boolean }) => boolean;
 
+/** Each progress report asks about every pass, and a program may have thousands. */
+const loopsOfPrograms = new WeakMap<readonly PassOutline[], readonly PassLoop[][]>();
+
 /** Returns the loops that contain the pass with index `at`. */
-export function loopsAround(passes: readonly PassOutline[], at: number): PassLoop[] {
-  return passes.slice(at).flatMap(({ loops = [] }) => loops.filter(({ first }) => first <= at));
+export function loopsAround(passes: readonly PassOutline[], at: number): readonly PassLoop[] {
+  const around = loopsOfPrograms.get(passes) ?? listLoopsAround(passes);
+  loopsOfPrograms.set(passes, around);
+  return around[at] ?? [];
+}
+
+function listLoopsAround(passes: readonly PassOutline[]): PassLoop[][] {
+  const around = passes.map((): PassLoop[] => []);
+  for (const [last, { loops = [] }] of passes.entries()) {
+    for (const loop of loops)
+      for (const list of around.slice(loop.first, last + 1)) list.push(loop);
+  }
+  return around;
 }
 
 /** Returns how often the pass with index `at` runs if every loop around it takes all its rounds. */

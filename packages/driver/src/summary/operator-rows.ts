@@ -56,6 +56,37 @@ export interface CountedPass {
   readonly result: PassResult;
 }
 
+/** What one pass has counted for an operator. */
+interface Tally {
+  /** The index of the operator among those that the pass counts. */
+  readonly position: number;
+  readonly counters: PassResult['counters'];
+  /** Null if the counts are incomplete. */
+  readonly counts: RowCounts | null;
+}
+
+/** The tallies of each operator that some pass has counted, by the index of the operator. */
+export type Tallies = ReadonlyMap<number, readonly Tally[]>;
+
+export function tallyOperators(passes: readonly CountedPass[]): Tallies {
+  const tallies = new Map<number, Tally[]>();
+  for (const { plan, result } of passes) {
+    const { counters, isPartial = false } = result;
+    const counted = plan.operators?.counted ?? [];
+    const known = isPartial ? [] : rowCountsIn(counters, counted.length);
+    const broadcasts = new Map(plan.broadcasts.toReversed().map((each) => [each.operator, each]));
+    for (const [position, index] of counted.entries()) {
+      const counts = known[position] ?? null;
+      const broadcast = broadcasts.get(index);
+      if (counts !== null && broadcast !== undefined) addUncountedRows(counts, broadcast);
+      const own = tallies.get(index) ?? [];
+      own.push({ position, counters, counts });
+      tallies.set(index, own);
+    }
+  }
+  return tallies;
+}
+
 /**
  * Returns `RunSummary.operators`. An operator is omitted if a pass that ran it has incomplete
  * counters.
@@ -64,22 +95,23 @@ export function summarizeOperators(
   operators: readonly ProgramOperator[],
   passes: readonly CountedPass[],
 ): OperatorSummary[] {
+  const tallies = tallyOperators(passes);
   return operators.flatMap((operator, index) =>
-    operator.kind === 'other' ? [] : (summarizeOperator(operator, index, passes) ?? []),
+    operator.kind === 'other' ? [] : (summarizeOperator(operator, index, tallies) ?? []),
   );
 }
 
 /**
- * Sums the rows of the operator at `index` over `passes`. Returns null if none has counted them, or
- * one has lost its counts.
+ * Sums the rows of the operator at `index` over all passes. Returns null if none has counted them,
+ * or one has lost its counts.
  */
 export function summarizeOperator(
   operator: ProgramOperator,
   index: number,
-  passes: readonly CountedPass[],
+  tallies: Tallies,
 ): OperatorSummary | null {
-  if (operator.kind === 'expect') return summarizeExpectation(operator, index, passes);
-  const counts = countsOf(index, passes);
+  if (operator.kind === 'expect') return summarizeExpectation(operator, index, tallies);
+  const counts = countsOf(index, tallies);
   return counts === null ? null : summarize(operator, counts);
 }
 
@@ -90,15 +122,13 @@ export function summarizeOperator(
 function summarizeExpectation(
   { kind, name, where }: ProgramOperator,
   index: number,
-  passes: readonly CountedPass[],
+  tallies: Tallies,
 ): OperatorSummary | null {
   let rows = 0;
   let failed = 0;
-  for (const { plan, result } of passes) {
-    const position = plan.operators?.counted.indexOf(index) ?? -1;
-    if (position < 0) continue;
-    rows += statisticsOf(result.counters).testedRows ?? 0;
-    failed += result.counters[failedRowsCounterOf(position)] ?? 0;
+  for (const { position, counters } of tallies.get(index) ?? []) {
+    rows += statisticsOf(counters).testedRows ?? 0;
+    failed += counters[failedRowsCounterOf(position)] ?? 0;
   }
   if (rows === 0) return null;
   return { kind, name, ...(where && { where }), rowsIn: rows, rowsOut: rows, failed };
@@ -109,8 +139,9 @@ export function allRejectedWarnings(
   operators: readonly ProgramOperator[],
   passes: readonly CountedPass[],
 ): Warning[] {
+  const tallies = tallyOperators(passes);
   return operators.flatMap(({ name, hasLimit = false, usesOnlyRejected = false }, index) => {
-    const counts = countsOf(index, passes) ?? [];
+    const counts = countsOf(index, tallies) ?? [];
     const rejected = sumOf(counts, (each) => each.rejected);
     if (hasLimit || rejected === 0 || rejected < sumOf(counts, (each) => each.in)) return [];
     return createWarning(
@@ -124,15 +155,8 @@ export function allRejectedWarnings(
  * Returns an operator's counts in each pass that counts it, or null if no pass does or any counts
  * are incomplete.
  */
-function countsOf(index: number, passes: readonly CountedPass[]): RowCounts[] | null {
-  const all = passes.flatMap(({ plan, result }) => {
-    const position = plan.operators?.counted.indexOf(index) ?? -1;
-    if (position < 0) return [];
-    const counts = result.isPartial === true ? null : rowCountsIn(result.counters, position);
-    const broadcast = plan.broadcasts.find(({ operator }) => operator === index);
-    if (counts !== null && broadcast !== undefined) addUncountedRows(counts, broadcast);
-    return [counts];
-  });
+function countsOf(index: number, tallies: Tallies): RowCounts[] | null {
+  const all = (tallies.get(index) ?? []).map(({ counts }) => counts);
   return all.length > 0 && all.every((each) => each !== null) ? all : null;
 }
 

@@ -1,6 +1,12 @@
 // Lists the operators that each pass has run, with their rows (ADR 88).
 import type { ChainStep, PassOutline, ProgramOperator, ProgramOutline } from '@lisping/core';
-import { summarizeOperator, type CountedPass, type OperatorSummary } from './operator-rows.ts';
+import {
+  summarizeOperator,
+  tallyOperators,
+  type CountedPass,
+  type OperatorSummary,
+  type Tallies,
+} from './operator-rows.ts';
 
 /** An operator in one pass of a run. In a loop, its rows are the sums over all rounds. */
 export interface PassOperator extends Omit<OperatorSummary, 'rowsIn' | 'rowsOut'> {
@@ -27,19 +33,29 @@ export function listPassOperators(
   { facts, passes: outlines }: ProgramOutline,
   finished: readonly CountedPass[],
 ): PassOperator[] {
-  const indexes = [...new Set(finished.map(({ plan }) => plan.mainIndex))].sort((a, b) => a - b);
-  const listed = indexes.flatMap((pass) => {
-    const own = finished.filter(({ plan }) => plan.mainIndex === pass);
-    return mergeSteps(own.flatMap(listActiveSteps)).flatMap((step) => {
-      const operator = facts.operators[step.index];
-      if (operator === undefined) return [];
-      return { pass, index: step.index, summary: summarizeStep(operator, step, own) };
+  const byMainPass = new Map<number, CountedPass[]>();
+  for (const each of finished) {
+    const own = byMainPass.get(each.plan.mainIndex) ?? [];
+    own.push(each);
+    byMainPass.set(each.plan.mainIndex, own);
+  }
+  const listed = [...byMainPass]
+    .toSorted(([a], [b]) => a - b)
+    .flatMap(([pass, own]) => {
+      const tallies = tallyOperators(own);
+      return mergeSteps(own.flatMap(listActiveSteps)).flatMap((step) => {
+        const operator = facts.operators[step.index];
+        if (operator === undefined) return [];
+        return { pass, index: step.index, summary: summarizeStep(operator, step, tallies) };
+      });
     });
-  });
   const withRows = listed.filter(({ summary }) => summary.rowsIn !== null);
+  // The entries are reversed, so that each map keeps the first one for an operator.
+  const countingPasses = new Map(withRows.toReversed().map((each) => [each.index, each]));
+  const joinPasses = new Map(outlines.toReversed().map((outline) => [joinOf(outline), outline]));
   return listed.map(({ pass, index, summary }) => {
-    const planned = outlines.find((outline) => isPassOfJoin(outline, index));
-    const counting = withRows.find((other) => other.index === index);
+    const planned = joinPasses.get(index);
+    const counting = countingPasses.get(index);
     return {
       pass,
       ...summary,
@@ -52,17 +68,18 @@ export function listPassOperators(
 function summarizeStep(
   operator: ProgramOperator,
   step: ChainStep,
-  passes: readonly CountedPass[],
+  tallies: Tallies,
 ): Omit<PassOperator, 'pass'> {
   const { kind, where } = operator;
   const { name } = kind === 'other' ? step : operator;
-  const counted = step.isCounted ? summarizeOperator(operator, step.index, passes) : null;
+  const counted = step.isCounted ? summarizeOperator(operator, step.index, tallies) : null;
   if (counted !== null) return { ...counted, name };
   return { kind, name, ...(where && { where }), rowsIn: null, rowsOut: null };
 }
 
-function isPassOfJoin({ join, operators }: PassOutline, index: number): boolean {
-  return join !== undefined && operators?.chains.reduce[0]?.index === index;
+/** Returns the index of the operator, if a pass is the shuffle of an adaptive join. */
+function joinOf({ join, operators }: PassOutline): number | undefined {
+  return join && operators?.chains.reduce[0]?.index;
 }
 
 /** Returns the steps of the join strategies that the driver has chosen. */
