@@ -19,6 +19,7 @@ const PROGRAMS = {
   bench: {
     compare: benchmark('compare/main'),
     cluster: benchmark('cluster'),
+    growth: benchmark('growth/main'),
     hadoop: benchmark('hadoop/main'),
     machines: benchmark('machines/main'),
     profile: benchmark('profile', YOUNG_SPACE),
