@@ -11,12 +11,21 @@ const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;
  */
 const HEAP_GROWTH = 0.25;
 
+/** The memory that was in use after `releaseBuffers` last collected. */
+let liveBytes = 0;
+
 /**
  * Frees the buffers of a finished task, if they are a significant part of its budget. V8 would
  * collect them only after the next task has filled its own, which doubles the memory of a run.
  */
 export function releaseBuffers(memoryBytes: number): void {
-  if (usedBytes() >= Math.max(GARBAGE_BYTES_MIN, memoryBytes / 4)) collectGarbage();
+  const used = usedBytes();
+  liveBytes = Math.min(liveBytes, used);
+  // A long program alone may exceed the minimum, and must not be collected after each of its tasks.
+  if (used < Math.max(GARBAGE_BYTES_MIN, memoryBytes / 4, liveBytes + GARBAGE_BYTES_MIN / 2))
+    return;
+  collectGarbage();
+  liveBytes = usedBytes();
 }
 
 /**
