@@ -24,6 +24,7 @@ test.each([
   'const k = 3; function h(n) { return n && k * h(n - 1); } return (a, v) => h(v)',
   'return (a) => { const twice = (n) => 2 * n; return twice(a); }',
   'const { imul } = Math; return (a) => imul(a, 3)',
+  'const all = []; for (let i = 0; i < 3; i++) all.push(() => i); return all[0]',
   'return (a) => [decimal(a), sum(a), createHash("md5"), new Date(a), Date.parse(a)]',
   'const T = Object.freeze([Object.freeze({ a: 1 })]); return () => ({ T })',
   'const T = [3, 5]; return (a) => { for (const s of T) a += T[s] + T.findIndex((n) => n > a); }',
@@ -40,6 +41,8 @@ test.each([
 test.each([
   'let hour; const map = () => hour++; return () => hour',
   'let n = 0; return () => n++',
+  'const all = []; for (let i = 0; i < 3; i++) all.push(() => i++); return all[0]',
+  'const all = []; for (let i = 0; i < 3; all.push(() => i++), i++); return all[0]',
   'let h; const map = () => h++; const get = () => h; return (a = get()) => a',
   'let Math; const map = (m) => (Math = m); return () => Math.abs',
   'let h = 1; const map = (text) => eval(text); return () => h',
