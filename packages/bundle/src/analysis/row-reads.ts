@@ -124,11 +124,12 @@ function listTestedBeforeUse(node: Node, parts: RowParts): Node[] {
   });
 }
 
-/** Returns the values whose presence a condition may test. */
-function listTested(test: Node): Node[] {
-  if (test.type === 'CallExpression') return test.arguments;
-  const isCompound = test.type === 'LogicalExpression' || test.type === 'UnaryExpression';
-  return isCompound ? childrenOf(test).flatMap(listTested) : [test];
+/** Adds to `tested` the values whose presence a condition may test, and returns it. */
+function listTested(test: Node, tested: Node[] = []): Node[] {
+  if (test.type === 'CallExpression') tested.push(...test.arguments);
+  else if (test.type !== 'LogicalExpression' && test.type !== 'UnaryExpression') tested.push(test);
+  else for (const operand of childrenOf(test)) listTested(operand, tested);
+  return tested;
 }
 
 /** Returns true for `undefined`, and for `void 0`, which a bundler writes in its place. */
