@@ -10,16 +10,17 @@ import { isListed } from '../logical/properties.ts';
 import { branchesOf, type FusedStep, type Pass, type Source } from '../planner/pass.ts';
 
 export interface CountingOptions {
-  /** The call of each of `ProgramFacts.operators`. */
+  /** The call of each of `ProgramFacts.operators`, and the index of each call. */
   readonly operatorCalls: readonly MethodCall[];
+  readonly operatorIndexes: ReadonlyMap<MethodCall, number>;
   /** Whether the records of a source count as the input of the run. */
   readonly isCounted: (source: Source) => boolean;
 }
 
 export function describeChains(pass: Pass, options: CountingOptions): PassChains {
   const describe = (call: MethodCall, name: string, isCounted: boolean): ChainStep[] => {
-    const index = options.operatorCalls.indexOf(call);
-    return index < 0 ? [] : [{ index, name, isCounted }];
+    const index = options.operatorIndexes.get(call);
+    return index === undefined ? [] : [{ index, name, isCounted }];
   };
   const describeNode = (node: Node, isCounted: boolean): ChainStep[] =>
     isListed(node) ? describe(node.call, nameOfPass(node), isCounted) : [];

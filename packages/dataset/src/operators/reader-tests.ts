@@ -46,6 +46,7 @@ export class ReaderTests {
   /** The steps that a dropped row would have met, up to the last one that can drop it. */
   readonly skippedSteps: readonly FusedStep[];
   readonly #steps: readonly TestableStep[];
+  readonly #testable: ReadonlySet<Node>;
   readonly #host: ProbeHost;
   readonly #readCaptured: ProgramHost['readCaptured'];
   /** The tests that each join has offered in the current task. */
@@ -63,6 +64,7 @@ export class ReaderTests {
     this.#readCaptured = readCaptured;
     this.#host = { takeImpureSource };
     this.#steps = testableSteps(steps);
+    this.#testable = new Set(this.#steps);
     const end = steps.findIndex(({ node }) => node === this.#steps.at(-1)) + 1;
     this.skippedSteps = steps.slice(0, end);
   }
@@ -82,7 +84,7 @@ export class ReaderTests {
 
   /** Returns `Task.offerTests` for one of the steps. */
   receiverFor(step: Node): Task['offerTests'] {
-    if (!this.#steps.some((each) => each === step)) return undefined;
+    if (!this.#testable.has(step)) return undefined;
     return (tests) => {
       this.#offered.set(step, tests);
     };

@@ -32,6 +32,12 @@ export interface Consumer {
   readonly end: (rows: number) => void;
 }
 
+interface Counted {
+  /** The index of the operator in `RowCounter.calls`. */
+  readonly position: number;
+  readonly counts: RowCounts;
+}
+
 /**
  * The row counts of a pass's operators. A job runs one task at a time, so each task resets and
  * reuses them.
@@ -39,21 +45,26 @@ export interface Consumer {
 export class RowCounter {
   /** The calls of the counted operators. A counter names an operator by its index in this list. */
   readonly calls: readonly MethodCall[];
-  readonly #counts: ReadonlyMap<MethodCall, RowCounts>;
+  readonly #counts: ReadonlyMap<MethodCall, Counted>;
+  /** The counts that the current task has asked for. It may run one of thousands of branches. */
+  readonly #used = new Set<Counted>();
 
   constructor({ inputs, reduce }: PassChains, operatorCalls: readonly MethodCall[]) {
     const counted = [...inputs.flat(), ...reduce].filter(({ isCounted }) => isCounted);
-    const indexes = new Set(counted.map(({ index }) => index));
-    this.calls = operatorCalls.filter((_, index) => indexes.has(index));
-    this.#counts = new Map(this.calls.map((call) => [call, new RowCounts()]));
+    const indexes = [...new Set(counted.map(({ index }) => index))].toSorted((a, b) => a - b);
+    this.calls = indexes.flatMap((index) => operatorCalls[index] ?? []);
+    this.#counts = new Map(
+      this.calls.map((call, position) => [call, { position, counts: new RowCounts() }]),
+    );
   }
 
   beginTask(): void {
-    for (const counts of this.#counts.values()) Object.assign(counts, new RowCounts());
+    for (const { counts } of this.#used) Object.assign(counts, new RowCounts());
+    this.#used.clear();
   }
 
   endTask(context: Context): void {
-    for (const [position, counts] of [...this.#counts.values()].entries())
+    for (const { position, counts } of [...this.#used].toSorted((a, b) => a.position - b.position))
       for (const [name, n] of rowCountersOf(position, counts)) context.count?.(name, n);
   }
 
@@ -74,7 +85,10 @@ export class RowCounter {
    */
   countsOf(node: Node, isRepeated = false): RowCounts {
     const isCounted = !isRepeated && (isListed(node) || node.kind === 'runtimeFilter');
-    return (isCounted ? this.#counts.get(node.call) : undefined) ?? new RowCounts();
+    const counted = isCounted ? this.#counts.get(node.call) : undefined;
+    if (counted === undefined) return new RowCounts();
+    this.#used.add(counted);
+    return counted.counts;
   }
 
   /** Opens a step in front of `next`. */

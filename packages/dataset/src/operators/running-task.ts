@@ -20,6 +20,12 @@ export class RunningTask<C extends Context, Entry> {
     this.#entry = this.#openOperators((key, value) => this.#emit(key, value), context);
   }
 
+  /** Releases the operators and their memory, since the job may outlive the task. */
+  close(): void {
+    this.#entry = null;
+    this.#emit = () => {};
+  }
+
   /** Returns the first operator, and connects the last one to the `emit` of the current call. */
   to(emit: Emit): Entry {
     assert(this.#entry !== null, 'a task calls its setup function first');
