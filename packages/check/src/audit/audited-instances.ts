@@ -2,6 +2,7 @@
 import {
   assert,
   type AuditedProgram,
+  type Auditor,
   type CompiledProgram,
   type RecompileOptions,
 } from '@lisping/core';
@@ -13,17 +14,36 @@ export class AuditedInstances extends Instances {
   /** The original program, with its calls monitored. */
   readonly monitored: AuditedProgram;
   readonly #monitor: Monitor;
+  /** For a long program without state: one instance for each change, which its tasks share. */
+  readonly #shared = new Map<string, AuditedProgram>();
+  /** The auditor of the latest task that has its own. Tasks run one at a time. */
+  #auditor: Auditor;
+  readonly #forwarder: Auditor = {
+    watch: (...args) => this.#auditor.watch(...args),
+    asUserCode: (...args) => this.#auditor.asUserCode(...args),
+    outside: (work) => this.#auditor.outside(work),
+    onGrouped: (key, row) => this.#auditor.onGrouped(key, row),
+  };
 
   constructor(check: Check, monitor: Monitor) {
     super(check, monitor);
     this.#monitor = monitor;
+    this.#auditor = monitor;
     this.monitored = recompile(check.compiled, { auditor: monitor });
   }
 
   /** Like `take`, but compiles the instance with `options`. */
   takeAudited(options: RecompileOptions, change: Change = {}): AuditedProgram {
-    const isUsual = options.auditor === this.#monitor && !options.isPlain;
-    return isUsual && !this.areFresh ? this.monitored : recompile(this.take(change), options);
+    const isMonitored = options.auditor === this.#monitor;
+    if (isMonitored && !options.isPlain && !this.areFresh) return this.monitored;
+    if (this.monitored.facts.mayShareInstance !== true)
+      return recompile(this.take(change), options);
+    if (!isMonitored) this.#auditor = options.auditor;
+    const auditor = isMonitored ? this.#monitor : this.#forwarder;
+    const key = JSON.stringify([isMonitored, options.isPlain === true, change]);
+    const instance = this.#shared.get(key) ?? recompile(this.take(change), { ...options, auditor });
+    this.#shared.set(key, instance);
+    return instance;
   }
 }
 
