@@ -27,6 +27,7 @@ import { textOfRow } from './parser.ts';
 import type { Preamble } from './preamble.ts';
 import type { CsvFields } from './rows.ts';
 import { hasTotalLabel } from './totals.ts';
+import { FIELDS_MAX } from './width.ts';
 
 /** This many rows at the start of a split must be passed to `checkDelimiter`. */
 export const DELIMITER_ROWS = 2;
@@ -92,7 +93,7 @@ export class CsvDiagnostics {
     const { offset, text } = record;
     if (misfit === 'header' && header !== null)
       return 'The record repeats the header with other quotes. Pass the original files to --input.';
-    const fields = text.replaceAll(options.quote || '', '').split(options.delimiter);
+    const fields = text.replaceAll(options.quote || '', '').split(options.delimiter, FIELDS_MAX);
     const footer = offset > firstRow ? this.#suggestFooter(offset) : null;
     if (hasTotalLabel(fields))
       return `This may be a row of totals. ${footer === null ? 'Correct' : `${footer} Otherwise correct`} the input.`;

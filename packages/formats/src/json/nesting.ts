@@ -16,22 +16,24 @@ const DEPTH_MAX = 1_000_000;
 /** Makes a reader fail with `LISPING_E_LIMIT` at a record that is nested too deeply. */
 export function limitNesting(reader: LineReader, input: string): LineReader {
   const { line, invalidLine } = reader;
-  const check = (text: string, offset: number): void => {
-    if (text.length > DEPTH_MAX && isTooDeep(text)) throw deepRecordError(input, offset, text);
-  };
   return {
     ...reader,
     line(text, offset) {
-      check(text, offset);
+      assertNesting(text, input, offset);
       line(text, offset);
     },
     ...(invalidLine && {
       invalidLine(text, offset, marked) {
-        check(text, offset);
+        assertNesting(text, input, offset);
         invalidLine(text, offset, marked);
       },
     }),
   };
+}
+
+/** @throws `LISPING_E_LIMIT` if the record at `offset` is nested too deeply. */
+export function assertNesting(text: string, input: string, offset: number): void {
+  if (text.length > DEPTH_MAX && isTooDeep(text)) throw deepRecordError(input, offset, text);
 }
 
 function isTooDeep(text: string): boolean {

@@ -21,8 +21,20 @@ test('integers of any width decode to those that hyparquet-writer encoded', () =
   const property = fc.property(integers, (values) => {
     const longs = BigInt64Array.from(values);
     const ints = new Int32Array(longs.buffer);
-    expect(decodeDeltaIntegers(encode(deltaBinaryPack, longs), longs.length, 64)).toEqual(longs);
-    expect(decodeDeltaIntegers(encode(deltaBinaryPack, ints), ints.length, 32)).toEqual(ints);
+    expect(
+      decodeDeltaIntegers(
+        encode((writer, all) => deltaBinaryPack(writer, all, 'INT64'), longs),
+        longs.length,
+        64,
+      ),
+    ).toEqual(longs);
+    expect(
+      decodeDeltaIntegers(
+        encode((writer, all) => deltaBinaryPack(writer, all, 'INT32'), ints),
+        ints.length,
+        32,
+      ),
+    ).toEqual(ints);
   });
   fc.assert(property, options);
 });

@@ -51,7 +51,7 @@ export function* firstRecords<R>(
       if (!isBlock && bytesRead - bytesAtRecord > RECORD_BYTES_MAX) {
         const message = `A record in ${file.path} exceeds 16 MiB`;
         const hint = 'If it is one document, read it with wholeFiles().';
-        throw new LispingError('LISPING_E_RECORD', message, { hint });
+        throw new LispingError('LISPING_E_LIMIT', message, { hint });
       }
       bytesRead += length;
       return true;

@@ -1,6 +1,7 @@
 // Tells JSON from other text, and JSON Lines from the files that need `json()`, and parses the
 // records of a sample.
 import { isLispingError, parseJson, type InputFormat } from '@lisping/core';
+import { assertNesting } from '../json/nesting.ts';
 import { findRoundedNumbers, parseExactly } from '../json/numerals.ts';
 import { jsonTexts } from '../json/json.ts';
 import { lines } from '../lines/lines.ts';
@@ -107,6 +108,7 @@ function parseTexts(format: InputFormat<string>, excerpt: Excerpt): Parsed {
   const rejected = visitExcerpt(format, excerpt, (line, offset) => {
     const text = dropMark(line);
     if (text.trim() === '') return;
+    assertNesting(text, excerpt.file.path, offset);
     const value = parseRecord(text, offset);
     if (value === undefined) invalidCount++;
     else records.push({ text, offset, value });

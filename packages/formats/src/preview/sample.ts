@@ -1,9 +1,10 @@
 // The text from which `lisping head` guesses a call, and the guess of its encoding.
 import { isValidUtf8, type InputFormat } from '@lisping/core';
+import { assertNesting } from '../json/nesting.ts';
 import { lines } from '../lines/lines.ts';
 import type { TextOptions } from '../text/encodings.ts';
 import type { Content } from './content.ts';
-import { keepLines, parseExcerpt, type Excerpt } from './excerpt.ts';
+import { keepLines, visitExcerpt, type Excerpt } from './excerpt.ts';
 
 const FIRST_LINES = 1000;
 /** More than `lisping head` can show. */
@@ -50,7 +51,12 @@ export function createSample(excerpts: Sample['excerpts'], fileCount: number): S
 
 export function readFirstLines(excerpt: Excerpt, textOptions: TextOptions): string[] {
   const start = { ...keepLines(excerpt, FIRST_LINES), isWhole: true };
-  return parseExcerpt(lines(textOptions), start).records.slice(0, FIRST_LINES);
+  const firstLines: string[] = [];
+  visitExcerpt(lines(textOptions), start, (line, offset) => {
+    assertNesting(line, excerpt.file.path, offset); // each line is tried as JSON
+    firstLines.push(line);
+  });
+  return firstLines.slice(0, FIRST_LINES);
 }
 
 /** Returns a note that names the encodings to try, unless the sample is valid UTF-8. */

@@ -44,7 +44,7 @@ test.each([true, false])('a map watches the heap unless it is repeatable: %s', (
       ...listeners,
     },
     {
-      slices: [{ file: localFile(directory, 'in'), start: 0, length: 0 }],
+      slices: [{ file: localFile(directory, 'in'), range: { start: 0, length: 0 } }],
       open: () => expect.unreachable(),
       currentRecord: undefined,
     },
