@@ -1,4 +1,5 @@
 // Guesses the delimiter of a CSV file, and its comments, from its first lines.
+import { FIELDS_MAX } from '../csv/width.ts';
 
 export const DELIMITERS: readonly string[] = [',', '\t', ';', '|', '\x01'];
 const COMMENT = '#';
@@ -41,7 +42,7 @@ export function guessDialect(lines: readonly string[]): Dialect {
 }
 
 function countFields(line: string, delimiter: string): number {
-  return line.replace(/"[^"]*"/g, '').split(delimiter).length;
+  return line.replace(/"[^"]*"/g, '').split(delimiter, FIELDS_MAX + 1).length;
 }
 
 /**
