@@ -97,3 +97,8 @@ test('an invalid value is located beside shared objects', () => {
   expect(() => copyRow(row, projection)).toThrow('at bad');
   expect(() => encodeJson({ a: [1, { b: Number.NaN }] })).toThrow('NaN at a[1].b');
 });
+
+test('a fold gets a copy of a value that repeats one array many times', () => {
+  const value = { items: Array<number[]>(1000).fill(Array<number>(200).fill(0)) };
+  expect(cloneValue(value) === value).toBe(false);
+});

@@ -8,6 +8,11 @@
 
 /** The most levels of nesting in a key, a value or a row. */
 export const DEPTH_MAX = 2000;
+/**
+ * An encoding or a copy holds a shared object once for each path to it. This limits the extra
+ * parts.
+ */
+export const REPEATS_MAX = 10_000_000;
 
 /** A value is tangled if it has more paths than this, and many more than it has links. */
 const PATHS_FREE = 100_000;

@@ -20,7 +20,7 @@ function repeat(times: number, extend: (rows: Rows) => Rows, first = table): Row
   return rows;
 }
 
-const compile = (rows: Rows, host: Partial<ProgramHost> = {}) =>
+const compile = (rows: Parameters<typeof compileProgram>[0], host: Partial<ProgramHost> = {}) =>
   compileProgram(rows, { ...HOST_WITHOUT_FILES, analyzer, ...host });
 const isLarge = (row: Row): boolean => row.n > 9;
 const split = (rows: Rows): Rows => rows.filter(isLarge).union(rows.filter((row) => row.n <= 9));
@@ -78,6 +78,14 @@ describe('a chain of joins', () => {
 describe('the tasks of a program', () => {
   const mayShare = (rows: Rows, shuffles = 30): boolean =>
     compile(repeat(shuffles, (each) => each.distinct(), rows)).facts.mayShareInstance === true;
+
+  test("share no instance if the output format wraps one of Lisping's", () => {
+    const long = repeat(30, (each) => each.distinct(), table);
+    const own = csv({ schema });
+    const wrapped: typeof own = { ...own, openOutput: (warn) => own.openOutput(warn) };
+    expect(compile(long.write(own)).facts.mayShareInstance).toBe(true);
+    expect(compile(long.write(wrapped)).facts.mayShareInstance).toBeUndefined();
+  });
 
   test('share an instance if the program is long and has no state', () => {
     expect(mayShare(table.filter((row) => row.n > 9))).toBe(true);

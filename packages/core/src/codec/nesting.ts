@@ -1,13 +1,12 @@
 // Refuses the keys, values and rows whose encoding would never end, with one error for all
 // encoders.
 import { InvalidValueError } from '../errors/invalid-value.ts';
-import { countRepeats, DEPTH_MAX } from '../links.ts';
+import { countRepeats, DEPTH_MAX, REPEATS_MAX } from '../links.ts';
+import { formatCount } from '../strings.ts';
 import { WHOLE, type Projection } from './projection.ts';
 
 /** The parts of a value at this depth are searched as a whole. Most values have no such parts. */
 const SEARCHED_DEPTH = 4;
-/** An encoding holds a shared object once for each path to it. This limits the extra parts. */
-const REPEATS_MAX = 10_000_000;
 
 /**
  * An encoder calls this before it enters an object or an array, which lies at `depth` in its value.
@@ -26,22 +25,24 @@ export function checkAllNesting(value: unknown): void {
 }
 
 function checkDeepPart(object: object, depth: number, projection: Projection): void {
-  if (depth >= DEPTH_MAX) checkRepeats(Infinity);
+  if (depth >= DEPTH_MAX) throw nestingError();
   if (depth === SEARCHED_DEPTH && projection === WHOLE) checkRepeats(countRepeats(object, depth));
 }
 
 /** Throws for a result of `countRepeats` that is above the limit. */
 function checkRepeats(repeats: number): void {
-  if (repeats === Infinity) {
-    throw new InvalidValueError(
-      'the object is circular or nested more than 2,000 levels deep',
-      'Remove the circular reference, or flatten the object.',
-    );
-  }
+  if (repeats === Infinity) throw nestingError();
   if (repeats > REPEATS_MAX) {
     throw new InvalidValueError(
-      'the object links to shared objects so often that writing it would repeat over 10,000,000 values',
+      `the object links to shared objects so often that writing it would repeat over ${formatCount(REPEATS_MAX)} values`,
       'Store each shared object once, in a list, and refer to it by its index.',
     );
   }
+}
+
+function nestingError(): InvalidValueError {
+  return new InvalidValueError(
+    `the object is circular or nested more than ${formatCount(DEPTH_MAX)} levels deep`,
+    'Remove the circular reference, or flatten the object.',
+  );
 }

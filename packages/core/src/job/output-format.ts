@@ -122,3 +122,19 @@ export interface ColumnsOfSchema<Name> {
   /** It does not exist at run time. */
   readonly isInSchema?: (column: Name) => void;
 }
+
+/** A registered symbol, because a job file and its host may each have a copy of this module. */
+const BUILT_IN = Symbol.for('lisping.built-in-output');
+
+/** @internal Returns the members that make an output format one of Lisping's own. */
+export function builtInOutput<Open extends OutputFormat['openOutput']>(
+  name: string,
+  openOutput: Open,
+): { builtIn: string; openOutput: Open } {
+  return { builtIn: name, openOutput: Object.assign(openOutput, { [BUILT_IN]: true }) };
+}
+
+/** @internal Returns false for a user's format, even one that has copied the members of ours. */
+export function isBuiltInOutput(format: Pick<OutputFormat, 'openOutput'>): boolean {
+  return BUILT_IN in format.openOutput;
+}

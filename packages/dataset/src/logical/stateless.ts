@@ -3,7 +3,7 @@
 // Each task normally evaluates the file afresh, so that it gets its own module-level variables
 // (ADR 32). A union of 500 filters has 500 tasks, and each would build all 500 filters again. If no
 // function of the program uses state, no task can tell that an earlier task has used its instance.
-import type { SourceAnalyzer } from '@lisping/core';
+import { isBuiltInOutput, type SourceAnalyzer } from '@lisping/core';
 import type { Node, Plan } from './nodes.ts';
 import { functionsOf } from './parent-uses.ts';
 import { isStep } from './properties.ts';
@@ -27,6 +27,6 @@ export function mayShareInstance(plan: Plan, analyzer: SourceAnalyzer): boolean 
 /** Returns true for a format that may be the user's own, and for rows that a task could modify. */
 function mayHideState(node: Node): boolean {
   if (node.kind === 'read') return node.format.table?.prunable === undefined;
-  if (node.kind === 'write') return node.format.builtIn === undefined;
+  if (node.kind === 'write') return !isBuiltInOutput(node.format);
   return node.kind === 'rows';
 }

@@ -1,6 +1,12 @@
 // The CSV format. A quoted field can contain a line break, so a file is not splittable unless
 // the job rules that out.
-import type { DeclaredColumns, FileSchema, InputFormat, OutputFormat } from '@lisping/core';
+import {
+  builtInOutput,
+  type DeclaredColumns,
+  type FileSchema,
+  type InputFormat,
+  type OutputFormat,
+} from '@lisping/core';
 import {
   checkCsvOptions,
   type CheckedCsvOptions,
@@ -122,19 +128,17 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
       table.all,
       (matcher) => csvInput({ ...checked, table: { ...table, matcher } }, options),
       (written) => ({
-        builtIn: 'csv',
+        ...builtInOutput('csv', () => openCsvOutput(options, checked, written)),
         delimiter: checked.delimiter,
         fileSchema: fileSchemaOf(checked, declareColumns(written.columns)),
-        openOutput: () => openCsvOutput(options, checked, written),
       }),
       options,
     );
   }
   const output: OutputFormat = {
-    builtIn: 'csv',
+    ...builtInOutput('csv', () => openCsvOutput(options, checked)),
     delimiter: checked.delimiter,
     fileSchema: fileSchemaOf(checked, checked.columns?.map((name) => [name, 'string?']) ?? null),
-    openOutput: () => openCsvOutput(options, checked),
   };
   // Input takes the column names either from the header or from `columns`.
   if (checked.header && checked.columns !== null) return output;

@@ -1,5 +1,6 @@
 // Writes the lines of JSON Lines, with or without a schema.
 import {
+  builtInOutput,
   describeValue,
   isDate,
   isDecimal,
@@ -28,7 +29,7 @@ export function jsonOutput(output: OutputColumns | null): OutputFormat {
     format: 'jsonLines',
     columns: output && declareColumns(output.columns),
   } as const;
-  return { builtIn: 'jsonLines', fileSchema, openOutput: () => ({ header: '', format }) };
+  return { ...builtInOutput('jsonLines', () => ({ header: '', format })), fileSchema };
 }
 
 function untypedLine(key: unknown, value: unknown): string {
@@ -100,7 +101,7 @@ export function jsonView(output: OutputColumns): OutputFormat {
     return (value, path) =>
       typeof value === 'number' && !Number.isFinite(value) ? `"${value}"` : encode(value, path);
   });
-  return { builtIn: 'jsonLines', openOutput: () => ({ header: '', format }) };
+  return builtInOutput('jsonLines', () => ({ header: '', format }));
 }
 
 /**

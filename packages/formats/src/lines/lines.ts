@@ -1,5 +1,6 @@
 // The default input format, with one record per line.
 import {
+  builtInOutput,
   describeValue,
   encodeUtf8,
   InvalidValueError,
@@ -52,7 +53,7 @@ export function lines(options: LinesOptions = {}): InputFormat<string> & OutputF
       return { header: '', format: formatLine };
     throw optionError('lines', 'its options apply only to input', 'Write with `lines()`.');
   };
-  return { ...input, builtIn: 'lines', openOutput };
+  return { ...input, ...builtInOutput('lines', openOutput) };
 }
 
 function formatLine(key: unknown, value: unknown): string {
