@@ -7,7 +7,7 @@ import { LIMB_BITS } from './row-format.ts';
 const LIMB_DIGITS = Number(LIMB_BITS) / 3;
 /** Half a limb fits in a 32-bit integer. */
 const HALF_DIGITS = LIMB_DIGITS / 2;
-const HALF_VALUES = 8 ** HALF_DIGITS;
+const HALF_VALUES = 2 ** (3 * HALF_DIGITS);
 /** Leaves more than a safe integer. */
 const UPPER_LIMBS = 3;
 const ZERO = 0x30;
