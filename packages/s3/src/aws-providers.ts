@@ -4,9 +4,8 @@
 // bundles.
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { LispingError, shellQuote } from '@lisping/core';
+import { Backoff, Transport } from '@lisping/http';
 import { getProfileName, parseKnownFiles } from '@smithy/core/config';
-import { Backoff } from './backoff.ts';
-import { Transport } from './transport.ts';
 
 const IDLE_TIMEOUT_MS = 10_000;
 /** Another program may have renewed the keys in the files. */

@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { Backoff } from '@lisping/http';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Backoff } from './backoff.ts';
 import { Client } from './client.ts';
 
 const READ = { method: 'GET', key: 'a' } as const;

@@ -2,9 +2,9 @@
 // ETag.
 import { randomUUID } from 'node:crypto';
 import { errorCode, LispingError, parseJson } from '@lisping/core';
+import { Backoff } from '@lisping/http';
 import { inParallel, splitOrigin, type Content, type FileSystem } from '@lisping/io';
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
-import { Backoff } from './backoff.ts';
 import { Bucket, CONCURRENCY, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
 import { Client } from './client.ts';
 import { DIRECTORY, listDirectory, listSubdirectories, statusOf } from './directories.ts';

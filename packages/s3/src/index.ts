@@ -3,5 +3,3 @@ export type { StagedUpload } from './staging.ts';
 export { s3Connector, type S3FileSystem } from './file-system.ts';
 export type { S3Staging } from './staging.ts';
 export { accessFrom } from './access.ts';
-export { Backoff } from './backoff.ts';
-export { Transport } from './transport.ts';

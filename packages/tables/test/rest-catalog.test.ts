@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { Backoff } from '@lisping/s3';
+import { Backoff } from '@lisping/http';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Variables } from '../src/catalog/authorization.ts';
 import { restTable } from '../src/catalog/catalog.ts';

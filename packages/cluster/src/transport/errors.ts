@@ -18,7 +18,9 @@ export function connectionError(endpoint: string, cause: unknown): LispingError 
     const message = `The server at ${endpoint} does not have the same secret`;
     return new LispingError('LISPING_E_CLUSTER_SECRET', message, { cause });
   }
-  const reason = /^(EPROTO|ERR_SSL)/.test(code) ? 'it is not a Lisping node' : code;
+  const reason = /^(EPROTO|ERR_SSL)/.test(code)
+    ? 'it is not a Lisping node'
+    : code.replace('ETIMEDOUT', 'timed out');
   const message = `Cannot reach ${endpoint} (${reason})`;
   return new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message, { cause });
 }

@@ -1,8 +1,12 @@
 // The client side of the data plane: HTTP requests over pooled TLS connections.
-import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
-import { Agent, request } from 'node:https';
-import { Readable } from 'node:stream';
+import type { IncomingMessage } from 'node:http';
 import { LispingError, parseJson } from '@lisping/core';
+import {
+  HttpClient as Client,
+  HttpError,
+  readAtMost,
+  type HttpRequest as Request,
+} from '@lisping/http';
 import { errorCodeSchema } from '@lisping/protocol';
 import * as v from 'valibot';
 import { parseEndpoint } from './address.ts';
@@ -14,30 +18,19 @@ import { clientTlsOptions } from './tls.ts';
 export const IDLE_TIMEOUT_MS = 30_000;
 const JSON_BYTES_MAX = 32 * 1024 * 1024;
 
-export interface HttpRequest {
-  readonly method: string;
+export interface HttpRequest extends Pick<Request, 'method' | 'headers' | 'body' | 'signal'> {
   readonly path: string;
-  readonly headers?: OutgoingHttpHeaders;
-  /** If an iterable throws, the request fails with that error. */
-  readonly body?: string | Uint8Array | AsyncIterable<Uint8Array>;
-  readonly signal?: AbortSignal | undefined;
   /** [default: 30 s] */
   readonly idleTimeoutMs?: number;
 }
 
 /** Sends requests to the nodes of one cluster. It never retries. */
 export class HttpClient {
-  readonly #agent: Agent;
+  readonly #client: Client;
 
   constructor(secret: Secret) {
-    this.#agent = new Agent({
-      ...clientTlsOptions(secret),
-      keepAlive: true,
-      noDelay: true,
-      timeout: IDLE_TIMEOUT_MS,
-      maxFreeSockets: 16,
-      maxCachedSessions: 0,
-    });
+    const pool = { timeout: IDLE_TIMEOUT_MS, maxFreeSockets: 16, maxCachedSessions: 0 };
+    this.#client = new Client({ agent: { ...clientTlsOptions(secret), ...pool, noDelay: true } });
   }
 
   /**
@@ -45,33 +38,23 @@ export class HttpClient {
    *
    * @throws The server's error, a {@link connectionError}, or the reason of `signal`.
    */
-  request(endpoint: string, options: HttpRequest): Promise<IncomingMessage> {
-    const { body, signal, idleTimeoutMs = IDLE_TIMEOUT_MS, ...head } = options;
-    return new Promise((resolve, reject) => {
-      const outgoing = request({
-        ...parseEndpoint(endpoint),
-        ...head,
-        agent: this.#agent,
-        timeout: idleTimeoutMs,
-        signal,
+  async request(endpoint: string, options: HttpRequest): Promise<IncomingMessage> {
+    const { path: target, idleTimeoutMs = IDLE_TIMEOUT_MS, ...request } = options;
+    const { host: hostname, port } = parseEndpoint(endpoint);
+    const server = { protocol: 'https:', hostname, port };
+    const timeouts = {
+      connectTimeoutMs: idleTimeoutMs,
+      responseTimeoutMs: idleTimeoutMs,
+      idleTimeoutMs,
+    };
+    const { status, body } = await this.#client
+      .send({ ...request, server, target, timeouts })
+      .catch((error: unknown) => {
+        request.signal?.throwIfAborted();
+        throw error instanceof HttpError ? connectionError(endpoint, error) : error;
       });
-      outgoing.on('timeout', () => outgoing.destroy(new Error('timed out')));
-      outgoing.on('error', (error) => {
-        reject(signal?.aborted === true ? signal.reason : connectionError(endpoint, error));
-      });
-      outgoing.on('response', (response) => {
-        if ((response.statusCode ?? 0) < 300) return resolve(response);
-        void responseError(endpoint, response)
-          .then(reject)
-          .finally(() => outgoing.writableEnded || outgoing.destroy());
-      });
-      if (typeof body !== 'object' || body instanceof Uint8Array) return void outgoing.end(body);
-      const source = Readable.from(body, { objectMode: false }).on('error', (error) => {
-        reject(error);
-        outgoing.destroy();
-      });
-      source.pipe(outgoing.on('close', () => source.destroy()));
-    });
+    if (status >= 300) throw await responseError(endpoint, body);
+    return body;
   }
 
   /** Sends a request and validates its JSON response. */
@@ -91,7 +74,7 @@ export class HttpClient {
 
   /** Closes all connections. */
   close(): void {
-    this.#agent.destroy();
+    this.#client.close();
   }
 }
 
@@ -110,12 +93,5 @@ export async function responseError(
 
 /** Reads a JSON body. Resolves to undefined if it is malformed or too large. */
 export async function readJson(body: AsyncIterable<Uint8Array>): Promise<unknown> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of body) {
-    bytes += chunk.length;
-    if (bytes > JSON_BYTES_MAX) return undefined;
-    chunks.push(chunk);
-  }
-  return parseJson(Buffer.concat(chunks).toString());
+  return parseJson((await readAtMost(body, JSON_BYTES_MAX)) ?? '');
 }

@@ -1,8 +1,9 @@
 // Finds the active ResourceManager. A request goes to the one that last answered, then to the one
 // that a standby redirects to, then to the others. If none is active, it waits for a failover.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errorCode, isLispingError, LispingError } from '@lisping/core';
-import { isTlsFailure, parseCommaList, redactUrl } from '@lisping/hdfs';
+import { isLispingError, LispingError } from '@lisping/core';
+import { parseCommaList, redactUrl } from '@lisping/hdfs';
+import { growBackoff, HttpError, isTlsFailure, withJitter } from '@lisping/http';
 import { reasonOf, request, type RestCall, type RestResponse, type Service } from './rest.ts';
 
 const FAILOVER_TIMEOUT_MS = 120_000;
@@ -63,7 +64,7 @@ export class Failover {
   async request(call: FailoverCall): Promise<RestResponse> {
     const { onWait, failoverTimeoutMs = FAILOVER_TIMEOUT_MS } = this.#options;
     const until = performance.now() + failoverTimeoutMs;
-    for (let backoffMs = BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
+    for (let round = 1; ; round++) {
       const outcome = await this.#tryEach(call);
       if (outcome.kind === 'answered') return outcome.response;
       const [refusal, ...others] = outcome.refusals.values();
@@ -75,7 +76,7 @@ export class Failover {
         onWait?.(`${failure.message}. Waiting up to ${failoverTimeoutMs / 1000} s for a failover`);
       }
       this.#isWaiting = true;
-      await sleep(backoffMs);
+      await sleep(withJitter(growBackoff(round, BACKOFF_MS, MAX_BACKOFF_MS)));
       if (call.stop?.aborted === true) {
         throw new LispingError('LISPING_E_INTERRUPTED', 'Interrupted while waiting for a failover');
       }
@@ -137,12 +138,10 @@ function isFromStandby({ status, text }: RestResponse): boolean {
   return status === 307 || text.startsWith('There is no active RM');
 }
 
-const NOT_SENT_CODES = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH'];
-
 /** Whether a request that failed with this error may have reached an active ResourceManager. */
 export function mayHaveArrived({ code, cause }: LispingError): boolean {
   if (code !== 'LISPING_E_NETWORK') return code === 'LISPING_E_YARN';
-  return cause !== undefined && !NOT_SENT_CODES.includes(errorCode(cause));
+  return cause instanceof HttpError ? cause.hasConnected : cause !== undefined;
 }
 
 function noneActiveError(refusals: Refusals): LispingError {

@@ -1,11 +1,19 @@
 // Sends JSON requests to YARN's web servers and the history server, without retries.
-import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
-import https from 'node:https';
+import type { IncomingHttpHeaders } from 'node:http';
+import { buffer } from 'node:stream/consumers';
 import { errorCode, isLispingError, LispingError, parseJson } from '@lisping/core';
-import { isTlsFailure, redactUrl, sendAuthenticated, TLS_HINT } from '@lisping/hdfs';
+import { redactUrl, sendAuthenticated, TLS_HINT } from '@lisping/hdfs';
+import { HttpClient, HttpError, isTlsFailure } from '@lisping/http';
 import * as v from 'valibot';
 
-const RESPONSE_TIMEOUT_MS = 30_000;
+const TIMEOUT_MS = 30_000;
+const TIMEOUTS = {
+  connectTimeoutMs: TIMEOUT_MS,
+  responseTimeoutMs: TIMEOUT_MS,
+  idleTimeoutMs: TIMEOUT_MS,
+};
+/** It closes an unused connection before Hadoop does, and so needs no `close`. */
+const client = new HttpClient({ agent: { timeout: 5000 } });
 
 /** A web server of the cluster, and the user to call it as. */
 export interface Service {
@@ -68,39 +76,29 @@ export async function request(service: Service, call: RestCall): Promise<RestRes
   }
 }
 
-/** Uses node:http, because fetch blocks certain port numbers. */
 async function exchange(
   url: URL,
   { method = 'GET', body, accept = 'application/json' }: RestCall,
   credentials: Readonly<Record<string, string>>,
 ): Promise<RestResponse> {
-  const { request: send } = url.protocol === 'https:' ? https : http;
-  const text = body === undefined ? '' : JSON.stringify(body);
-  const outgoing = send(url, {
+  const {
+    status,
+    headers,
+    body: reply,
+  } = await client.send({
     method,
+    server: url,
+    target: url.pathname + url.search,
     headers: {
       ...credentials,
       Accept: accept,
       'X-XSRF-HEADER': 'lisping', // required by clusters with CSRF protection
-      ...(body === undefined ? {} : { 'Content-Type': 'application/json' }),
-      'Content-Length': Buffer.byteLength(text),
+      ...(body && { 'Content-Type': 'application/json' }),
     },
-    signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
+    body: body && JSON.stringify(body),
+    timeouts: TIMEOUTS,
   });
-  const responded = new Promise<IncomingMessage>((resolve, reject) => {
-    outgoing.once('response', resolve).on('error', reject);
-  });
-  outgoing.end(text);
-  const response = await responded;
-  const chunks: Buffer[] = [];
-  // The cast is safe: no encoding was set.
-  for await (const chunk of response as AsyncIterable<Buffer>) chunks.push(chunk);
-  return {
-    status: response.statusCode ?? 0,
-    headers: response.headers,
-    text: Buffer.concat(chunks).toString('utf8'),
-    location: response.headers.location ?? null,
-  };
+  return { status, headers, text: String(await buffer(reply)), location: headers.location ?? null };
 }
 
 /** Parses a JSON response. Returns null if it does not match the schema. */
@@ -124,9 +122,6 @@ const REMOTE = v.object({ RemoteException: v.object({ message: v.string() }) });
 
 /** Node's error code, such as ECONNREFUSED, or a description of the timeout. */
 export function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  if (error.name === 'TimeoutError' || error.name === 'AbortError') {
-    return `no response within ${RESPONSE_TIMEOUT_MS / 1000} s`;
-  }
-  return errorCode(error);
+  const hasTimedOut = error instanceof HttpError && error.timeout !== null;
+  return hasTimedOut ? `no response within ${TIMEOUT_MS / 1000} s` : errorCode(error);
 }

@@ -1,7 +1,7 @@
 // Sends requests to the REST catalog that the variable LISPING_CATALOG names.
 import { text as readText } from 'node:stream/consumers';
 import { errorCode, errorMessage, isLispingError, LispingError, shorten } from '@lisping/core';
-import { Backoff, Transport } from '@lisping/s3';
+import { Backoff, Transport } from '@lisping/http';
 import * as v from 'valibot';
 import { stringifyExactJson, tryParseExactJson, type Schema } from '../metadata/json.ts';
 import {
@@ -165,7 +165,7 @@ export class RestClient {
       return await this.#exchange(request);
     } catch (error) {
       if (isLispingError(error)) throw error;
-      const reason = errorMessage(error instanceof AggregateError ? error.errors[0] : error);
+      const reason = errorMessage(error);
       throw this.#outageError(`did not answer: ${this.#withoutSecrets(reason)}`);
     }
   }

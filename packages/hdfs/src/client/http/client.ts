@@ -114,7 +114,7 @@ export function createClient(options: HdfsOptions): Client {
           if (response.status === 200) return { kind: 'inline', response };
           if (response.status !== 307) throw await readFailure(response, operation, retry);
           const location = parseRedirect(response, operation.path, nameNode, options.hosts ?? {});
-          await readText(response, retry.idleTimeoutMs);
+          await readText(response);
           return location;
         },
       }),
@@ -162,7 +162,7 @@ export async function readSuccess(
   if (response.status < 200 || response.status > 299) {
     throw await readFailure(response, operation, { idleTimeoutMs });
   }
-  return { from: response.from, text: await readText(response, idleTimeoutMs) };
+  return { from: response.from, text: await readText(response) };
 }
 
 /** Converts an error response into an HdfsFailure. */
@@ -174,7 +174,7 @@ export async function readFailure(
   const { status, from } = response;
   const description = `${op} ${path}`;
   // An error page may quote the URL of the request.
-  const text = redactTokens(await readText(response, idleTimeoutMs));
+  const text = redactTokens(await readText(response));
   const remote = remoteFailure(parseJson(text), description, status);
   if (remote !== null) return remote;
   if (status === 401) {

@@ -4,6 +4,7 @@
 // For example, with two NameNodes that refuse connections, the default waits are 0, 100, 0, 200, 0,
 // 400 ms and so on: the other server is tried at once, and the backoff doubles after each round.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { growBackoff, withJitter } from '@lisping/http';
 import type { HdfsFailure } from '../failure.ts';
 import type { RetryConfig } from '../options.ts';
 
@@ -26,9 +27,7 @@ export function createRetryPolicy(retry: RetryConfig, serverCount = 1): RetryPol
       if (retryAction === 'failover' || retryAction === 'wait') lastAliveAt = failures;
       const rounds = Math.floor(failures / serverCount);
       const isRound = failures % serverCount === 0 || retryAction === 'wait';
-      const backoffMs = isRound
-        ? Math.min(retry.backoffMs * 2 ** (rounds - 1), retry.maxBackoffMs)
-        : 0;
+      const backoffMs = isRound ? growBackoff(rounds, retry.backoffMs, retry.maxBackoffMs) : 0;
       const isInTime = performance.now() - startedAt + backoffMs <= retry.unavailableTimeoutMs;
       switch (retryAction) {
         case 'fail':
@@ -58,5 +57,5 @@ export async function backOff(
   onWait: (message: string) => void,
 ): Promise<void> {
   onWait(`${failure.message}; retrying in ${backoffMs / 1000} s`);
-  await sleep(backoffMs);
+  await sleep(withJitter(backoffMs));
 }

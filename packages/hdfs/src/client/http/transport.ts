@@ -1,14 +1,10 @@
-// Sends single HTTP requests, without following redirects or retrying. It uses node:http instead of
-// fetch: a DataNode answers a write with an unsolicited `100 Continue`, which undici treats as a
-// broken connection.
-import http, { type ClientRequest } from 'node:http';
-import https from 'node:https';
+// Sends the requests of WebHDFS, with the headers that Hadoop's servers require.
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
-import { beginExchange, type HttpResponse } from './exchange.ts';
+import { HttpClient, type HttpRequest, type Uploaded } from '@lisping/http';
+import { awaitResponse, type HttpResponse } from './exchange.ts';
 import type { ByteSource } from '../hdfs.ts';
 import type { RetryConfig, TlsOptions } from '../options.ts';
 import { authorityOf, type Server } from './server.ts';
-import { upload, type Uploaded } from './upload.ts';
 
 /** A request. `target` is the encoded path and query, and is sent unmodified. */
 export interface Call {
@@ -24,56 +20,51 @@ export interface Call {
 export interface Transport {
   /** Sends a request without a body. */
   call(call: Call): Promise<HttpResponse>;
-  /** Sends a request with a body. */
-  upload(call: Call, source: ByteSource): Promise<Uploaded>;
+  /**
+   * Sends a request with a body. A DataNode sends `100 Continue` before it asks the NameNode to
+   * create the file, so only the response shows that the file exists.
+   */
+  upload(call: Call, source: ByteSource): Promise<Uploaded & { readonly response: HttpResponse }>;
   close(): void;
 }
 
-/**
- * The default high-water mark, 16 KiB, is less than one socket read, so every chunk would pause.
- */
-const SOCKETS = { keepAlive: true, highWaterMark: 256 * 1024 };
-
 export function openTransport(retry: RetryConfig, tls: TlsOptions): Transport {
-  const agents = {
-    'http:': new http.Agent(SOCKETS),
-    'https:': new https.Agent({ ...SOCKETS, ...tls }),
-  };
-  const begin = (
-    { method, server, target, credentials, signal }: Call,
-    more: Record<string, string>,
-  ): ClientRequest =>
-    (server.protocol === 'https:' ? https : http).request({
-      agent: agents[server.protocol],
-      method,
-      host: server.host.replace(/^\[|\]$/g, ''),
-      port: server.port,
-      ...(server.ownName === undefined ? {} : acceptEitherName(server.ownName, server.host)),
-      path: target,
-      signal,
-      // Clusters with CSRF protection require this header. Its value does not matter.
-      headers: { 'X-XSRF-HEADER': 'lisping', ...credentials, ...more },
-    });
-  return {
-    call: async (call) => {
+  const client = new HttpClient({ agent: tls });
+  const toRequest = ({ method, server, target, credentials, signal }: Call): HttpRequest => ({
+    method,
+    server: { ...server, hostname: server.host },
+    target,
+    signal,
+    timeouts: retry,
+    tls: server.ownName === undefined ? undefined : acceptEitherName(server.ownName, server.host),
+    headers: {
+      'X-XSRF-HEADER': 'lisping', // required by clusters with CSRF protection, with any value
       // HttpFS requires this content type on a write, even when it only redirects.
-      const request = begin(call, call.method === 'GET' ? {} : { 'Content-Type': OCTETS });
-      const exchange = beginExchange(request, authorityOf(call.server), retry);
-      request.end();
-      return await exchange.response;
+      ...(method !== 'GET' && { 'Content-Type': 'application/octet-stream' }),
+      ...credentials,
     },
+  });
+  return {
+    call: (call) => awaitResponse(client.send(toRequest(call)), authorityOf(call.server)),
     upload: async (call, source) => {
-      const length =
-        source instanceof Uint8Array ? { 'Content-Length': String(source.length) } : {};
-      const headers = { 'Content-Type': OCTETS, Expect: '100-continue', ...length };
-      const request = begin(call, headers);
-      const exchange = beginExchange(request, authorityOf(call.server), retry);
-      return await upload(request, exchange, source);
+      const request = toRequest(call);
+      const { response, uploaded } = await client.begin({
+        ...request,
+        headers: { ...request.headers, Expect: '100-continue' },
+        body: typeof source === 'function' ? openLater(source) : source,
+      });
+      return {
+        ...(await uploaded),
+        response: await awaitResponse(response, authorityOf(call.server)),
+      };
     },
-    close: () => {
-      for (const agent of Object.values(agents)) agent.destroy();
-    },
+    close: () => client.close(),
   };
+}
+
+/** Opens a source only once the server is ready for it. */
+async function* openLater(open: Exclude<ByteSource, Uint8Array>): AsyncGenerator<Uint8Array> {
+  yield* open();
 }
 
 /**
@@ -87,5 +78,3 @@ function acceptEitherName(ownName: string, host: string): ConnectionOptions {
       checkServerIdentity(host, certificate) && checkServerIdentity(ownName, certificate),
   };
 }
-
-const OCTETS = 'application/octet-stream';

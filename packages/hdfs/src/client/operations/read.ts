@@ -30,7 +30,7 @@ export async function* readRange(
   while (at < end) {
     const response = await openAt(client, path, at, end - at);
     try {
-      for await (const chunk of readChunks(response, client.retry.idleTimeoutMs)) {
+      for await (const chunk of readChunks(response)) {
         if (at + chunk.length > end)
           throw invalidResponse(response.from, 'more data than requested');
         at += chunk.length;

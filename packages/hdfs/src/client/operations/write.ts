@@ -132,14 +132,14 @@ async function sendTo(
 ): Promise<number> {
   const { method, op } = operation;
   if (location.kind === 'inline') {
-    await readText(location.response, client.retry.idleTimeoutMs);
+    await readText(location.response);
     throw invalidResponse(location.response.from, `${op} succeeded before any data was sent`);
   }
   const { server, target } = location;
   const call = { method, server, target, credentials: client.credentialsFor(server) };
   const { response, sent, isComplete } = await client.transport.upload(call, source);
   if (response.status !== 201) throw await readFailure(response, operation, client.retry);
-  const body = await readText(response, client.retry.idleTimeoutMs);
+  const body = await readText(response);
   if (!isComplete) {
     throw invalidResponse(response.from, `unexpected acknowledgment of ${op}: ${excerpt(body)}`);
   }

@@ -100,12 +100,19 @@ export class Backoff {
   }
 }
 
-/** A pause varies, so that parallel tasks do not retry together. */
 function drawPauseMs(failures: number): number {
   // The first retry is immediate, because a server may close an idle connection at any time.
-  if (failures === 1) return 0;
-  const jitter = 0.75 + Math.random() / 2;
-  return Math.round(Math.min(FIRST_PAUSE_MS * 2 ** (failures - 2), PAUSE_MAX_MS) * jitter);
+  return failures === 1 ? 0 : withJitter(growBackoff(failures - 1, FIRST_PAUSE_MS, PAUSE_MAX_MS));
+}
+
+/** Returns the backoff after a round, which counts from 1. It doubles up to `maxMs`. */
+export function growBackoff(round: number, firstMs: number, maxMs: number): number {
+  return Math.min(firstMs * 2 ** (round - 1), maxMs);
+}
+
+/** Varies a pause by up to a quarter, so that parallel tasks do not retry together. */
+export function withJitter(milliseconds: number): number {
+  return Math.round(milliseconds * (0.75 + Math.random() / 2));
 }
 
 /** Returns the milliseconds that a server asks for, or 0. */

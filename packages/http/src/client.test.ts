@@ -1,0 +1,93 @@
+import { once } from 'node:events';
+import { createServer, type RequestListener } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { buffer, text } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, onTestFinished, test } from 'vitest';
+import { HttpClient, type HttpRequest } from './client.ts';
+
+const PATIENT = { connectTimeoutMs: 60_000, responseTimeoutMs: 60_000, idleTimeoutMs: 60_000 };
+
+async function serve(listener: RequestListener) {
+  const server = createServer(listener).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = new HttpClient();
+  onTestFinished(() => {
+    client.close();
+    server.closeAllConnections();
+    server.close();
+  });
+  const { port } = server.address() as AddressInfo;
+  const usual = {
+    method: 'GET',
+    server: new URL(`http://127.0.0.1:${port}`),
+    target: '/',
+    timeouts: PATIENT,
+  };
+  const send = (request: Partial<HttpRequest> = {}) => client.send({ ...usual, ...request });
+  return { server, send };
+}
+
+test('sends the target as it is, and the length of a body', async () => {
+  const { send } = await serve(({ url, headers }, response) => {
+    response.end(`${url} ${headers['content-length']}`);
+  });
+  const { body } = await send({ method: 'PUT', target: '/a/../%2e?b', body: 'é' });
+  expect(await text(body)).toBe('/a/../%2e?b 2');
+});
+
+test('passes over an unsolicited 100 Continue', async () => {
+  const { send } = await serve((_, response) => {
+    response.writeContinue();
+    response.writeHead(201).end();
+  });
+  expect((await send()).status).toBe(201);
+});
+
+test('tells whether a failed request can have arrived', async () => {
+  const { server, send } = await serve(({ socket }) => socket.destroy());
+  await expect(send()).rejects.toMatchObject({ code: 'ECONNRESET', hasConnected: true });
+  await once(server.close(), 'close');
+  await expect(send()).rejects.toMatchObject({ code: 'ECONNREFUSED', hasConnected: false });
+});
+
+test('times out if the response or its body stalls', async () => {
+  const { send } = await serve(({ url }, response) => {
+    if (url === '/body') response.write('a');
+  });
+  await expect(send({ timeouts: { ...PATIENT, responseTimeoutMs: 20 } })).rejects.toMatchObject({
+    timeout: { awaited: 'a response' },
+    hasConnected: true,
+  });
+  const { body } = await send({ target: '/body', timeouts: { ...PATIENT, idleTimeoutMs: 20 } });
+  await expect(text(body)).rejects.toMatchObject({ timeout: { awaited: 'data' } });
+});
+
+test('does not time out while the reader of the response is slow', async () => {
+  let finish = (): void => {};
+  const { send } = await serve((_, response) => {
+    response.write('a');
+    finish = () => response.end('b');
+  });
+  const { body } = await send({ timeouts: { ...PATIENT, idleTimeoutMs: 20 } });
+  await sleep(60);
+  finish();
+  await expect.poll(() => body.complete).toBe(true);
+  expect(await text(body)).toBe('ab');
+});
+
+test('fails with the error of its source, and the server sees no complete body', async () => {
+  let received: Promise<unknown> | undefined;
+  const { server, send } = await serve((request) => {
+    received = buffer(request).catch((error: unknown) => error);
+  });
+  const failure = new Error('The disk is gone');
+  const arrived = once(server, 'request');
+  async function* source(): AsyncGenerator<Uint8Array> {
+    yield Buffer.from('a');
+    await arrived;
+    throw failure;
+  }
+  await expect(send({ method: 'PUT', body: source() })).rejects.toBe(failure);
+  expect(await received).toMatchObject({ code: 'ECONNRESET' });
+});
