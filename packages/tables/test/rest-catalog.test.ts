@@ -162,3 +162,66 @@ test("a request through a proxy outlasts a minute's outage", async () => {
   });
   expect(time).toBe(60_000);
 });
+
+// The tests below follow open-api/rest-catalog-open-api.yaml in apache/iceberg.
+
+/** Answers the request for the configuration with `config`, and all others with `answer`. */
+function configured(config: object, answer: Answer = serve): Answer {
+  return (request) =>
+    request.url.endsWith('/v1/config') ? Response.json(config) : answer(request);
+}
+
+// `getConfig`: overrides replace the client's settings, and defaults do not.
+test.each([
+  ['overrides', 'https://catalog.test/other/v1/namespaces/'],
+  ['defaults', 'https://catalog.test/api/v1/namespaces/'],
+])('with a uri in the %s, requests go to %s', async (kind, start) => {
+  const config = { [kind]: { uri: 'https://catalog.test:443/other/' } };
+  const { table, requests } = tableWith({}, configured(config));
+  await table.load();
+  expect(requests.at(-1)?.url).toBe(`${start}shop%1Fnorth/tables/sales`);
+});
+
+test.each([
+  ['https://me:hunter2@other.test/api', 'another server, https://other.test/api'],
+  ['http://catalog.test/api', 'another server'],
+  ['https://catalog.test:8443/api', 'another server'],
+  ['/api', 'an invalid URL'],
+])('the override %s gets no request', async (uri, problem) => {
+  const { table, requests } = tableWith({}, configured({ overrides: { uri } }));
+  await expect(table.load()).rejects.toThrow(problem);
+  expect(requests).toHaveLength(1);
+});
+
+// `LoadTableResult`: with `server`, clients must use the catalog's scan planning.
+test("a table whose scans the catalog must plan is refused, and the table's setting wins", async () => {
+  const load = (defaults: object, config: object) => {
+    const answer = configured({ defaults }, () => Response.json({ metadata: {}, config }));
+    return tableWith({}, answer).table.load();
+  };
+  const server = { 'scan-planning-mode': 'server' };
+  await expect(load({}, server)).rejects.toThrow('server-side scan planning');
+  await expect(load(server, {})).rejects.toThrow('server-side scan planning');
+  expect(await load(server, { 'scan-planning-mode': 'client' })).toEqual({});
+});
+
+// AWS Glue assigns no location: https://github.com/duckdb/duckdb-iceberg/issues/1128
+test("a catalog that needs a location gets one below the namespace's", async () => {
+  const glue = (properties: object, refusal = 'Location cannot be null') =>
+    tableWith(
+      {},
+      configured({}, async (request) => {
+        if (request.method === 'GET') return Response.json({ properties });
+        const hasLocation = (await request.text()).includes('"location"');
+        return new Response(hasLocation ? '{}' : refusal, { status: hasLocation ? 200 : 400 });
+      }),
+    );
+  const { table, requests } = glue({ location: 's3://lake/shop/' });
+  await table.create({});
+  expect(await requests.at(-1)?.json()).toEqual({
+    name: 'sales',
+    location: 's3://lake/shop/sales',
+  });
+  await expect(glue({}).table.create({})).rejects.toThrow('the namespace shop.north has none');
+  await expect(glue({}, 'Bad schema').table.create({})).rejects.toThrow('answered 400: Bad schema');
+});

@@ -1,9 +1,11 @@
 // Lisping changes the tables that Spark wrote without reviving deleted rows, and refuses a write
 // that a table forbids.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { localFileSystem as files } from '@lisping/io';
 import { fromRows, job, jsonLines, mapOf, parquet, read, run, type Schema } from 'lisping';
 import { describe, expect, test } from 'vitest';
-import { checkpointLocation, commitLocation } from '../../../tables/src/delta/log.ts';
+import { writeCheckpointIfDue } from '../../../tables/src/delta/checkpoint.ts';
+import { checkpointLocation, commitLocation, readVersion } from '../../../tables/src/delta/log.ts';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import {
   copySparkTable,
@@ -167,6 +169,61 @@ describe('Delta Lake', () => {
       expect(await readRows(output)).toEqual([...readSparkRows('delta/vectors'), NEW_ROW]);
     },
   );
+
+  // "Writer Requirements for AddCDCFile" in PROTOCOL.md.
+  test('a change data feed stops only an update that rewrites files', async () => {
+    const output = await copyWith(addProperty('delta.enableChangeDataFeed', 'true'));
+    const into = { input: output, output, update: true };
+    await append(output);
+    await run(table.deleteWhere(({ id }) => id === NEW_ROW.id).write(format), into);
+    await expect(deleteFirstRow(output)).rejects.toThrow('has a change data feed');
+    expect(await readRows(output)).toEqual(readSparkRows('delta/vectors'));
+    const { warnings } = await run(table.deleteWhere(({ id }) => id === 0).write(format), {
+      ...into,
+      allow: ['LISPING_W_CHANGE_FEED'],
+    });
+    expect(warnings.map(({ code }) => code)).toEqual(['LISPING_W_CHANGE_FEED']);
+    await run(load, { output, overwritePartitions: 'all', allowShrink: true });
+  });
+
+  describe('with delta.setTransactionRetentionDuration', () => {
+    /** Appends version 6, and checkpoints it without its `txn`, as InMemoryLogReplay.scala does. */
+    async function appendAndExpire(retention: string): Promise<string> {
+      const root = await copyWith(addProperty('delta.setTransactionRetentionDuration', retention));
+      await append(root);
+      const commit = commitLocation(root, 6);
+      const text = readFileSync(commit, 'utf8');
+      writeFileSync(commit, text.replaceAll(/^\{"txn".*\n/gm, ''));
+      const snapshot = await readVersion(files, root, '6');
+      const configuration = new Map([['delta.checkpointInterval', '1']]);
+      const metadata = { ...snapshot.metadata, configuration };
+      await writeCheckpointIfDue(files, { ...snapshot, metadata }, 6);
+      writeFileSync(commit, text);
+      return root;
+    }
+
+    test('an expired name is found in its commit', async () => {
+      const output = await appendAndExpire('interval 1 second');
+      expect((await append(output)).commit).toMatchObject({ isDuplicate: true });
+      expect((await run(load, { output, append: 'other' })).commit?.addedRows).toBe(1);
+    });
+
+    test('an unknown name is a stop once commits are deleted', async () => {
+      const output = await appendAndExpire('interval 1 second');
+      rmSync(commitLocation(output, 0));
+      const other = { output, append: 'other' };
+      await expect(run(load, other)).rejects.toThrow('lets names expire');
+      const allow = ['LISPING_W_APPEND_EXPIRED'] as const;
+      expect((await run(load, { ...other, allow })).warnings).toMatchObject([{ code: allow[0] }]);
+      expect((await run(load, other)).commit).toMatchObject({ isDuplicate: true });
+    });
+
+    test('a table that is younger than its retention has lost no name', async () => {
+      const output = await appendAndExpire('interval 9000 weeks');
+      rmSync(commitLocation(output, 0));
+      expect((await run(load, { output, append: 'other' })).commit?.addedRows).toBe(1);
+    });
+  });
 
   test('delta.appendOnly allows only an append', async () => {
     const output = await copyWith(addProperty('delta.appendOnly', 'TRUE'));

@@ -14,6 +14,12 @@ export const WARNINGS = {
       'An interrupted run has already changed the table, and this run differs from it in its input or its program',
     hint: 'If this run is a retry, the table already has its change. To make a further change, remove from the input what the interrupted run has applied, and pass `--no-resume`.',
   },
+  LISPING_W_APPEND_EXPIRED: {
+    severity: 'stop',
+    summary:
+      'A Delta Lake table lets the names of appends expire, so a repeated append could add its rows twice',
+    hint: 'Check that the table lacks these rows. A load with `--overwrite-partitions`, or a merge() with `--update`, needs no name and is safe to repeat.',
+  },
   LISPING_W_APPEND_SKIPPED: {
     severity: 'stop',
     summary: 'An append would be skipped, since a run with other input has already used its name',
@@ -33,6 +39,12 @@ export const WARNINGS = {
     severity: 'doubt',
     summary: 'An old day or time depends on the calendar, in which Hive 3.1 differs from Hive 2',
     hint: 'Check which program wrote the input, or will read the output. With Hive 3.1, exchange such values as strings.',
+  },
+  LISPING_W_CHANGE_FEED: {
+    severity: 'stop',
+    summary:
+      "An update would make a Delta Lake table's change data feed show unchanged rows as deleted and inserted",
+    hint: "Lisping writes no change data files. Check that the feed's readers accept a deletion and an insertion for every row of a rewritten file. Otherwise, make this change with Spark.",
   },
   LISPING_W_CLUSTER_MISMATCH: {
     severity: 'doubt',

@@ -15,6 +15,6 @@ export {
   encodeDeletedRows,
   mergeDeletedRows,
 } from './deleted-rows.ts';
-export { readStatistics, type ColumnStatistics } from './statistics.ts';
+export { readStatistics, type ColumnStatistics, type FileStatistics } from './statistics.ts';
 export { periodOf } from './target.ts';
 export { parseTime } from '../types/time-text.ts';

@@ -3,9 +3,9 @@
 import { LispingError } from '@lisping/core';
 import { TABLE_SCHEME } from '@lisping/io';
 import * as v from 'valibot';
-import { CommitRefusedError } from '../errors.ts';
+import { CommitRefusedError, unsupportedError } from '../errors.ts';
 import { createLocationCheck, type ClientSettings } from '../metadata/trust.ts';
-import type { RestClient } from './rest-client.ts';
+import type { Reply, RestClient } from './rest-client.ts';
 
 /**
  * An atomic change to a table. The catalog applies the `updates` only if all `requirements` hold.
@@ -37,20 +37,25 @@ export interface CatalogTable {
   commit(request: CommitRequest): Promise<'committed' | 'conflict'>;
 }
 
+const BAD_REQUEST = 400;
 const NOT_FOUND = 404;
 const CONFLICT = 409;
 /**
  * The statuses after which a commit has certainly not happened. After another, such as 500, it may
  * have.
  */
-const REFUSALS = [400, 401, 403, NOT_FOUND, 422];
+const REFUSALS = [BAD_REQUEST, 401, 403, NOT_FOUND, 422];
 
 /**
- * The part of the catalog's reply about a table that we keep. Its `config` is dropped, as it may
- * hold credentials.
+ * The part of the catalog's reply about a table that we keep. Its `config` may hold credentials,
+ * so it never leaves this file.
  */
 const LoadedTable = v.object({
   metadata: v.custom<object>((value) => typeof value === 'object' && value !== null),
+  config: v.nullish(v.object({ 'scan-planning-mode': v.nullish(v.string()) }), {}),
+});
+const LoadedNamespace = v.object({
+  properties: v.nullish(v.object({ location: v.nullish(v.string()) }), {}),
 });
 
 /** @throws `LISPING_E_USAGE` unless the name is `table://NAMESPACE.NAME`. */
@@ -73,19 +78,52 @@ export function restTable(
   const tablesPath = async (): Promise<string> => `${await client.namespacePath(namespace)}/tables`;
   const tablePath = async (): Promise<string> =>
     `${await tablesPath()}/${encodeURIComponent(table)}`;
+  /**
+   * Repeats a refused creation with a location below that of the namespace. Most catalogs choose a
+   * location themselves, but AWS Glue answers 400 to a request without one.
+   */
+  const createWithLocation = async (creation: object, refusal: Reply): Promise<Reply> => {
+    const reply = await client.request(await client.namespacePath(namespace));
+    const asksForLocation = /location/i.test(refusal.text);
+    if (!reply.isOk) return asksForLocation ? reply : refusal;
+    const parent = client.parse(LoadedNamespace, reply).properties.location;
+    if (!parent) {
+      if (!asksForLocation) return refusal;
+      const message = `Cannot create ${name}: the catalog needs a location for it, but the namespace ${namespace.join('.')} has none`;
+      throw new LispingError('LISPING_E_CONFIG', message, {
+        hint: "Set the namespace's property `location`, which in AWS Glue is the location of the database. Or create the table first, for example with CREATE TABLE in Spark or Athena.",
+        cause: client.errorOf(refusal),
+      });
+    }
+    const location = `${parent.replace(/\/+$/, '')}/${table}`;
+    checkLocation(name, location);
+    return await client.request(await tablesPath(), { ...creation, location });
+  };
   return {
     name,
     async load() {
       const reply = await client.request(await tablePath());
       if (reply.status === NOT_FOUND) return null;
-      const { metadata } = client.parse(LoadedTable, reply);
+      const { metadata, config } = client.parse(LoadedTable, reply);
+      // With `server`, a client must let the catalog plan its scans (`LoadTableResult` in the
+      // protocol). The manifests could give other rows than the catalog would.
+      const planning = config['scan-planning-mode'] ?? (await client.setting('scan-planning-mode'));
+      if (planning?.toLowerCase() === 'server')
+        throw unsupportedError(
+          name,
+          'read',
+          'server-side scan planning (scan-planning-mode: server)',
+        );
       // `parseMetadata` refuses metadata without a location.
       if ('location' in metadata && typeof metadata.location === 'string')
         checkLocation(name, metadata.location);
       return metadata;
     },
     async create(definition) {
-      const reply = await client.request(await tablesPath(), { name: table, ...definition });
+      const creation = { name: table, ...definition };
+      const first = await client.request(await tablesPath(), creation);
+      const reply =
+        first.status === BAD_REQUEST ? await createWithLocation(creation, first) : first;
       if (reply.status === NOT_FOUND) {
         const message = `Cannot create ${name}: the catalog has no namespace ${namespace.join('.')}`;
         throw new LispingError('LISPING_E_CONFIG', message, {

@@ -19,7 +19,12 @@ const FORBIDDEN = 403;
 const MESSAGE_LENGTH_MAX = 300;
 
 const Settings = v.nullish(
-  v.object({ prefix: v.nullish(v.string()), 'namespace-separator': v.nullish(v.string()) }),
+  v.object({
+    uri: v.nullish(v.string()),
+    prefix: v.nullish(v.string()),
+    'namespace-separator': v.nullish(v.string()),
+    'scan-planning-mode': v.nullish(v.string()),
+  }),
   {},
 );
 const Config = v.object({ defaults: Settings, overrides: Settings });
@@ -47,6 +52,8 @@ export class RestClient {
   readonly #transport: Transport;
   readonly #exchange: Exchange;
   readonly #authorization: Authorization;
+  /** The address to which requests go. The catalog's configuration may override its path. */
+  #base: string;
   #config: v.InferOutput<typeof Config> | undefined;
 
   /** @throws `LISPING_E_CONFIG` if a variable is missing or invalid. */
@@ -54,6 +61,7 @@ export class RestClient {
     const url = parseUrl(environment, 'LISPING_CATALOG', CATALOG_HINT);
     this.server = url;
     this.#url = url.href.replace(/\/+$/, '');
+    this.#base = this.#url;
     this.#environment = environment;
     this.#backoff = backoff;
     this.#transport = new Transport(TIMEOUT_MS, backoff);
@@ -66,13 +74,17 @@ export class RestClient {
    * spelled.
    */
   async namespacePath(names: readonly string[]): Promise<string> {
-    const warehouse = this.#environment['LISPING_CATALOG_WAREHOUSE'];
-    const query = warehouse ? `?warehouse=${encodeURIComponent(warehouse)}` : '';
-    this.#config ??= this.parse(Config, await this.request(`config${query}`));
-    const { defaults, overrides } = this.#config;
-    const prefix = overrides.prefix ?? defaults.prefix;
-    const separator = overrides['namespace-separator'] ?? defaults['namespace-separator'] ?? '%1F';
+    const prefix = await this.setting('prefix');
+    const separator = (await this.setting('namespace-separator')) ?? '%1F';
     return `${prefix ? `${prefix}/` : ''}namespaces/${names.map(encodeURIComponent).join(separator)}`;
+  }
+
+  /** Returns a setting of the catalog's configuration, which the first call fetches. */
+  async setting(
+    name: 'prefix' | 'namespace-separator' | 'scan-planning-mode',
+  ): Promise<string | undefined> {
+    const { defaults, overrides } = (this.#config ??= await this.#fetchConfig());
+    return overrides[name] ?? defaults[name] ?? undefined;
   }
 
   /**
@@ -83,7 +95,7 @@ export class RestClient {
    */
   async request(path: string, body?: object): Promise<Reply> {
     const request: CatalogRequest = {
-      url: `${this.#url}/v1/${path}`,
+      url: `${this.#base}/v1/${path}`,
       method: body === undefined ? 'GET' : 'POST',
       headers: { accept: 'application/json', ...(body && { 'content-type': 'application/json' }) },
       body: body && stringifyExactJson(body),
@@ -134,6 +146,33 @@ export class RestClient {
   /** Closes the connections, and ends any retries. */
   close(): void {
     this.#transport.close();
+  }
+
+  async #fetchConfig(): Promise<v.InferOutput<typeof Config>> {
+    const warehouse = this.#environment['LISPING_CATALOG_WAREHOUSE'];
+    const query = warehouse ? `?warehouse=${encodeURIComponent(warehouse)}` : '';
+    const config = this.parse(Config, await this.request(`config${query}`));
+    if (config.overrides.uri) this.#base = this.#checkOverride(config.overrides.uri);
+    return config;
+  }
+
+  /**
+   * Returns the address with which the catalog overrides ours (`getConfig` in the protocol), as
+   * Nessie does for a branch. It must have the same origin, since it gets the user's token, and
+   * since the catalog's host decides which locations a table may have.
+   */
+  #checkOverride(uri: string): string {
+    const url = URL.canParse(uri) ? new URL(uri) : null;
+    const address = url && `${url.protocol}//${url.host}${url.pathname}`.replace(/\/+$/, '');
+    if (address !== null && url?.origin === this.server.origin) return address;
+    const target =
+      address === null
+        ? 'an invalid URL'
+        : `another server, ${shorten(this.#withoutSecrets(address), MESSAGE_LENGTH_MAX)}`;
+    const message = `The catalog ${this.#url} overrides its uri with ${target}`;
+    throw new LispingError('LISPING_E_CONFIG', message, {
+      hint: "Lisping sends credentials only to the server that LISPING_CATALOG names. If you trust the other address, set LISPING_CATALOG to it. Otherwise, correct the base URI in the catalog's own settings.",
+    });
   }
 
   async #fetchToken(form: string): Promise<string> {

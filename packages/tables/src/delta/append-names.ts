@@ -42,6 +42,11 @@ function transactionAction(appId: string, version: bigint): Action {
   return { txn: { appId, version, lastUpdated: BigInt(Date.now()) } };
 }
 
+/** Returns true if a version records a name, either as taken or as freed. */
+export function knowsAppendName({ transactions }: Snapshot, name: string): boolean {
+  return transactions.has(NAME_PREFIX + name);
+}
+
 /** Returns the names of the appends that a version has. */
 export function appendNamesOf({ transactions }: Snapshot): AppendNames {
   const withPrefix = (prefix: string): { text: string; version: bigint }[] =>

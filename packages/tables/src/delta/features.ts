@@ -1,7 +1,7 @@
 // Checks that Lisping may change a Delta Lake table, given its protocol and its settings.
-import { LispingError } from '@lisping/core';
+import { createWarning, LispingError, plural, type Warning } from '@lisping/core';
 import { unsupportedError } from '../errors.ts';
-import type { RowEffect } from '../lake-table.ts';
+import type { PlannedChange, RowEffect } from '../lake-table.ts';
 import type { Snapshot } from './log.ts';
 import { parseSchema } from './schema.ts';
 
@@ -56,6 +56,24 @@ export function assertWritable(snapshot: Snapshot, effect: RowEffect): void {
   const obstacle = findObstacle(snapshot, effect);
   if (obstacle !== undefined) throw unsupportedError(snapshot.root, 'write', obstacle);
   if (effect === 'remove') assertAllowsRemoval(snapshot);
+}
+
+/**
+ * Returns a stop if a change would need change data files ("Writer Requirements for AddCDCFile" in
+ * PROTOCOL.md). Without them, the feed shows all rows of the removed files as deleted, and all rows
+ * of the added files as inserted. That is right unless an update copies rows from one to the other.
+ */
+export function findChangeFeedStops(
+  { root, metadata }: Snapshot,
+  { mode, added, removed }: PlannedChange,
+): Warning[] {
+  const hasFeed =
+    metadata.configuration.get('delta.enableChangeDataFeed')?.toLowerCase() === 'true';
+  const rewritesFiles =
+    mode === 'update' && removed.length > 0 && added.some(({ rows }) => rows > 0);
+  if (!hasFeed || !rewritesFiles) return [];
+  const message = `The table ${root} has a change data feed, which would show every row of ${plural(removed.length, 'rewritten file')} as changed`;
+  return [createWarning('LISPING_W_CHANGE_FEED', message)];
 }
 
 /** Names a feature of the table that Lisping cannot write, if there is one. */

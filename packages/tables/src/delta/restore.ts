@@ -4,15 +4,18 @@
 // again.
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { FileSystem } from '@lisping/io';
+import { requestAll, type FileSystem } from '@lisping/io';
 import { restoreMismatchError } from '../errors.ts';
 import type { AppendNames, PreparedCommit } from '../lake-table.ts';
+import { readFooter } from '../metadata/files.ts';
 import type { Action, AddAction } from './actions.ts';
 import { appendNamesOf, freeAppendName, takeAppendName } from './append-names.ts';
 import { prepareCommit, removeAction } from './commit.ts';
+import { recoverExpiredNames } from './expired-names.ts';
 import { assertWritable } from './features.ts';
-import { fileKeyOf, readVersion, type Snapshot } from './log.ts';
+import { fileKeyOf, readVersion, resolvePath, type Snapshot } from './log.ts';
 import { parseSchema } from './schema.ts';
+import { parseRowCount } from './statistics.ts';
 
 export async function prepareRestore(
   files: FileSystem,
@@ -29,16 +32,30 @@ export async function prepareRestore(
       version,
       'the partition columns or the column mapping have changed',
     );
+  const readNames = async (snapshot: Snapshot): Promise<AppendNames> =>
+    appendNamesOf(await recoverExpiredNames(files, snapshot));
+  const restored = await requestAll(added, (add) => withRowCount(files, current.root, add));
   return prepareCommit(
     files,
     current,
     { runId: randomUUID(), program: undefined, mode: 'restore' },
     [
-      ...restoreAppendNames(appendNamesOf(current), appendNamesOf(target)),
+      ...restoreAppendNames(await readNames(current), await readNames(target)),
       ...removed.map((add) => removeAction(add, { dataChange: true })),
-      ...added.map((add) => ({ add: { ...add, dataChange: true } })),
+      ...restored.map((add) => ({ add: { ...add, dataChange: true } })),
     ],
   );
+}
+
+/**
+ * Gives a file with a deletion vector the row count that it must have ("Writer Requirement for
+ * Deletion Vectors" in PROTOCOL.md). The count is missing if the action comes from a checkpoint
+ * that has statistics only as structs, which Lisping does not read.
+ */
+async function withRowCount(files: FileSystem, root: string, add: AddAction): Promise<AddAction> {
+  if (!add.deletionVector || parseRowCount(add.stats ?? '') !== null) return add;
+  const { rows } = await readFooter(files, resolvePath(root, add.path));
+  return { ...add, stats: JSON.stringify({ numRecords: rows, tightBounds: false }) };
 }
 
 /** Returns the settings that decide where a reader looks for a column of a file. */
