@@ -15,7 +15,9 @@ export interface Authorization {
   /** The variables that a user must check if access is denied. */
   readonly variables: string;
   /** Every secret that has been used so far, to be removed from the catalog's messages. */
-  readonly secrets: readonly string[];
+  readonly secrets: string[];
+  /** True if requests have a signature, in place of which no token may be sent. */
+  readonly isSigned?: boolean;
   /** Returns the headers with which to send a request. */
   headersFor(request: CatalogRequest): Promise<CatalogRequest['headers']>;
   /**
@@ -60,6 +62,27 @@ export function authorizationFor(
     secrets: [],
     headersFor: async ({ headers }) => headers,
     renew: () => false,
+  };
+}
+
+/**
+ * Authorizes a request with the token that the catalog has issued for one table (`LoadTableResult`
+ * in the protocol). If the catalog rejects that token, the next attempt uses `usual`.
+ */
+export function withTableToken(usual: Authorization, token: string): Authorization {
+  if (usual.isSigned) return usual;
+  if (!usual.secrets.includes(token)) usual.secrets.push(token);
+  let isRejected = false;
+  return {
+    ...usual,
+    async headersFor(request) {
+      if (isRejected) return await usual.headersFor(request);
+      return { ...request.headers, authorization: bearer(token, "The catalog's token") };
+    },
+    renew() {
+      isRejected = true;
+      return true;
+    },
   };
 }
 
@@ -120,6 +143,7 @@ function withSignature(service: string, region: string, environment: Variables):
   let findKeys: ReturnType<typeof loadKeys> | undefined;
   return {
     variables: 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
+    isSigned: true,
     secrets,
     async headersFor({ url, method, headers, body }) {
       const { AwsV4Signer } = await import('aws4fetch');

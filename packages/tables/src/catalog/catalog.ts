@@ -44,7 +44,7 @@ const CONFLICT = 409;
  * The statuses after which a commit has certainly not happened. After another, such as 500, it may
  * have.
  */
-const REFUSALS = [BAD_REQUEST, 401, 403, NOT_FOUND, 422];
+const REFUSALS = [BAD_REQUEST, 401, 403, NOT_FOUND, 422, 429];
 
 /**
  * The part of the catalog's reply about a table that we keep. Its `config` may hold credentials,
@@ -52,7 +52,10 @@ const REFUSALS = [BAD_REQUEST, 401, 403, NOT_FOUND, 422];
  */
 const LoadedTable = v.object({
   metadata: v.custom<object>((value) => typeof value === 'object' && value !== null),
-  config: v.nullish(v.object({ 'scan-planning-mode': v.nullish(v.string()) }), {}),
+  config: v.nullish(
+    v.object({ token: v.nullish(v.string()), 'scan-planning-mode': v.nullish(v.string()) }),
+    {},
+  ),
 });
 const LoadedNamespace = v.object({
   properties: v.nullish(v.object({ location: v.nullish(v.string()) }), {}),
@@ -99,12 +102,15 @@ export function restTable(
     checkLocation(name, location);
     return await client.request(await tablesPath(), { ...creation, location });
   };
+  /** The token that the latest `load` has brought for this table, if any. */
+  let tableToken: string | undefined;
   return {
     name,
     async load() {
       const reply = await client.request(await tablePath());
       if (reply.status === NOT_FOUND) return null;
       const { metadata, config } = client.parse(LoadedTable, reply);
+      tableToken = config.token ?? undefined;
       // With `server`, a client must let the catalog plan its scans (`LoadTableResult` in the
       // protocol). The manifests could give other rows than the catalog would.
       const planning = config['scan-planning-mode'] ?? (await client.setting('scan-planning-mode'));
@@ -133,11 +139,11 @@ export function restTable(
       if (!reply.isOk && reply.status !== CONFLICT) throw client.errorOf(reply);
     },
     async commit(request) {
-      const reply = await client.request(await tablePath(), {
-        identifier: { namespace, name: table },
-        ...request,
-      });
+      const body = { identifier: { namespace, name: table }, ...request };
+      const reply = await client.request(await tablePath(), body, tableToken);
       if (reply.isOk) return 'committed';
+      // The earlier attempt may still be running, and may itself be the cause of a conflict.
+      if (reply.followsUnknownOutcome) throw client.errorOf(reply);
       if (reply.status === CONFLICT) return 'conflict';
       const error = client.errorOf(reply);
       if (!REFUSALS.includes(reply.status)) throw error;

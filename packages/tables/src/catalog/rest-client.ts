@@ -6,13 +6,16 @@ import * as v from 'valibot';
 import { stringifyExactJson, tryParseExactJson, type Schema } from '../metadata/json.ts';
 import {
   authorizationFor,
+  withTableToken,
   type Authorization,
   type CatalogRequest,
   type Variables,
 } from './authorization.ts';
 
 const TIMEOUT_MS = 60_000;
-const TRANSIENT = [429, 500, 502, 503, 504];
+const THROTTLED = 429;
+const UNAVAILABLE = 503;
+const TRANSIENT = [THROTTLED, 500, 502, UNAVAILABLE, 504];
 /** 419 is the protocol's status for an expired token. */
 const UNAUTHENTICATED = [401, 419];
 const FORBIDDEN = 403;
@@ -36,6 +39,8 @@ export interface Reply {
   readonly isOk: boolean;
   readonly text: string;
   readonly retryAfter?: string | undefined;
+  /** True if an earlier attempt got 503, and so may have taken effect, whatever this reply says. */
+  readonly followsUnknownOutcome?: boolean;
 }
 
 type Exchange = (request: CatalogRequest) => Promise<Reply>;
@@ -89,25 +94,28 @@ export class RestClient {
 
   /**
    * Gets a path below `/v1/`, or posts `body` to it. A POST is repeated only if the catalog has
-   * rejected its token.
+   * rejected its token, or has asked for a repetition.
    *
    * @throws `LISPING_E_NETWORK` if there is no reply.
    */
-  async request(path: string, body?: object): Promise<Reply> {
+  async request(path: string, body?: object, tableToken?: string): Promise<Reply> {
     const request: CatalogRequest = {
       url: `${this.#base}/v1/${path}`,
       method: body === undefined ? 'GET' : 'POST',
       headers: { accept: 'application/json', ...(body && { 'content-type': 'application/json' }) },
       body: body && stringifyExactJson(body),
     };
+    const authorization = tableToken
+      ? withTableToken(this.#authorization, tableToken)
+      : this.#authorization;
     const attempt = async (): Promise<Reply> => {
-      const authorized = { ...request, headers: await this.#authorization.headersFor(request) };
-      return await (body ? this.#send(authorized) : this.#sendWithRetries(authorized));
+      const authorized = { ...request, headers: await authorization.headersFor(request) };
+      return await (body ? this.#sendChange(authorized) : this.#sendWithRetries(authorized));
     };
-    const reply = await attempt();
-    return UNAUTHENTICATED.includes(reply.status) && this.#authorization.renew()
-      ? await attempt()
-      : reply;
+    const first = await attempt();
+    if (!UNAUTHENTICATED.includes(first.status) || !authorization.renew()) return first;
+    const second = await attempt();
+    return first.followsUnknownOutcome ? { ...second, followsUnknownOutcome: true } : second;
   }
 
   /** Returns the content of a successful reply. @throws the result of `errorOf` for any other. */
@@ -184,6 +192,22 @@ export class RestClient {
     const reply = await this.#sendWithRetries({ url, method: 'POST', headers, body: form });
     // OAuth answers wrong credentials or a wrong scope with 400.
     return this.parse(Token, reply.status === 400 ? { ...reply, status: 401 } : reply).access_token;
+  }
+
+  /**
+   * Sends a request that changes the catalog. Like Iceberg's own client, it repeats the request
+   * only after 429, and after a 503 with `Retry-After` (ExponentialHttpRequestRetryStrategy.java).
+   */
+  async #sendChange(request: CatalogRequest): Promise<Reply> {
+    const pause = this.#backoff.begin();
+    let followsUnknownOutcome = false;
+    for (;;) {
+      const reply = await this.#send(request);
+      const isUnavailable = reply.status === UNAVAILABLE && reply.retryAfter !== undefined;
+      const mayRepeat = reply.status === THROTTLED || isUnavailable;
+      if (!mayRepeat || !(await pause(reply))) return { ...reply, followsUnknownOutcome };
+      followsUnknownOutcome ||= isUnavailable;
+    }
   }
 
   /** Sends a request that is safe to repeat. */

@@ -8,6 +8,7 @@ import { createWarning, errorMessage, type Warning } from '@lisping/core';
 import { mapOf, nullable, parquet, type Schema } from '@lisping/formats';
 import { contentOf, type FileSystem } from '@lisping/io';
 import type { Action } from './actions.ts';
+import { withRowCounts } from './deleted-rows.ts';
 import { checkpointLocation, logDirectoryOf, readVersion, type Snapshot } from './log.ts';
 import { retentionMsOf } from './retention.ts';
 
@@ -93,7 +94,10 @@ export async function writeCheckpointIfDue(
 
 async function writeCheckpoint(files: FileSystem, snapshot: Snapshot): Promise<void> {
   const { root, version } = snapshot;
-  const actions = actionsOf(snapshot);
+  const actions = actionsOf({
+    ...snapshot,
+    files: await withRowCounts(files, root, snapshot.files),
+  });
   // Never overwrite a checkpoint: another writer may have made one of this version, and a reader
   // may be using it.
   if (!(await files.createExclusive(checkpointLocation(root, version), encode(actions)))) return;

@@ -1,11 +1,13 @@
 // Finds and reads the deletion vector of a data file in a Delta Lake table: a bitmap of the rows
 // that count as deleted. The vector is either inline in the log, as Z85 text, or in a file that may
 // hold several vectors.
+import { requestAll } from '@lisping/io';
 import { corruptError } from '../errors.ts';
 import { decodeDeletionVector, FRAME_BYTES, unframe } from '../metadata/deletion-vector.ts';
-import { readBytes, type ReadableFiles } from '../metadata/files.ts';
-import type { VectorDescriptor } from './actions.ts';
+import { readBytes, readFooter, type ReadableFiles } from '../metadata/files.ts';
+import type { AddAction, VectorDescriptor } from './actions.ts';
 import { logDirectoryOf, resolvePath } from './log.ts';
+import { parseRowCount } from './statistics.ts';
 
 /** The digits of Z85 (ZeroMQ RFC 32), which writes four bytes as five characters. */
 const Z85 = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#';
@@ -64,4 +66,21 @@ function decodeZ85(text: string, root: string): Buffer {
     bytes.writeUInt32BE(value, 4 * at);
   }
   return bytes;
+}
+
+/**
+ * Gives each file with a deletion vector the row count that it must have ("Writer Requirement for
+ * Deletion Vectors" in PROTOCOL.md). The count is missing if the action comes from a checkpoint
+ * that has statistics only as structs, which Lisping does not read.
+ */
+export function withRowCounts(
+  files: ReadableFiles,
+  root: string,
+  adds: readonly AddAction[],
+): Promise<AddAction[]> {
+  return requestAll(adds, async (add) => {
+    if (!add.deletionVector || parseRowCount(add.stats ?? '') !== null) return add;
+    const { rows } = await readFooter(files, resolvePath(root, add.path));
+    return { ...add, stats: JSON.stringify({ numRecords: rows, tightBounds: false }) };
+  });
 }

@@ -4,18 +4,17 @@
 // again.
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { requestAll, type FileSystem } from '@lisping/io';
+import type { FileSystem } from '@lisping/io';
 import { restoreMismatchError } from '../errors.ts';
 import type { AppendNames, PreparedCommit } from '../lake-table.ts';
-import { readFooter } from '../metadata/files.ts';
 import type { Action, AddAction } from './actions.ts';
 import { appendNamesOf, freeAppendName, takeAppendName } from './append-names.ts';
 import { prepareCommit, removeAction } from './commit.ts';
+import { withRowCounts } from './deleted-rows.ts';
 import { recoverExpiredNames } from './expired-names.ts';
 import { assertWritable } from './features.ts';
-import { fileKeyOf, readVersion, resolvePath, type Snapshot } from './log.ts';
+import { fileKeyOf, readVersion, type Snapshot } from './log.ts';
 import { parseSchema } from './schema.ts';
-import { parseRowCount } from './statistics.ts';
 
 export async function prepareRestore(
   files: FileSystem,
@@ -34,7 +33,7 @@ export async function prepareRestore(
     );
   const readNames = async (snapshot: Snapshot): Promise<AppendNames> =>
     appendNamesOf(await recoverExpiredNames(files, snapshot));
-  const restored = await requestAll(added, (add) => withRowCount(files, current.root, add));
+  const restored = await withRowCounts(files, current.root, added);
   return prepareCommit(
     files,
     current,
@@ -45,17 +44,6 @@ export async function prepareRestore(
       ...restored.map((add) => ({ add: { ...add, dataChange: true } })),
     ],
   );
-}
-
-/**
- * Gives a file with a deletion vector the row count that it must have ("Writer Requirement for
- * Deletion Vectors" in PROTOCOL.md). The count is missing if the action comes from a checkpoint
- * that has statistics only as structs, which Lisping does not read.
- */
-async function withRowCount(files: FileSystem, root: string, add: AddAction): Promise<AddAction> {
-  if (!add.deletionVector || parseRowCount(add.stats ?? '') !== null) return add;
-  const { rows } = await readFooter(files, resolvePath(root, add.path));
-  return { ...add, stats: JSON.stringify({ numRecords: rows, tightBounds: false }) };
 }
 
 /** Returns the settings that decide where a reader looks for a column of a file. */

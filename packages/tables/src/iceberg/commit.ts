@@ -60,21 +60,33 @@ export function moveMainTo({ refs }: Metadata, snapshotId: bigint): object {
  * A commit that seems to fail may have succeeded: its reply may be lost, or a proxy may repeat the
  * request and pass on the conflict that the repetition causes. In both cases we fetch the metadata
  * again, and `isApplied` tells whether it shows the commit.
+ *
+ * A lost race may also look like a failure. A commit to another branch can take the sequence number
+ * of our snapshot, and older catalogs answer that with 400 (CatalogHandlers.java in
+ * apache/iceberg). `isSuperseded` tells whether the metadata rules the commit out in this way.
  */
 export async function sendCommit(
   catalog: CatalogTable,
   request: CommitRequest,
   isApplied: (metadata: Metadata) => boolean,
+  isSuperseded: (metadata: Metadata) => boolean = () => false,
 ): Promise<boolean> {
-  const hasSucceeded = async (): Promise<boolean> => {
+  const reload = async (): Promise<Metadata | null> => {
     const json = await catalog.load();
-    return json !== null && isApplied(parseMetadata(json, catalog.name));
+    return json && parseMetadata(json, catalog.name);
   };
   try {
     if ((await catalog.commit(request)) === 'committed') return true;
   } catch (error) {
-    if (error instanceof CommitRefusedError || !(await hasSucceeded())) throw error;
-    return true;
+    // A refusal is certain, even if the table cannot be loaded.
+    const metadata = await (error instanceof CommitRefusedError
+      ? reload().catch(() => null)
+      : reload());
+    if (metadata === null) throw error;
+    if (isApplied(metadata)) return true;
+    if (isSuperseded(metadata)) return false;
+    throw error;
   }
-  return await hasSucceeded();
+  const metadata = await reload();
+  return metadata !== null && isApplied(metadata);
 }

@@ -139,7 +139,7 @@ export class IcebergWriter implements TableWriter {
       list,
       summary: summarize(manifests, change, removed),
     });
-    return { send: () => this.#send(request, snapshot.id, written) };
+    return { send: () => this.#send(request, snapshot, written) };
   }
 
   /**
@@ -148,12 +148,14 @@ export class IcebergWriter implements TableWriter {
    */
   async #send(
     request: CommitRequest,
-    snapshotId: bigint,
+    { id, sequenceNumber }: NewSnapshot,
     written: readonly string[],
   ): Promise<string | null> {
     const hasSnapshot = ({ snapshots }: Metadata): boolean =>
-      snapshots.some((snapshot) => snapshot['snapshot-id'] === snapshotId);
-    if (await sendCommit(this.#catalog, request, hasSnapshot)) return String(snapshotId);
+      snapshots.some((snapshot) => snapshot['snapshot-id'] === id);
+    const isNumberTaken = ({ lastSequenceNumber }: Metadata): boolean =>
+      lastSequenceNumber >= sequenceNumber;
+    if (await sendCommit(this.#catalog, request, hasSnapshot, isNumberTaken)) return String(id);
     await requestAll(written, (location) => this.#files.delete(location).catch(() => undefined));
     return null;
   }
