@@ -1,8 +1,8 @@
 /**
  * Fault lists as fast-check arbitraries. They shrink toward fewer, earlier, shorter and simpler
  * faults. This is a separate entry point, `@lisping/sim/arbitraries`, so that a simulation need not
- * load fast-check. That is a peer dependency, so the type `Arbitrary` comes from the user's own
- * version.
+ * load fast-check. The package `lisping` bundles its own copy of fast-check, which may differ from
+ * the version that runs the user's property.
  */
 import * as fc from 'fast-check';
 import { FAULT_KINDS, type Fault, type FaultKind } from './cluster/faults/fault.ts';

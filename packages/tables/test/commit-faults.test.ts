@@ -366,6 +366,19 @@ describe.each(FORMATS)('the upkeep of %s', (format) => {
 });
 
 describe('Iceberg', () => {
+  // Older versions of CatalogHandlers.java in apache/iceberg answer this race with 400.
+  test('a refusal is retried if a commit to another branch has taken the sequence number', async () => {
+    const lake = await createLake('Iceberg');
+    const run = await Run.stage(lake, monday(3));
+    vi.spyOn(lake.catalog, 'commit').mockImplementationOnce(() => {
+      lake.catalog.metadata['last-sequence-number'] = 2;
+      throw new CommitRefusedError('LISPING_E_CONFIG', 'The sequence number is too old');
+    });
+    expect(await run.commit()).toBe('committed');
+    expect(Number(lake.catalog.snapshots.at(-1)?.['sequence-number'])).toBe(3);
+    expect(await idsIn(lake)).toEqual([2, 3]);
+  });
+
   test.each([
     ['table-uuid', 'other'],
     ['current-snapshot-id', null],
@@ -444,6 +457,37 @@ describe('Iceberg', () => {
 });
 
 describe('the log of Delta Lake', () => {
+  // "Writer Requirement for Deletion Vectors" in PROTOCOL.md.
+  test('gives a file with a deletion vector its row count, in a restore and in a checkpoint', async () => {
+    const lake = await createLake('Delta Lake');
+    const { files } = lake;
+    await deleteRow(lake, await loadTable(lake), 1);
+    const withoutStats = (await readEntry(lake, 1)).replace(
+      /"stats":"(?:\\.|[^"])*"/,
+      '"stats":null',
+    );
+    await files.create(commitLocation(ROOT, 1), contentOf(withoutStats));
+    const statsIn = async (location: string): Promise<unknown[]> =>
+      (await readActions(files, location)).flatMap(({ add }) =>
+        add?.deletionVector ? add.stats : [],
+      );
+    expect(await statsIn(commitLocation(ROOT, 1))).toEqual([null]);
+    const counted = ['{"numRecords":1,"tightBounds":false}'];
+
+    await write(lake, monday(3));
+    await (await (await loadTable(lake)).prepareRestore('1')).send();
+    expect(await statsIn(commitLocation(ROOT, 3))).toEqual(counted);
+
+    const snapshot = await readVersion(files, ROOT, '0');
+    const configuration = new Map([['delta.checkpointInterval', '1']]);
+    await writeCheckpointIfDue(
+      files,
+      { ...snapshot, metadata: { ...snapshot.metadata, configuration } },
+      1,
+    );
+    expect(await statsIn(checkpointLocation(ROOT, 1))).toEqual(counted);
+  });
+
   test('has the actions of a commit, which tell other tools that rows have changed', async () => {
     const lake = await createLake('Delta Lake');
     const { committer } = await write(lake, monday(3));

@@ -12,6 +12,17 @@ import { CommitRefusedError } from '../src/errors.ts';
 
 type Answer = (request: Request) => Response | Promise<Response>;
 
+/** Returns a clock whose pauses take no real time. */
+function createClock() {
+  let time = 0;
+  return {
+    now: () => time,
+    async sleep(milliseconds: number) {
+      time += milliseconds;
+    },
+  };
+}
+
 /** Returns a table of a catalog that gives these answers, and the requests that it has got. */
 function tableWith(environment: Variables, answer: Answer) {
   const requests: Request[] = [];
@@ -21,8 +32,15 @@ function tableWith(environment: Variables, answer: Answer) {
       const init = { method, headers, body: body ?? null };
       requests.push(new Request(url, init));
       const response = await answer(new Request(url, init));
-      return { status: response.status, isOk: response.ok, text: await response.text() };
+      const retryAfter = response.headers.get('retry-after') ?? undefined;
+      return {
+        status: response.status,
+        isOk: response.ok,
+        text: await response.text(),
+        retryAfter,
+      };
     },
+    new Backoff(createClock()),
   );
   return { table: restTable(client, 'table://shop.north.sales', { environment: {} }), requests };
 }
@@ -224,4 +242,49 @@ test("a catalog that needs a location gets one below the namespace's", async () 
   });
   await expect(glue({}).table.create({})).rejects.toThrow('the namespace shop.north has none');
   await expect(glue({}, 'Bad schema').table.create({})).rejects.toThrow('answered 400: Bad schema');
+});
+
+// ExponentialHttpRequestRetryStrategy.java, and `ServiceUnavailableResponse`: a request that got
+// 503 may have been processed. The last reply of each case repeats for ever.
+test.each([
+  ['429, 200', 'committed'],
+  ['429, 409', 'conflict'],
+  ['429', 'refused'],
+  ['503, 200', 'unknown'],
+  ['503 later, 200', 'committed'],
+  ['503 later, 409', 'unknown'],
+  ['503 later, 429', 'unknown'],
+  ['503 later, 400', 'unknown'],
+])('a commit that gets %s is %s', async (replies, expected) => {
+  const queue = replies.split(', ');
+  const { table } = tableWith(
+    {},
+    configured({}, () => {
+      const [status, later] = ((queue.length > 1 ? queue.shift() : queue[0]) ?? '').split(' ');
+      const headers = later ? { 'retry-after': '1' } : {};
+      return new Response('', { status: Number(status), headers });
+    }),
+  );
+  const outcome = await table
+    .commit({ requirements: [], updates: [] })
+    .catch((error: unknown) => (error instanceof CommitRefusedError ? 'refused' : 'unknown'));
+  expect(outcome).toBe(expected);
+});
+
+// `LoadTableResult`: `token` is the bearer token for the table's requests.
+test("a commit uses the table's token, then the user's, and no error shows either", async () => {
+  const { table, requests } = tableWith(
+    { LISPING_CATALOG_TOKEN: 'of-user' },
+    configured({}, ({ method }) =>
+      method === 'GET'
+        ? Response.json({ metadata: {}, config: { token: 'of-table' } })
+        : new Response('of-table of-user', { status: 401 }),
+    ),
+  );
+  expect(await table.load()).toEqual({});
+  await expect(table.commit({ requirements: [], updates: [] })).rejects.toThrow('401: *** ***');
+  expect(requests.slice(-2).map(({ headers }) => headers.get('authorization'))).toEqual([
+    'Bearer of-table',
+    'Bearer of-user',
+  ]);
 });
