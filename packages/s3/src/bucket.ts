@@ -1,9 +1,11 @@
 // The operations on a bucket's objects and multipart uploads.
 import { randomUUID } from 'node:crypto';
-import { LispingError, type ByteRange } from '@lisping/core';
+import { unescape } from 'node:querystring';
+import { errorCode, LispingError, type ByteRange } from '@lisping/core';
 import { inParallel, inputChangedError, type Content, type Speculation } from '@lisping/io';
 import * as v from 'valibot';
-import { parseXml, type Client, type Request } from './client.ts';
+import type { Client, Request } from './client.ts';
+import { parseXml } from './xml.ts';
 
 export interface StoredObject {
   readonly key: string;
@@ -12,6 +14,11 @@ export interface StoredObject {
   readonly etag: string;
   /** In milliseconds since 1970, or null if the server does not say. */
   readonly modifiedMs: number | null;
+}
+
+interface FoundObject extends StoredObject {
+  /** The `token` of the upload that has created the object, if it is known. */
+  readonly token?: unknown;
 }
 
 export interface KeyListing {
@@ -47,6 +54,9 @@ export interface PendingUpload extends UploadId {
 /** The number of small requests in flight. */
 export const CONCURRENCY = 16;
 const TOKEN_HEADER = 'x-amz-meta-lisping-upload';
+const COMPLETION_RESULT = 'CompleteMultipartUploadResult';
+const REPEAT_HINT =
+  'Repeat the command. If another job writes to the same output, let it finish first.';
 /** The size of a part doubles at intervals, because an upload may have only 10,000 parts. */
 const FIRST_PART_BYTES = 8 * 1024 * 1024;
 const PARTS_PER_SIZE = 2000;
@@ -66,6 +76,7 @@ const ObjectPage = v.object({
     LastModified: v.optional(v.string(), ''),
   }),
   CommonPrefixes: listOf({ Prefix: v.string() }),
+  EncodingType: v.optional(v.string()),
   IsTruncated: v.string(),
   NextContinuationToken: v.optional(v.string(), ''),
 });
@@ -84,12 +95,56 @@ export class Bucket {
   }
 
   /** Returns null if there is no such object, or no such bucket. */
-  async head(key: string): Promise<(StoredObject & { readonly token: unknown }) | null> {
+  async head(key: string): Promise<FoundObject | null> {
+    try {
+      return await this.#sendHead(key).catch((error) => this.#repeatHead(key, error));
+    } catch (error) {
+      if (!isDenial(error)) throw error;
+      return await this.#findInListing(key, error);
+    }
+  }
+
+  async #sendHead(key: string): Promise<FoundObject | null> {
     const { status, headers } = await this.client.send({ method: 'HEAD', key, accept: [404] });
     if (status === 404 || headers.etag === undefined) return null;
     const size = Number(headers['content-length']);
     const modifiedMs = parseTimeMs(headers['last-modified'] ?? '');
     return { key, size, etag: unquote(headers.etag), modifiedMs, token: headers[TOKEN_HEADER] };
+  }
+
+  /**
+   * Follows up a failed HEAD. Its response has no body (S3 API, HeadObject), so an expired token
+   * and a wrong region both give a bare 400. A GET of the first byte fails with the reason, or lets
+   * the client correct its region.
+   */
+  async #repeatHead(key: string, error: unknown): Promise<FoundObject | null> {
+    if (errorCode(error) !== 'LISPING_E_S3' && !isDenial(error)) throw error;
+    const headers = { range: 'bytes=0-0' };
+    const { status } = await this.client.send({ method: 'GET', key, headers, accept: [404, 416] });
+    return status === 404 ? null : await this.#sendHead(key);
+  }
+
+  /**
+   * Looks for an object that may not be read, or throws `denial` if no listing is allowed either.
+   *
+   * A denial does not mean that the object exists. If listings are limited to a prefix, Ceph denies
+   * every missing key (https://github.com/ceph/ceph/pull/68577). And a policy for `sales/*` denies
+   * the key `sales`, and a listing of it. If only `sales/` may be listed, the name is a
+   * directory's.
+   */
+  async #findInListing(key: string, denial: unknown): Promise<StoredObject | null> {
+    for (const [prefix, depth] of [
+      [key, 'shallow'],
+      [`${key}/`, 'first'],
+    ] as const) {
+      try {
+        const { objects } = await this.list(prefix, depth);
+        return objects.find((object) => object.key === key) ?? null;
+      } catch (error) {
+        if (!isDenial(error)) throw error;
+      }
+    }
+    throw denial;
   }
 
   /**
@@ -113,17 +168,20 @@ export class Bucket {
   ): AsyncGenerator<KeyListing & { readonly isLast: boolean }, void> {
     const options = { deep: {}, shallow: { delimiter: '/' }, first: { 'max-keys': '1' } }[depth];
     for (let next = {}; ;) {
-      const query = { 'list-type': '2', prefix, ...options, ...next };
+      // XML cannot carry every character of a key (S3 API, ListObjectsV2, `encoding-type`).
+      const query = { 'list-type': '2', 'encoding-type': 'url', prefix, ...options, ...next };
       const request = { method: 'GET', key: '', query } as const;
       const page = await this.#parse(request, 'ListBucketResult', ObjectPage);
+      // Some servers ignore the parameter.
+      const decode = (key: string): string => (page.EncodingType === 'url' ? decodeKey(key) : key);
       const objects = page.Contents.map(({ Key, Size, ETag, LastModified }) => ({
-        key: Key,
+        key: decode(Key),
         size: Number(Size),
         etag: unquote(ETag),
         modifiedMs: parseTimeMs(LastModified),
       }));
       const isLast = page.IsTruncated !== 'true';
-      yield { objects, prefixes: page.CommonPrefixes.map(({ Prefix }) => Prefix), isLast };
+      yield { objects, prefixes: page.CommonPrefixes.map(({ Prefix }) => decode(Prefix)), isLast };
       if (isLast) return;
       if (page.NextContinuationToken === '') throw this.client.unexpected(request);
       next = { 'continuation-token': page.NextContinuationToken };
@@ -165,7 +223,8 @@ export class Bucket {
             pause = this.client.beginRetries(); // progress ends an outage
             yield chunk;
           }
-          if (at !== end) throw this.client.unexpected(request);
+          if (at < end) throw this.client.cutOff(request);
+          if (at > end) throw this.client.unexpected(request);
         } finally {
           // Drain a response that has fully arrived, so that its connection can be reused even if
           // the reader has stopped early.
@@ -259,8 +318,10 @@ export class Bucket {
     const { size: length, etag } = source;
     if (length > COPY_BYTES_MAX)
       return await this.create(key, () => this.read(source.key, etag, { start: 0, length }));
-    const headers = { 'x-amz-copy-source': this.client.pathOf(source.key) };
-    const request = { method: 'PUT', key, headers, body: new Uint8Array(0) } as const;
+    const headers = { 'x-amz-copy-source': this.client.pathOf(source.key), 'content-length': '0' };
+    // Even an empty body would add a Content-MD5, which OpenStack Swift compares with that of the
+    // copied object (https://github.com/minio/minio-java/issues/1200).
+    const request = { method: 'PUT', key, headers } as const;
     await this.#parse(request, 'CopyObjectResult', v.object({ ETag: v.string() }));
   }
 
@@ -304,13 +365,18 @@ export class Bucket {
       query: { uploadId },
       headers: ifExists === 'replace' ? {} : { 'if-none-match': '*' },
       body: Buffer.from(`<CompleteMultipartUpload>${parts.join('')}</CompleteMultipartUpload>`),
-      accept: [404, 412],
+      accept: [404, 409, 412],
+      result: COMPLETION_RESULT,
     };
     try {
       const { status, text } = await this.client.send(request);
       if (status === 404) throw this.#abortedError(key);
+      // After a 409, Amazon asks for a new upload, so a retry cannot succeed (S3 API,
+      // CompleteMultipartUpload, `If-None-Match`).
+      if (status === 409) throw this.#conflictError(key);
       if (status >= 400) throw this.#takenError(key);
-      if (!text.includes('</CompleteMultipartUploadResult>')) throw this.client.unexpected(request);
+      if (parseXml(text, COMPLETION_RESULT, v.unknown()) === null)
+        throw this.client.unexpected(request);
     } catch (error) {
       // Servers differ in how they refuse the retry of a completion that has taken effect.
       if ((await this.head(key).catch(() => null))?.token !== token) throw error;
@@ -335,22 +401,35 @@ export class Bucket {
   }
 
   async #parse<T>(request: Request, root: string, schema: v.GenericSchema<unknown, T>): Promise<T> {
-    const parsed = parseXml((await this.client.send(request)).text, root, schema);
+    const { text } = await this.client.send({ ...request, result: root });
+    const parsed = parseXml(text, root, schema);
     if (parsed === null) throw this.client.unexpected(request);
     return parsed;
   }
 
   #abortedError(key: string): LispingError {
     const message = `The upload of ${this.client.locationOf(key)} was aborted, by a lifecycle rule of the bucket or by another client`;
-    return new LispingError('LISPING_E_OUTPUT_TAKEN', message, {
-      hint: 'Repeat the command. If another job writes to the same output, let it finish first.',
-    });
+    return new LispingError('LISPING_E_OUTPUT_TAKEN', message, { hint: REPEAT_HINT });
+  }
+
+  #conflictError(key: string): LispingError {
+    const message = `The upload of ${this.client.locationOf(key)} conflicts with a write or a deletion by another client`;
+    return new LispingError('LISPING_E_OUTPUT_TAKEN', message, { hint: REPEAT_HINT });
   }
 
   #takenError(key: string): LispingError {
     const message = `Another client has written ${this.client.locationOf(key)}`;
     return new LispingError('LISPING_E_OUTPUT_TAKEN', message);
   }
+}
+
+function isDenial(error: unknown): boolean {
+  return errorCode(error) === 'LISPING_E_S3_DENIED';
+}
+
+/** Decodes a key in a listing, where a plus stands for a space. */
+function decodeKey(encoded: string): string {
+  return unescape(encoded.replaceAll('+', ' '));
 }
 
 function parseTimeMs(text: string): number | null {

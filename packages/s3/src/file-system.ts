@@ -1,7 +1,7 @@
 // S3 as a `FileSystem`. A directory is a common prefix of keys, and the version of a file is its
 // ETag.
 import { randomUUID } from 'node:crypto';
-import { errorCode, LispingError, parseJson } from '@lisping/core';
+import { LispingError, parseJson } from '@lisping/core';
 import { Backoff } from '@lisping/http';
 import { inParallel, splitOrigin, type Content, type FileSystem } from '@lisping/io';
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
@@ -70,15 +70,7 @@ function s3FileSystem(bucket: Bucket): S3FileSystem {
       const key = keyOf(location);
       const hasChildren = async (): Promise<boolean> =>
         (await bucket.list(prefixOf(key), 'first')).objects.length > 0 || key === '';
-      let object: StoredObject | null;
-      try {
-        object = key === '' ? null : await bucket.head(key);
-      } catch (error) {
-        // A policy may deny this key, but allow those below it, so try a listing. If that is denied
-        // too, its error has a reason, which a response to HEAD lacks.
-        if (errorCode(error) === 'LISPING_E_S3_DENIED' && (await hasChildren())) return DIRECTORY;
-        throw error;
-      }
+      const object = key === '' ? null : await bucket.head(key);
       // Some tools mark a directory with an empty object.
       if (!object?.size && (await hasChildren())) return DIRECTORY;
       return object && statusOf(object);

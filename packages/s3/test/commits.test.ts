@@ -108,16 +108,22 @@ describe('a staged file', () => {
     expect(bucket.uploads.size).toBe(0);
   });
 
-  test('is not published by a response of 200 that is cut off', async () => {
+  test('reports a conflict, and does not complete the same upload again', async () => {
     const staging = await stagePart();
-    interceptOnce(isCompletion, () => ({ status: 200, body: '<CompleteMultipartUploadResult>' }));
-    await expect(staging.publish('a')).rejects.toEqual(hasCode('LISPING_E_S3'));
+    interceptOnce(isCompletion, () => ({ status: 409 }));
+    await expect(staging.publish('a')).rejects.toEqual(TAKEN);
     expect(await staging.list()).toEqual([{ path: 'a', size: 4 }]);
   });
 
-  test('is published by a retry, if a response of 200 has an error', async () => {
+  test.each([
+    '',
+    '<?xml version="1.0" encoding="UTF-8"?>\n\n  ',
+    '<CompleteMultipartUploadResult>',
+    '<Error><Code>Inter',
+    '<Error><Code>InternalError</Code></Error>',
+    '<Error><Code>ServiceUnavailable</Code></Error>',
+  ])('is published by a retry, if a response of 200 has the body %j', async (body) => {
     const staging = await stagePart();
-    const body = '<Error><Code>InternalError</Code></Error>';
     interceptOnce(isCompletion, () => ({ status: 200, body }));
     await staging.publish('a');
     expect(await treeOf(files, ROOT)).toEqual({ a: 'ours' });
@@ -170,7 +176,7 @@ test('a move deletes nothing if a copy fails', async () => {
   await createTree(files, ROOT, tree);
   interceptOnce(
     ({ key }) => key === 't/b/2',
-    () => ({ status: 200, body: '<CopyObjectResult>' }),
+    () => ({ status: 200, body: '<html></html>' }),
   );
   await expect(files.move(`${ROOT}/a`, `${ROOT}/b`)).rejects.toEqual(hasCode('LISPING_E_S3'));
   expect(await treeOf(files, ROOT)).toMatchObject(tree);
