@@ -59,12 +59,22 @@ function directoryOf(key: string): string {
   return key.slice(0, key.lastIndexOf('/') + 1);
 }
 
+/**
+ * Amazon EMR marks the directory `NAME` with the empty object `NAME_$folder$`. Hadoop's S3A hides
+ * these objects too (`ITestEMRFSCompatibility.java`).
+ */
+function isEmrMarker({ key, size }: StoredObject): boolean {
+  return size === 0 && key.endsWith('_$folder$');
+}
+
 function toEntries(
   bucket: Bucket,
   prefix: string,
   { objects, prefixes }: KeyListing,
 ): DirectoryEntry[] {
-  const entries = new Map(objects.map((each) => [each.key, statusOf(each)]));
+  const entries = new Map(
+    objects.filter((each) => !isEmrMarker(each)).map((each) => [each.key, statusOf(each)]),
+  );
   entries.delete(prefix);
   for (const key of prefixes.map((each) => each.slice(0, -1))) {
     const path = bucket.client.locationOf(key);
