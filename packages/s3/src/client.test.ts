@@ -3,8 +3,10 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { LispingError } from '@lisping/core';
 import { Backoff } from '@lisping/http';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { RenewalError, type Access } from './access.ts';
 import { Client } from './client.ts';
 
 const READ = { method: 'GET', key: 'a' } as const;
@@ -26,14 +28,12 @@ function createClock() {
   };
 }
 
+function accessTo(address: string): Access {
+  return { AccessKeyId: 'id', SecretAccessKey: 'key', region: 'r', endpoint: `http://${address}` };
+}
+
 function connect(address: string, backoff: Backoff, onWait = (): void => {}): Client {
-  const access = {
-    AccessKeyId: 'id',
-    SecretAccessKey: 'key',
-    region: 'r',
-    endpoint: `http://${address}`,
-  };
-  const client = new Client('bucket', async () => access, onWait, backoff);
+  const client = new Client('bucket', async () => accessTo(address), onWait, backoff);
   onTestFinished(() => client.close());
   return client;
 }
@@ -87,6 +87,18 @@ test('after an interrupt, or if a proxy cannot reach the address, a request fail
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(connect('s3.invalid', new Backoff(clock)).send(READ)).rejects.toThrow('502');
   expect(clock.now()).toBeLessThan(10_000);
+});
+
+test('waits for the renewal of keys that have expired', async () => {
+  const clock = createClock();
+  const address = await listen((_, response) => response.end('renewed'));
+  const access = async (): Promise<Access> => {
+    if (clock.now() < 1000) throw new RenewalError(new LispingError('LISPING_E_CONFIG', 'Down'));
+    return accessTo(address);
+  };
+  const client = new Client('bucket', access, () => {}, new Backoff(clock));
+  onTestFinished(() => client.close());
+  expect((await client.send(READ)).text).toBe('renewed');
 });
 
 test('closing ends a pause', async () => {

@@ -71,6 +71,16 @@ describe('on SeaweedFS', { tags: ['needs-seaweedfs'] }, () => {
     expect(await readAll(files, found[0]!)).toEqual(Uint8Array.of(97));
   });
 
+  test.each(['a b', 'a+b', 'a%41b', 'a%b', 'a\x01b', 'a\rb', 'a&#38;b', 'é=:@'])(
+    'lists a directory and a file with the name %j',
+    async (name) => {
+      await files.create(`${root}/${name}/${name}`, contentOf('text'));
+      expect(await treeOf(files, root)).toEqual({ [`${name}/${name}`]: 'text' });
+      await files.delete(root);
+      expect(await files.status(root)).toBeNull();
+    },
+  );
+
   test('lists many partitions together, and still sees an unfinished commit in one', async () => {
     const names = Array.from({ length: 20 }, (_, n) => `day=${10 + n}/hour=0/part`);
     await inParallel(8, [...names, 'day=10/_hidden/part'], (name) => put(name, 'a'));
