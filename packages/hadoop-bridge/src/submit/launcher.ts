@@ -20,10 +20,10 @@ import {
   jobIdOf,
   pollHistory,
   type JobProgress,
+  type Status,
 } from '../yarn/mapreduce-job.ts';
 import {
   createResourceManager,
-  type Application,
   type NewApplication,
   type ResourceManager,
 } from '../yarn/resource-manager.ts';
@@ -32,11 +32,11 @@ import { waitForContainerExit } from '../yarn/running-container.ts';
 import {
   fetchStatus,
   killWithRetry,
+  lookUpForgotten,
   waitUntilEnded,
   killedError,
   rejectedError,
   retryWhileUnreachable,
-  unknownApplicationError,
   type TrackedApplication,
 } from './http/poll.ts';
 import { commandInput, type CommandInput } from './cli/command-inputs.ts';
@@ -292,6 +292,7 @@ class HttpPass implements RunningPass {
     this.#options = options;
     this.#tracked = {
       resourceManager: route.resourceManager,
+      historyServer: historyServerAt(route.cluster.historyServer, route.user),
       application: application.id,
       onProgress: (progress) => reportProgress(progress, options.events),
       onQueueState: (isQueued) => reportQueueState(isQueued, options.events),
@@ -353,7 +354,7 @@ class HttpPass implements RunningPass {
         await waitForMasterExit(resourceManager, application.id);
         await deleteUntilGone(hdfs, staging);
       }
-      return await outcomeOf(historyServerAt(cluster.historyServer, user), application.id, last);
+      return await outcomeOf(this.#tracked, last);
     } finally {
       // The application master deletes the staging directory, unless it was killed or never
       // started.
@@ -375,7 +376,7 @@ class HttpPass implements RunningPass {
    * Goes from `preparing` to `submitted`. Resolves to YARN's reply: the application's status, or a
    * refusal.
    */
-  #submit(submission: object): Promise<Application | LispingError> {
+  #submit(submission: object): Promise<Status | LispingError> {
     const { configuration } = this.#route;
     this.#state = 'submitted';
     this.#options.events.onSubmitted(this.#application.id);
@@ -392,7 +393,7 @@ class HttpPass implements RunningPass {
    * Goes from `submitted` to `accepted` or `not accepted`. Throws for a rejection, whereas `#run`
    * reports a kill.
    */
-  #acceptOrReject(reply: Application | LispingError): void {
+  #acceptOrReject(reply: Status | LispingError): void {
     const { id } = this.#application;
     const { events } = this.#options;
     const isOver = isLispingError(reply) || reply.state === 'FAILED' || reply.state === 'KILLED';
@@ -406,7 +407,7 @@ class HttpPass implements RunningPass {
   }
 
   /** Goes from `accepted` to `ended`, and returns the application's last status. */
-  async #waitForEnd(): Promise<Application> {
+  async #waitForEnd(): Promise<Status> {
     const last = await waitUntilEnded(this.#tracked);
     if (this.#state === 'accepted') this.#state = 'ended';
     return last;
@@ -425,6 +426,7 @@ function attachOverHttp(
 ): RunningPass {
   const tracked: TrackedApplication = {
     resourceManager,
+    historyServer: historyServerAt(cluster.historyServer, user),
     application,
     onProgress: (progress) => reportProgress(progress, options),
     onQueueState: (isQueued) => reportQueueState(isQueued, options),
@@ -432,13 +434,16 @@ function attachOverHttp(
   };
   let hasEnded = false;
   const follow = async (): Promise<readonly HadoopCounter[] | null> => {
-    // The other client may have died before it submitted the application.
-    const last = (await fetchStatus(tracked)) && (await waitUntilEnded(tracked));
+    // YARN may have forgotten the application, or the other client died before it submitted it.
+    const isKnown = (await fetchStatus(tracked)) !== null;
+    hasEnded = !isKnown;
+    const last = isKnown ? await waitUntilEnded(tracked) : await lookUpForgotten(tracked);
     hasEnded = true;
-    if (last?.state === 'KILLED') await waitForMasterExit(resourceManager, application);
+    if (!isLispingError(last) && last.state === 'KILLED')
+      await waitForMasterExit(resourceManager, application);
     await deleteUntilGone(hdfs, stagingDirectory(cluster, user, application));
-    if (last === null) throw unknownApplicationError(application);
-    return await outcomeOf(historyServerAt(cluster.historyServer, user), application, last);
+    if (isLispingError(last)) throw last;
+    return await outcomeOf(tracked, last);
   };
   return {
     counters: follow(),
@@ -499,9 +504,8 @@ function reportProgress(
  * killed.
  */
 async function outcomeOf(
-  historyServer: Service,
-  application: string,
-  { state, finalStatus, diagnostics }: Application,
+  { historyServer, application }: TrackedApplication,
+  { state, finalStatus, diagnostics }: Status,
 ): Promise<readonly HadoopCounter[] | null> {
   if (finalStatus === 'SUCCEEDED') return await countersFrom(historyServer, application);
   const isKilled = state === 'KILLED' || finalStatus === 'KILLED';

@@ -5,6 +5,7 @@ import { LispingError } from '@lisping/core';
 import * as v from 'valibot';
 import { PROGRESS_COUNTER } from '../streaming/reporter.ts';
 import { listOf } from './list-of.ts';
+import type { Application } from './resource-manager.ts';
 import { request, errorText, parseResponse, type RestResponse, type Service } from './rest.ts';
 
 /** How far the two phases of a job have come. */
@@ -80,6 +81,27 @@ export async function pollHistory<T>(fetchResult: () => Promise<T | null>): Prom
   }
 }
 
+/** How an application stands or has ended. */
+export type Status = Pick<Application, 'state' | 'finalStatus' | 'diagnostics'>;
+
+/**
+ * Returns how a job has ended, in the ResourceManager's terms, or null if the history server does
+ * not know that. Source: "Job API" in Hadoop's HistoryServerRest.md.
+ *
+ * @throws LISPING_E_YARN for any other response without a job.
+ */
+export async function fetchEnding(historyServer: Service, job: string): Promise<Status | null> {
+  const response = await requestJob(endedJob(historyServer), job, '');
+  if (response.status === 404) return null;
+  const found = parseResponse(ENDED_JOB, response);
+  if (found === null) {
+    const message = `Cannot get the job's state from the history server: HTTP ${response.status} ${errorText(response)}`;
+    throw new LispingError('LISPING_E_YARN', message.trim());
+  }
+  const { state, diagnostics } = found.job;
+  return { state: 'FINISHED', finalStatus: state === 'ERROR' ? 'FAILED' : state, diagnostics };
+}
+
 /** Returns null if the source does not know the job. */
 export async function fetchProgress(source: JobSource, job: string): Promise<JobProgress | null> {
   const found = parseResponse(JOB, await requestJob(source, job, ''));
@@ -153,6 +175,13 @@ const JOB = v.object({
     mapsRunning: v.optional(v.number(), 0),
     mapProgress: v.optional(v.number(), 0),
     reduceProgress: v.optional(v.number(), 0),
+  }),
+});
+
+const ENDED_JOB = v.object({
+  job: v.object({
+    state: v.picklist(['SUCCEEDED', 'FAILED', 'KILLED', 'ERROR']),
+    diagnostics: v.nullish(v.string(), ''),
   }),
 });
 

@@ -36,6 +36,8 @@ export interface StubApplication extends StagedJob {
   status: Omit<Application, 'diagnostics' | 'queue'> & { readonly diagnostics?: string };
   /** Null if the history server does not know the job. */
   counters: readonly HadoopCounter[] | null;
+  /** Whether the ResourceManager has dropped the application, as it does with old ones. */
+  isForgotten?: boolean;
 }
 
 export type StubSubmitOptions = Partial<Omit<SubmitOptions, 'settings' | 'inputs' | 'output'>> & {
@@ -244,6 +246,7 @@ export class StubCluster {
         if (state === 'SUBMITTED') application.status = { state: 'ACCEPTED', finalStatus };
         if (state === 'ACCEPTED') application.status = { state: 'RUNNING', finalStatus };
         if (state === 'RUNNING') await this.onRunning(application);
+        if (application.isForgotten === true) return [404];
         return [200, { app: { ...application.status, queue: 'default' } }];
       case 'PUT /ws/v1/cluster/apps/ID/state':
         if (body.toString() !== '{"state":"KILLED"}') return [400];
@@ -252,6 +255,9 @@ export class StubCluster {
         return [202];
       case 'GET /proxy/ID/ws/v1/mapreduce/jobs/ID':
         return [200, { job: PROGRESS }];
+      case 'GET /ws/v1/history/mapreduce/jobs/ID':
+        if (finalStatus === 'UNDEFINED') return [404];
+        return [200, { job: { state: finalStatus, diagnostics: application.status.diagnostics } }];
       case 'GET /ws/v1/history/mapreduce/jobs/ID/tasks':
         return [200, { tasks: null }];
       case 'GET /ws/v1/history/mapreduce/jobs/ID/counters':

@@ -45,6 +45,7 @@ function track(methods: Partial<ResourceManager>) {
   const real = createResourceManager({ resourceManager: 'invalid', user: 'ann' });
   return {
     resourceManager: { ...real, ...methods },
+    historyServer: real.service,
     application: 'application_1_1',
     onProgress() {},
     onNote() {},
@@ -60,9 +61,9 @@ describe('the wait for acceptance', () => {
     },
   );
 
-  test('gives up after 30 s without a record', async () => {
+  test('gives up after 30 s without a record, and 10 s for the history server', async () => {
     expect(await waitUntilAccepted(track(states(null)))).toBeNull();
-    expect(secondsSlept()).toBeCloseTo(30, 0);
+    expect(secondsSlept()).toBeCloseTo(40, -0.5);
   });
 });
 
@@ -104,7 +105,7 @@ describe('the wait for the end', () => {
   });
 
   test.each([
-    ['no longer has a record', null],
+    ['has no record', null],
     ['a bug', new TypeError('a bug')],
     ['Stopped', new LispingError('LISPING_E_INTERRUPTED', 'Stopped')],
   ])('fails at once: %s', async (message, answer) => {

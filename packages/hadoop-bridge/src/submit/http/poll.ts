@@ -1,8 +1,17 @@
 // Polls the ResourceManager for an application's state, from submission until it ends.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
-import { jobIdOf, fetchProgress, runningJob, type JobProgress } from '../../yarn/mapreduce-job.ts';
+import {
+  fetchEnding,
+  fetchProgress,
+  jobIdOf,
+  pollHistory,
+  runningJob,
+  type JobProgress,
+  type Status,
+} from '../../yarn/mapreduce-job.ts';
 import type { Application, ResourceManager } from '../../yarn/resource-manager.ts';
+import type { Service } from '../../yarn/rest.ts';
 import type { Container } from '../memory.ts';
 import { QueueWait, TaskWait } from '../waiting.ts';
 
@@ -16,6 +25,7 @@ const KILL_TIMEOUT_MS = 15_000;
 
 export interface TrackedApplication {
   readonly resourceManager: ResourceManager;
+  readonly historyServer: Service;
   readonly application: string;
   readonly onProgress: (progress: JobProgress) => void;
   /** Called when the application starts to wait in its queue, and when it starts to run. */
@@ -31,7 +41,7 @@ export interface TrackedApplication {
  * of a bad queue). Returns null if YARN does not know it, as after a restart without recovery, or a
  * failover before the application was saved.
  */
-export async function waitUntilAccepted(tracked: TrackedApplication): Promise<Application | null> {
+export async function waitUntilAccepted(tracked: TrackedApplication): Promise<Status | null> {
   const startedAt = performance.now();
   const { url: receiver } = tracked.resourceManager.service;
   for (let backoffMs = 5; ; backoffMs = Math.min(2 * backoffMs, POLL_MS)) {
@@ -39,8 +49,9 @@ export async function waitUntilAccepted(tracked: TrackedApplication): Promise<Ap
     switch (found?.state) {
       case undefined: // not known yet
         if (tracked.resourceManager.service.url !== receiver) return null;
-        if (performance.now() - startedAt > UNKNOWN_TIMEOUT_MS) return null;
-        break;
+        if (performance.now() - startedAt <= UNKNOWN_TIMEOUT_MS) break;
+        // The client may have been suspended while the whole job ran.
+        return await lookUpForgotten(tracked).then((last) => (isLispingError(last) ? null : last));
       case 'NEW':
       case 'NEW_SAVING':
       case 'SUBMITTED':
@@ -57,14 +68,18 @@ export async function waitUntilAccepted(tracked: TrackedApplication): Promise<Ap
 }
 
 /** Waits for the application to end and returns its final status, successful or not. */
-export async function waitUntilEnded(tracked: TrackedApplication): Promise<Application> {
+export async function waitUntilEnded(tracked: TrackedApplication): Promise<Status> {
   const { application, onProgress, onQueueState, onNote } = tracked;
   let wasQueued: boolean | undefined;
   let wait: QueueWait | null = null;
   const taskWait = new TaskWait(application, tracked.tasks ?? [], onNote);
   for (;;) {
     const found = await fetchStatus(tracked);
-    if (found === null) throw expiredApplicationError(application);
+    if (found === null) {
+      const last = await lookUpForgotten(tracked);
+      if (isLispingError(last)) throw last;
+      return last;
+    }
     if (found.state === 'FINISHED' || found.state === 'FAILED' || found.state === 'KILLED') {
       return found;
     }
@@ -81,6 +96,29 @@ export async function waitUntilEnded(tracked: TrackedApplication): Promise<Appli
     }
     await sleep(POLL_MS);
   }
+}
+
+/**
+ * Asks the history server how an application that the ResourceManager does not know has ended, as
+ * Hadoop's client does (ClientServiceDelegate.java). By default, YARN keeps 1,000 finished
+ * applications, and none over a restart (yarn-default.xml). Returns an error if there is no answer.
+ */
+export async function lookUpForgotten({
+  historyServer,
+  application,
+}: TrackedApplication): Promise<Status | LispingError> {
+  let failure: LispingError | undefined;
+  const last = await pollHistory(async () => {
+    failure = undefined;
+    try {
+      return await fetchEnding(historyServer, jobIdOf(application));
+    } catch (error) {
+      if (!isLispingError(error)) throw error;
+      failure = error;
+      return null;
+    }
+  });
+  return last ?? forgottenError(application, failure);
 }
 
 /**
@@ -189,8 +227,17 @@ function inOneLine(text: string): string {
   return text.replaceAll(/\s+/g, ' ').trim();
 }
 
-function expiredApplicationError(application: string): LispingError {
-  return new LispingError('LISPING_E_YARN', `YARN no longer has a record of ${application}`, {
-    hint: 'The ResourceManager was probably restarted.',
+/** `failure` is the error of the last request to the history server, if that has failed. */
+function forgottenError(application: string, failure: LispingError | undefined): LispingError {
+  if (failure === undefined) {
+    const message = `Neither YARN nor the history server has a record of ${application}`;
+    return new LispingError('LISPING_E_YARN', message, {
+      hint: 'The ResourceManager was probably restarted while the job ran.',
+    });
+  }
+  const message = `YARN has no record of ${application}. ${failure.message}`;
+  return new LispingError('LISPING_E_YARN', message, {
+    hint: `Only the history server can tell whether the job has succeeded. ${failure.hint}`,
+    cause: failure,
   });
 }

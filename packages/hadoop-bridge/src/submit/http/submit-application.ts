@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, type LispingError } from '@lisping/core';
 import { mayHaveArrived } from '../../yarn/failover.ts';
-import type { Application } from '../../yarn/resource-manager.ts';
+import type { Status } from '../../yarn/mapreduce-job.ts';
 import {
   fetchStatus,
   unknownApplicationError,
@@ -39,7 +39,7 @@ export async function submitApplication(
   tracked: TrackedApplication,
   body: object,
   { isRecoverable, isKilled, onReceived }: SendOptions,
-): Promise<Application | LispingError> {
+): Promise<Status | LispingError> {
   for (let sends = 1; ; sends++) {
     const { url: receiver } = tracked.resourceManager.service;
     const error = await send(tracked, body);
