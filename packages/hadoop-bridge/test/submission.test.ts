@@ -14,6 +14,7 @@ import { readSettings } from '../src/streaming/program.ts';
 import type { Submission } from '../src/submit/submission.ts';
 import { pathOnCluster } from './support/staged-job.ts';
 import { StubCluster, type StubApplication } from './support/stub-cluster.ts';
+import type { StubReply } from './support/stub-server.ts';
 import { temporaryDirectory } from './support/temporary-directory.ts';
 
 const INPUT = { '/in/1': 'the hello the\n', '/in/2': 'a the' };
@@ -463,7 +464,7 @@ describe('with Kerberos', () => {
       authority: 'nn:8020',
       ca: null,
     });
-    const tokens = body['am-container-spec'].credentials?.tokens.entry.map(({ value }) => value);
+    const tokens = body['am-container-spec'].credentials.tokens?.entry.map(({ value }) => value);
     expect(tokens).toHaveLength(1);
     expect([...cluster.hdfs.tokens]).toEqual(tokens);
     expect(properties).toMatchObject({
@@ -486,6 +487,67 @@ describe('with Kerberos', () => {
       expect(cluster.hdfs.texts('/tmp')).toEqual({});
     },
   );
+});
+
+// The REST API turns a missing priority into -1 (ApplicationSubmissionContextInfo.java).
+describe('the priority of an application', () => {
+  test.each([
+    [2, {}],
+    [4, { queue: 'root.etl' }],
+    [4, { properties: { 'mapreduce.job.queuename': 'etl' } }],
+    [0, { properties: { 'mapreduce.job.queuename': 'created-on-demand' } }],
+    [1, { queue: 'etl', properties: { 'mapreduce.job.priority': 'VERY_LOW' } }],
+  ])('is %i with %j', async (priority, options) => {
+    const cluster = await StubCluster.start(INPUT);
+    await cluster.submit(WORD_COUNT, options).result;
+    expect(cluster.applications[0]?.body.priority).toBe(priority);
+  });
+});
+
+// The history server outlasts the ResourceManager's memory (ClientServiceDelegate.java).
+describe('an application that YARN forgets', () => {
+  async function forgetAfter(end: (cluster: StubCluster, application: StubApplication) => unknown) {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.onRunning = async (application) => {
+      await end(cluster, application);
+      application.isForgotten = true;
+    };
+    return cluster;
+  }
+
+  test('is committed if the history server says that it has succeeded, even after an error', async () => {
+    const cluster = await forgetAfter((each, application) => each.finish(application));
+    let asked = 0;
+    cluster.intercept = ({ path }) =>
+      path === '/ws/v1/history/mapreduce/jobs/job_1_1' && ++asked === 1 ? [500] : undefined;
+    await cluster.submit(WORD_COUNT).result;
+    expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
+  });
+
+  test('is found even if the client has never seen it in YARN', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.intercept = ({ path }) => {
+      if (path !== `${APPS}/application_1_1`) return undefined;
+      void cluster.finish(cluster.applications[0]!);
+      return [404];
+    };
+    await cluster.submit(WORD_COUNT).result;
+    expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
+  });
+
+  test.each<[string, StubReply]>([
+    ['failed: No room', [200, { job: { state: 'FAILED', diagnostics: 'No room' } }]],
+    ['application_1_1 failed', [200, { job: { state: 'ERROR' } }]],
+    ['application_1_1 was killed', [200, { job: { state: 'KILLED' } }]],
+    ['Neither YARN nor the history server has a record of application_1_1', [404]],
+    ["Cannot get the job's state from the history server: HTTP 403", [403]],
+  ])('commits nothing otherwise: %s', async (message, reply) => {
+    const cluster = await forgetAfter(() => {});
+    cluster.intercept = ({ path }) =>
+      path === '/ws/v1/history/mapreduce/jobs/job_1_1' ? reply : undefined;
+    await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow(message);
+    expect(cluster.hdfs.stat('/out')).toBeUndefined();
+  });
 });
 
 describe('an interruption', () => {
@@ -601,6 +663,17 @@ describe('a run of two passes', () => {
       { application: 'application_1_1', reused: true },
       { application: 'application_1_2', reused: true },
     ]);
+    expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
+    expect(cluster.remains()).toEqual(['out']);
+  });
+
+  test('is resumed, and adopts the application that only the history server remembers', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    const application = await loseSecondPass(cluster);
+    await cluster.finish(application);
+    application.isForgotten = true;
+    await cluster.submit(TWO_PASSES).result;
+    expect(cluster.applications).toHaveLength(2);
     expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
     expect(cluster.remains()).toEqual(['out']);
   });

@@ -25,6 +25,7 @@ import {
 import {
   createResourceManager,
   type NewApplication,
+  type Queue,
   type ResourceManager,
 } from '../yarn/resource-manager.ts';
 import type { Service } from '../yarn/rest.ts';
@@ -134,12 +135,14 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
     application: { memoryMax },
   } = route;
   let unused: NewApplication | null = route.application;
+  let queues: readonly Queue[] | null = null;
   return {
     memoryMax,
     keepsTaskOrder: true,
     resourceManager,
     async check(queue) {
-      checkQueue(queue, await resourceManager.queues(), route.cluster.queue);
+      queues = await resourceManager.queues();
+      checkQueue(queue, queues, route.cluster.queue);
       checkMemory(configuration, memoryMax);
     },
     computesSplits: async () => true, // Lisping writes the split files itself
@@ -148,7 +151,7 @@ function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'histo
         unused ?? (await retryWhileUnreachable(() => resourceManager.newApplication()));
       unused = null;
       await events.onAllocated(application.id);
-      return () => new HttpPass(route, application, { ...clients, job, events });
+      return () => new HttpPass(route, application, { ...clients, job, events, queues });
     },
     attach: (application, options) => attachOverHttp(route, application, clients.hdfs, options),
     mayRun: async (application) =>
@@ -200,6 +203,11 @@ function commandLauncher(route: CommandRoute, clients: Clients): Omit<Launcher, 
 interface PassOptions extends Clients {
   readonly job: StreamingJob;
   readonly events: PassEvents;
+}
+
+interface HttpPassOptions extends PassOptions {
+  /** The queues as `check` has found them. */
+  readonly queues: readonly Queue[] | null;
 }
 
 const UNKNOWN = Object.freeze({ done: 0, total: 0 });
@@ -277,7 +285,7 @@ class HttpPass implements RunningPass {
   readonly counters: Promise<readonly HadoopCounter[] | null>;
   readonly #route: HttpRoute;
   readonly #application: NewApplication;
-  readonly #options: PassOptions;
+  readonly #options: HttpPassOptions;
   readonly #tracked: TrackedApplication;
   #state: ApplicationState = 'preparing';
   /**
@@ -286,7 +294,7 @@ class HttpPass implements RunningPass {
    */
   #isKillRequested = false;
 
-  constructor(route: HttpRoute, application: NewApplication, options: PassOptions) {
+  constructor(route: HttpRoute, application: NewApplication, options: HttpPassOptions) {
     this.#route = route;
     this.#application = application;
     this.#options = options;
@@ -332,7 +340,7 @@ class HttpPass implements RunningPass {
    */
   async #run(token: string | null): Promise<readonly HadoopCounter[] | null> {
     const { resourceManager, cluster, inherited, user } = this.#route;
-    const { hdfs } = this.#options;
+    const { hdfs, queues } = this.#options;
     const job = { ...this.#options.job, queue: this.#options.job.queue ?? cluster.queue };
     const application = this.#application;
     const staging = stagingDirectory(cluster, user, application.id);
@@ -343,6 +351,7 @@ class HttpPass implements RunningPass {
       inherited,
       user,
       application,
+      queues,
       token,
     });
     try {

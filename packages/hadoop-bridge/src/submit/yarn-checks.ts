@@ -1,7 +1,7 @@
 // The preflight checks of what a job requests from YARN.
 import { LispingError } from '@lisping/core';
 import type { Configuration } from '@lisping/hdfs';
-import type { Queue } from '../yarn/resource-manager.ts';
+import { findQueue, type Queue } from '../yarn/resource-manager.ts';
 import { readSize, sizeProperty } from './container-sizes.ts';
 
 /**
@@ -17,7 +17,7 @@ export function checkQueue(
 ): void {
   if (queues === null || queues.length === 0) return;
   const name = wanted ?? configured ?? 'default';
-  const queue = queues.find((each) => each.name === name || each.path === name);
+  const queue = findQueue(queues, name);
   const others = queues.filter(({ isRunning }) => isRunning).map((each) => each.name);
   const hint = `Choose one with --queue: ${others.join(', ')}.`;
   if (queue === undefined) {

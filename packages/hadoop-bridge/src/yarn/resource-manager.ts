@@ -54,6 +54,13 @@ export interface Queue {
   readonly name: string;
   readonly path: string;
   readonly isRunning: boolean;
+  /** Only the Capacity Scheduler reports it (CapacitySchedulerLeafQueueInfo.java). */
+  readonly defaultPriority?: number | undefined;
+}
+
+/** Finds a queue by its name or path. Without a name, YARN uses the queue `default`. */
+export function findQueue(queues: readonly Queue[] | null, name: string | null): Queue | undefined {
+  return queues?.find((each) => [each.name, each.path].includes(name ?? 'default'));
 }
 
 export interface ResourceManager {
@@ -247,6 +254,7 @@ interface QueueInfo {
   readonly queueName?: string | undefined;
   readonly queuePath?: string | undefined;
   readonly state?: string | undefined;
+  readonly defaultPriority?: number | undefined;
   readonly queues?: { readonly queue: readonly QueueInfo[] } | null | undefined;
 }
 
@@ -254,6 +262,7 @@ const QUEUE: v.GenericSchema<unknown, QueueInfo> = v.object({
   queueName: v.optional(v.string()),
   queuePath: v.optional(v.string()),
   state: v.optional(v.string()),
+  defaultPriority: v.optional(v.number()),
   queues: v.nullish(v.object({ queue: listOf(v.lazy(() => QUEUE)) })),
 });
 
@@ -262,8 +271,8 @@ const SCHEDULER = v.object({ scheduler: v.object({ schedulerInfo: QUEUE }) });
 function leavesOf(info: QueueInfo): Queue[] {
   const below = info.queues?.queue ?? [];
   if (below.length > 0) return below.flatMap(leavesOf);
-  const { queueName = '', queuePath = queueName, state = 'RUNNING' } = info;
+  const { queueName = '', queuePath = queueName, state = 'RUNNING', defaultPriority } = info;
   return queueName === ''
     ? []
-    : [{ name: queueName, path: queuePath, isRunning: state === 'RUNNING' }];
+    : [{ name: queueName, path: queuePath, isRunning: state === 'RUNNING', defaultPriority }];
 }

@@ -18,9 +18,10 @@ interface LocalResource {
 /** The body of POST /ws/v1/cluster/apps. */
 export interface SubmissionBody {
   readonly 'application-id': string;
+  readonly priority?: number;
   readonly 'am-container-spec': {
     readonly 'local-resources': Entries<LocalResource>;
-    readonly credentials?: { readonly tokens: Entries<string>; readonly secrets: Entries<string> };
+    readonly credentials: { readonly tokens?: Entries<string>; readonly secrets: Entries<string> };
   };
 }
 

@@ -54,8 +54,8 @@ const SCHEDULER = {
   queueName: 'root',
   queues: {
     queue: [
-      { queueName: 'default', queuePath: 'root.default', state: 'RUNNING' },
-      { queueName: 'etl', queuePath: 'root.etl', state: 'RUNNING' },
+      { queueName: 'default', queuePath: 'root.default', state: 'RUNNING', defaultPriority: 2 },
+      { queueName: 'etl', queuePath: 'root.etl', state: 'RUNNING', defaultPriority: 4 },
     ],
   },
 };

@@ -25,6 +25,8 @@ function containerUnder(properties: Readonly<Record<string, string>>): {
     application: 'application_1_1',
     name: 'job',
     queue: null,
+    defaultPriority: 0,
+    credentials: {},
     cluster,
     memoryMax: 4096,
     resources: [],

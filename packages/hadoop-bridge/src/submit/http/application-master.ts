@@ -6,6 +6,8 @@ export interface MasterOptions {
   readonly application: string;
   readonly name: string;
   readonly queue: string | null;
+  /** The priority of the application, unless a property sets one. */
+  readonly defaultPriority: number;
   readonly cluster: ClusterConfig;
   /** The maximum container size, in MB. */
   readonly memoryMax: number;
@@ -13,8 +15,8 @@ export interface MasterOptions {
   readonly resources: readonly Resource[];
   /** Archives to unpack for the application master. */
   readonly archives: readonly Resource[];
-  /** Tokens and secrets for the containers, with Kerberos or S3. */
-  readonly credentials?: object;
+  /** Tokens and secrets for the containers. */
+  readonly credentials: object;
 }
 
 /** The paths at which MRAppMaster expects the job's files. */
@@ -33,6 +35,9 @@ export function buildSubmission(options: MasterOptions): object {
     'application-name': name,
     'application-type': 'MAPREDUCE',
     ...(queue === null ? {} : { queue }),
+    // Hadoop's client omits the priority to get the queue's default, but the REST API would fill in
+    // -1, which is below that of all other jobs (ApplicationSubmissionContextInfo.java).
+    priority: options.defaultPriority,
     ...cluster.applicationFields,
     'max-app-attempts': cluster.masterAttempts,
     resource: {
@@ -50,7 +55,7 @@ export function buildSubmission(options: MasterOptions): object {
       environment: { entry: entriesOf(environmentOf(cluster)) },
       // Hadoop 2.7 answers an empty list with a NullPointerException.
       ...(cluster.acls.length > 0 && { 'application-acls': { entry: entriesOf(cluster.acls) } }),
-      ...(credentials && { credentials }),
+      credentials,
       commands: { command: commandOf(cluster) },
     },
   };

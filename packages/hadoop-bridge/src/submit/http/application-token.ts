@@ -1,5 +1,5 @@
-// The credentials of a YARN application on a kerberized cluster. Its containers have no Kerberos
-// ticket, so they use one HDFS delegation token, which the ResourceManager renews and cancels.
+// The credentials of a YARN application. Its containers have no Kerberos ticket, so on a kerberized
+// cluster they use one HDFS delegation token, which the ResourceManager renews and cancels.
 import { randomBytes } from 'node:crypto';
 import { LispingError } from '@lisping/core';
 import {
@@ -67,13 +67,17 @@ export async function getApplicationToken(
  * Returns the `credentials` of a submission: the delegation token, the key with which reducers sign
  * their shuffle fetches, and the credentials for S3. YARN gives them to the containers in a private
  * file.
+ *
+ * Every job needs the shuffle key. Without it, a restarted application master repeats all finished
+ * tasks of a job with reducers (`shouldAttemptRecovery` in Hadoop's MRAppMaster.java).
  */
 export function credentialsOf(token: string | null, s3: string | undefined): object {
   const secrets = [{ key: 'MapReduceShuffleToken', value: randomBytes(8).toString('base64url') }];
   if (s3 !== undefined)
     secrets.push({ key: S3_SECRET_NAME, value: Buffer.from(s3).toString('base64url') });
   return {
-    tokens: { entry: token === null ? [] : [{ key: 'hdfs', value: token }] },
+    // No empty list is sent, since Hadoop 2.7 fails on one for the ACLs.
+    ...(token !== null && { tokens: { entry: [{ key: 'hdfs', value: token }] } }),
     secrets: { entry: secrets },
   };
 }

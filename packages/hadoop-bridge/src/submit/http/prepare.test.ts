@@ -61,7 +61,16 @@ async function prepare(
   const cluster = readClusterConfig(configuration, 'http://rm', environment);
   const application = { id: 'application_1_2', memoryMax: 1024 };
   const job = { ...JOB, ...changes };
-  const submission = { job, hdfs, cluster, inherited: {}, user: 'ann', application, token: null };
+  const submission = {
+    job,
+    hdfs,
+    cluster,
+    inherited: {},
+    user: 'ann',
+    application,
+    queues: null,
+    token: null,
+  };
   // `readStagedJob` throws for another shape.
   const body = (await prepareSubmission(submission)) as SubmissionBody;
   return { ...readStagedJob(stub, body), body, cluster, stub };
@@ -118,6 +127,9 @@ test('asks YARN for an application master that fits a container', async () => {
         ]),
       },
       'application-acls': { entry: [{ key: 'VIEW_APP', value: '*' }] },
+      credentials: {
+        secrets: { entry: [{ key: 'MapReduceShuffleToken', value: expect.any(String) }] },
+      },
       commands: {
         command:
           '$JAVA_HOME/bin/java -Djava.io.tmpdir=$PWD/tmp -Dlog4j.configuration=container-log4j.properties -Dyarn.app.container.log.dir=<LOG_DIR> -Dyarn.app.container.log.filesize=0 -Dhadoop.root.logger=INFO,CLA -Dhadoop.root.logfile=syslog -Xmx1024m org.apache.hadoop.mapreduce.v2.app.MRAppMaster 1><LOG_DIR>/stdout 2><LOG_DIR>/stderr',
@@ -153,7 +165,6 @@ test('does without hosts if HDFS gives no block locations', async () => {
 test('the credentials for S3 are a secret of the application, and in no staged file', async () => {
   const { body, stub } = await prepare({ s3Credentials: 'SECRET???' });
   expect(body['am-container-spec'].credentials).toEqual({
-    tokens: { entry: [] },
     secrets: {
       entry: [
         { key: 'MapReduceShuffleToken', value: expect.stringMatching(/^[\w-]{11}$/) },

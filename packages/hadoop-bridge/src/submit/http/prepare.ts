@@ -4,7 +4,7 @@ import type { Hdfs } from '@lisping/hdfs';
 import { inParallel } from '@lisping/io';
 import { credentialsOf, SECURE_JOB_PROPERTIES } from './application-token.ts';
 import { jobIdOf } from '../../yarn/mapreduce-job.ts';
-import type { NewApplication } from '../../yarn/resource-manager.ts';
+import { findQueue, type NewApplication, type Queue } from '../../yarn/resource-manager.ts';
 import { buildSubmission } from './application-master.ts';
 import type { ClusterConfig } from '../cluster-config.ts';
 import { jobXml, type Properties } from './job-xml.ts';
@@ -21,6 +21,8 @@ export interface HttpSubmission {
   readonly inherited: Properties;
   readonly user: string;
   readonly application: NewApplication;
+  /** The scheduler's queues, or null if they are unknown. */
+  readonly queues: readonly Queue[] | null;
   /** The application's HDFS delegation token, or null without Kerberos. */
   readonly token: string | null;
 }
@@ -98,8 +100,9 @@ async function uploadAll(
     application: application.id,
     name: job.name,
     queue: job.queue,
+    defaultPriority: findQueue(submission.queues, job.queue)?.defaultPriority ?? 0,
     cluster,
-    ...((token ?? job.s3Credentials) && { credentials: credentialsOf(token, job.s3Credentials) }),
+    credentials: credentialsOf(token, job.s3Credentials),
     memoryMax: application.memoryMax,
     resources: own.map((file) => resourceOf(staging, file)),
     archives: archives.filter(({ name }) => name === cluster.framework?.name),
