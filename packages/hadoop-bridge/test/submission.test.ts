@@ -494,12 +494,20 @@ describe('the priority of an application', () => {
   test.each([
     [2, {}],
     [4, { queue: 'root.etl' }],
-    [4, { properties: { 'mapreduce.job.queuename': 'etl' } }],
-    [0, { properties: { 'mapreduce.job.queuename': 'created-on-demand' } }],
     [1, { queue: 'etl', properties: { 'mapreduce.job.priority': 'VERY_LOW' } }],
   ])('is %i with %j', async (priority, options) => {
     const cluster = await StubCluster.start(INPUT);
     await cluster.submit(WORD_COUNT, options).result;
+    expect(cluster.applications[0]?.body.priority).toBe(priority);
+  });
+
+  test.each([
+    [4, 'etl'],
+    [0, 'created-on-demand'],
+  ])('is %i if the configuration names the queue %s', async (priority, queue) => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.configuration.set('mapreduce.job.queuename', queue);
+    await cluster.submit(WORD_COUNT).result;
     expect(cluster.applications[0]?.body.priority).toBe(priority);
   });
 });

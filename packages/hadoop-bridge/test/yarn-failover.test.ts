@@ -87,7 +87,13 @@ async function startPair() {
 async function track(urls: readonly string[], onWait?: (note: string) => void) {
   const resourceManager = createResourceManager({ resourceManager: urls[0]!, user: 'ann', onWait });
   await resourceManager.configuration();
-  return { resourceManager, application: ID, onProgress: () => undefined, onNote: () => undefined };
+  return {
+    resourceManager,
+    historyServer: resourceManager.service,
+    application: ID,
+    onProgress: () => undefined,
+    onNote: () => undefined,
+  };
 }
 
 const ROUTE = { via: 'http', nameNodes: [], user: 'ann', properties: {}, environment: {} } as const;
