@@ -1,8 +1,8 @@
 // S3 support for submissions. Tasks read and upload objects themselves, so the cluster needs no S3
 // library.
-import { LispingError } from '@lisping/core';
+import { isLispingError, LispingError } from '@lisping/core';
 import type { InputArgument, RunSettings } from '@lisping/driver';
-import { isS3 } from '@lisping/io';
+import { FileSystems, isS3 } from '@lisping/io';
 import type { S3FileSystem } from '@lisping/s3';
 import type { Via } from './route.ts';
 
@@ -51,4 +51,28 @@ export function lazyS3(
       );
     return buckets.get(origin)!;
   };
+}
+
+/**
+ * Returns the credentials with which the tasks of a pass reach `locations`. Tasks cannot renew
+ * temporary keys, and those that the client uses may be minutes from their end. So each pass gets
+ * new ones from their source.
+ */
+export async function keysForPass(
+  locations: readonly string[],
+  environment: NodeJS.ProcessEnv,
+  client: Pick<FileSystems, 'delegate'>,
+): Promise<string | null> {
+  if (locations.length === 0) return null;
+  const { s3Connector } = await import('@lisping/s3');
+  const fresh = new FileSystems(s3Connector({ environment, onWait() {} }));
+  try {
+    return await fresh.delegate(locations);
+  } catch (error) {
+    if (!isLispingError(error)) throw error;
+    // The source of the keys may be down for a moment, and the client's keys may well last.
+    return await client.delegate(locations);
+  } finally {
+    await fresh.close();
+  }
 }
