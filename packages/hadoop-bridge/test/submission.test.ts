@@ -686,6 +686,20 @@ describe('a run of two passes', () => {
     expect(cluster.remains()).toEqual(['out']);
   });
 
+  test('deletes the files of an unknown application before it waits for the history server', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    await loseSecondPass(cluster);
+    cluster.applications.pop();
+    const wasStaged = new Set<boolean>();
+    cluster.intercept = ({ path }) => {
+      if (path === '/ws/v1/history/mapreduce/jobs/job_1_2')
+        wasStaged.add(cluster.remains().includes('job_1_2'));
+      return undefined;
+    };
+    await cluster.submit(TWO_PASSES).result;
+    expect([...wasStaged]).toEqual([false]);
+  });
+
   test.each(variations([false, true]))(
     'is resumed with --allow-shrink, and repeats no pass, with delta: %s',
     async (delta) => {

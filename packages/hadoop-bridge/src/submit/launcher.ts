@@ -444,13 +444,12 @@ function attachOverHttp(
   let hasEnded = false;
   const follow = async (): Promise<readonly HadoopCounter[] | null> => {
     // YARN may have forgotten the application, or the other client died before it submitted it.
-    const isKnown = (await fetchStatus(tracked)) !== null;
-    hasEnded = !isKnown;
-    const last = isKnown ? await waitUntilEnded(tracked) : await lookUpForgotten(tracked);
+    const known = (await fetchStatus(tracked)) && (await waitUntilEnded(tracked));
     hasEnded = true;
-    if (!isLispingError(last) && last.state === 'KILLED')
-      await waitForMasterExit(resourceManager, application);
+    if (known?.state === 'KILLED') await waitForMasterExit(resourceManager, application);
+    // The lookup can take seconds, in which the other client must not be able to start the job.
     await deleteUntilGone(hdfs, stagingDirectory(cluster, user, application));
+    const last = known ?? (await lookUpForgotten(tracked));
     if (isLispingError(last)) throw last;
     return await outcomeOf(tracked, last);
   };
