@@ -269,6 +269,7 @@ function yarn(installation: Installation): Properties {
     'yarn.resourcemanager.nodemanagers.heartbeat-interval-ms': 100, // starts containers sooner
     // Rounds a request up by less, which leaves less room to spare.
     'yarn.scheduler.minimum-allocation-mb': 128,
+    'yarn.cluster.max-application-priority': 10, // the default of 0 would cap the queue's priority
     'yarn.nodemanager.hostname': host,
     'yarn.nodemanager.address': `${host}:0`,
     'yarn.nodemanager.localizer.address': `${host}:0`,
@@ -469,6 +470,8 @@ const QUEUES: Properties = {
   'yarn.scheduler.capacity.maximum-am-resource-percent': 0.5,
   'yarn.scheduler.capacity.root.queues': 'default,stopped',
   'yarn.scheduler.capacity.root.default.capacity': 100,
+  // Differs from the priority that YARN or a client would fall back on.
+  'yarn.scheduler.capacity.root.default.default-application-priority': 3,
   'yarn.scheduler.capacity.root.stopped.capacity': 0,
   'yarn.scheduler.capacity.root.stopped.state': 'STOPPED',
 };
