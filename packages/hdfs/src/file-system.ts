@@ -49,6 +49,9 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
       }
     },
 
+    assertClosed: ({ location, version }) =>
+      hdfs.assertClosed(parseVersion(pathOf(location), version)),
+
     checksum: ({ location }) => hdfs.checksum(pathOf(location)),
 
     create: async (location, content) => {

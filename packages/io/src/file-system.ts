@@ -114,6 +114,12 @@ export interface FileSystem {
    * Present if the file system can be read without the event loop. It does not check the version.
    */
   readonly open?: OpenFile;
+  /**
+   * Present if the size of a file lags behind its data until the writer closes it.
+   *
+   * @throws `LISPING_E_INPUT_CHANGED` if the file is open for writing.
+   */
+  assertClosed?(file: FileRef): Promise<void>;
   /** Present if the store computes checksums itself, so that the client need not read the file. */
   checksum?(file: FileRef): Promise<Checksum>;
   /** Creates or replaces a file, and creates its parents. The file appears atomically. */

@@ -83,6 +83,10 @@ export class FileSystems implements Required<FileSystem> {
     yield* (await this.#of(file.location)).read(file, range, speculation);
   }
 
+  async assertClosed(file: FileRef): Promise<void> {
+    await (await this.#of(file.location)).assertClosed?.(file);
+  }
+
   async checksum(file: FileRef): ReturnType<typeof checksumOf> {
     return await checksumOf(await this.#of(file.location), file);
   }

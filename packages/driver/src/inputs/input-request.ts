@@ -67,7 +67,7 @@ export interface OutputKind {
 }
 
 export interface InputRequest extends LockOptions {
-  /** The name of the command, for the hints in error messages. */
+  /** The name of the command, for the hints in error messages. `explain` reads no rows. */
   readonly command: string;
   readonly inputs: readonly InputArgument[];
   readonly settings: RunSettings;

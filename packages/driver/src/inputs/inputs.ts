@@ -27,6 +27,7 @@ import {
   isDesktopFile,
   isHidden,
   isTableName,
+  requestAll,
   StrayFiles,
   toAbsolute,
   unescapeName,
@@ -134,6 +135,8 @@ export async function resolveInputs(
       path,
       isUrl(path) ? locate(path) : toAbsolute(path),
     );
+  const read = allFilesOf({ bound, files, sideFiles });
+  if (request.command !== 'explain') await assertClosed(fileSystems, read, tables);
   return {
     bound,
     files,
@@ -153,7 +156,7 @@ export async function resolveInputs(
     asRunInput: {
       paths,
       newTables: newTables.map(({ location }) => location),
-      files: allFilesOf({ bound, files, sideFiles }),
+      files: read,
       skipped: skipped.flatMap(({ locations }) => locations),
       parsed: new Set(
         parsedInputsOf(program)
@@ -168,6 +171,24 @@ export async function resolveInputs(
       },
     },
   };
+}
+
+/**
+ * Refuses a file that is still being written, whose size could end within a row. A lake table
+ * commits only closed files, which saves a request for each.
+ */
+async function assertClosed(
+  fileSystems: FileSystems,
+  files: readonly FileRef[],
+  scans: readonly TableScan[],
+): Promise<void> {
+  const committed = new Set(
+    scans
+      .flatMap((scan) => (scan.table.kind === 'Hive' ? [] : scan.files))
+      .map((file) => file.location),
+  );
+  const others = files.filter(({ location }) => isUrl(location) && !committed.has(location));
+  await requestAll(others, (file) => fileSystems.assertClosed(file));
 }
 
 /** Two inputs may read the same table, and have the same warnings. */

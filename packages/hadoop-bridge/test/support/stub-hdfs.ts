@@ -33,6 +33,8 @@ export class StubHdfs {
   blockSize = 128 * 2 ** 20;
   /** The directories in which the user can create nothing. */
   readonly readOnly = new Set<string>();
+  /** The files that a writer has open, with the length that the NameNode knows. */
+  readonly openFiles = new Map<string, number>();
   /** The delegation tokens that were issued and not canceled. */
   readonly tokens = new Set<string>();
   readonly #inodes = new Map<string, Inode>();
@@ -174,7 +176,9 @@ export class StubHdfs {
           block: { numBytes: this.blockSize },
           locations: [{ hostName: `dn${block}` }],
         }));
-        return [200, { LocatedBlocks: { locatedBlocks } }];
+        const fileLength = this.#lengthOf(path);
+        const isUnderConstruction = this.openFiles.has(path);
+        return [200, { LocatedBlocks: { locatedBlocks, fileLength, isUnderConstruction } }];
       }
       case 'CHECKACCESS':
         return this.readOnly.has(path)
@@ -191,13 +195,17 @@ export class StubHdfs {
       ...inode,
       pathSuffix,
       type: bytes === null ? 'DIRECTORY' : 'FILE',
-      length: bytes?.length ?? 0,
+      length: this.#lengthOf(posix.join(directory, pathSuffix)),
       blockSize: this.blockSize,
       replication: 1,
       accessTime: 0,
       owner: 'ann',
       group: 'supergroup',
     };
+  }
+
+  #lengthOf(path: string): number {
+    return this.openFiles.get(path) ?? this.stat(path)?.bytes?.length ?? 0;
   }
 
   #add(path: string, bytes: Buffer | null, permission: string): void {

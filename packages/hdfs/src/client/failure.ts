@@ -1,6 +1,6 @@
 // The error type of HDFS operations. Callers see an ordinary LispingError; the retry loops also
 // read `retryAction` and `indeterminate`.
-import { LispingError, type ErrorCode } from '@lisping/core';
+import { LispingError, shellCommand, type ErrorCode } from '@lisping/core';
 
 /**
  * How to react to a failure.
@@ -39,6 +39,21 @@ export class RejectedToken extends HdfsFailure {
       hint: 'Run `kinit` and repeat the command, which gets a new token. If LISPING_HDFS_TOKEN is set, run `unset LISPING_HDFS_TOKEN` first.',
     });
   }
+}
+
+/** The server does not know an operation, or one of its parameters. */
+export class RejectedOperation extends HdfsFailure {
+  constructor(message: string) {
+    super('LISPING_E_HDFS', message, { retryAction: 'fail' });
+  }
+}
+
+export function openFileError(path: string): HdfsFailure {
+  return permanentFailure(
+    'LISPING_E_INPUT_CHANGED',
+    `${path} is still open for writing, so it may be incomplete`,
+    `Wait until its writer has closed it, or leave it out. If the writer has crashed, close the file with ${shellCommand`hdfs debug recoverLease -path ${path}`}.`,
+  );
 }
 
 /** A response that is not valid WebHDFS. The operation may still have taken effect. */

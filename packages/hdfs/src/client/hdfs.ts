@@ -94,6 +94,12 @@ export interface Hdfs {
    */
   open(path: string, options?: OpenOptions): AsyncIterable<Uint8Array, void, undefined>;
   /**
+   * Checks that the length of a file is final, so that `open` yields all of its data.
+   *
+   * @throws LISPING_E_INPUT_CHANGED if a writer has the file open, or has changed it.
+   */
+  assertClosed(file: FileVersion): Promise<void>;
+  /**
    * Writes a file atomically: it appears at `path` only once it is complete and its length has been
    * verified. Returns its status.
    */

@@ -5,8 +5,15 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { PassThrough, Readable } from 'node:stream';
 import type { PackageClient } from 'webhdfs';
-import { HdfsFailure, permanentFailure } from './failure.ts';
-import type { ByteSource, CreateOptions, FileStatus, Hdfs, OpenOptions } from './hdfs.ts';
+import { HdfsFailure, openFileError, permanentFailure } from './failure.ts';
+import type {
+  ByteSource,
+  CreateOptions,
+  FileStatus,
+  FileVersion,
+  Hdfs,
+  OpenOptions,
+} from './hdfs.ts';
 import { childOf, parentOf, normalizePath } from './hdfs-path.ts';
 import { createModeChooser, type ModeParameters } from './modes.ts';
 import type { HdfsOptions } from './options.ts';
@@ -41,6 +48,7 @@ function adapt(client: PackageClient, { umask, replication }: HdfsOptions): Hdfs
         toSafePath(path),
       ),
     open: (path, settings = {}) => read(client, toSafePath(path), settings),
+    assertClosed: async (file) => await assertClosed(client, file),
     create: async (path, source, settings = {}) =>
       await create(client, toSafePath(path), source, settings, {
         ...chooseMode('file', settings.permission),
@@ -153,14 +161,8 @@ async function* read(
   if (file.kind === 'directory') throw permanentFailure('LISPING_E_HDFS', `${path} is a directory`);
   const requested = Math.min(length ?? file.length, file.length - offset);
   if (requested <= 0) return;
-  const source = client.createReadStream(path, { offset, length: requested });
-  const through = new PassThrough();
-  // The package emits `end` after `error`, and also after errors that it does not notice.
-  source.on('error', (error) => through.destroy(toFailure(error)));
-  source.pipe(through);
   let received = 0;
-  const chunks: AsyncIterable<Buffer> = through; // no encoding was set
-  for await (const chunk of chunks) {
+  for await (const chunk of stream(client, path, offset, requested)) {
     received += chunk.length;
     if (received > requested) break;
     yield chunk;
@@ -169,6 +171,27 @@ async function* read(
     const what = `Expected ${requested} bytes from ${path}, got ${received}`;
     throw permanentFailure('LISPING_E_HDFS_INTERRUPTED', what);
   }
+}
+
+/** The package has no call for block locations, so this looks for bytes after the known length. */
+async function assertClosed(client: PackageClient, { path, length }: FileVersion): Promise<void> {
+  let at = Math.max(0, length - 1);
+  for await (const chunk of stream(client, toSafePath(path), at, 2)) at += chunk.length;
+  if (at > length) throw openFileError(path);
+}
+
+function stream(
+  client: PackageClient,
+  path: string,
+  offset: number,
+  length: number,
+): AsyncIterable<Buffer> {
+  const source = client.createReadStream(path, { offset, length });
+  const through = new PassThrough();
+  // The package emits `end` after `error`, and also after errors that it does not notice.
+  source.on('error', (error) => through.destroy(toFailure(error)));
+  source.pipe(through);
+  return through;
 }
 
 async function create(

@@ -179,6 +179,7 @@ async function writeTemporary(
   replaced: string,
   stop: AbortSignal | undefined,
 ): Promise<void> {
+  await hdfs.assertClosed(status);
   const old = await stat(replaced).catch(() => null);
   const file = await open(temporary, 'wx', (old?.mode ?? 0o666) & 0o666);
   try {

@@ -12,6 +12,7 @@ import {
   setTimes,
   statusOf,
 } from './operations/metadata.ts';
+import { assertClosed } from './operations/open-files.ts';
 import type { HdfsOptions } from './options.ts';
 import { readChecksum, readRange } from './operations/read.ts';
 import { renamePath } from './operations/rename.ts';
@@ -32,6 +33,7 @@ export function webHdfs(options: HdfsOptions): Hdfs {
     status: async (path) => await statusOf(client, normalizePath(path)),
     list: async (path) => await listOf(client, normalizePath(path)),
     open: (path, settings = {}) => readRange(client, normalizePath(path), settings),
+    assertClosed: async (file) => await assertClosed(client, file),
     create: async (path, source, settings = {}) =>
       await createFile(client, normalizePath(path), source, settings),
     mkdirs: async (path, permission) =>

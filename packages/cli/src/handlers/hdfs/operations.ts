@@ -94,7 +94,9 @@ export function cat(paths: readonly string[], flags: HdfsFlags, io: CommandIO): 
     const { error } = await forEachPath(sources, signal, async (source) => {
       if (!isWritable) return;
       const { hdfs, path } = resolve(source);
-      for await (const chunk of hdfs.open(path)) {
+      const status = await hdfs.status(path);
+      if (status.kind === 'file') await hdfs.assertClosed(status);
+      for await (const chunk of hdfs.open(path, { status })) {
         isWritable = (await writeToStdout(chunk)) === null; // signals.ts reports the error
         if (!isWritable || signal.aborted) return;
       }

@@ -15,6 +15,7 @@ import { encodePath, encodeQueryValue } from '../hdfs-path.ts';
 import { createNameNodes, type NameNodes } from './name-nodes.ts';
 import { createModeChooser, type ChooseMode } from '../modes.ts';
 import { DEFAULT_RETRY_CONFIG, type HdfsOptions, type RetryConfig } from '../options.ts';
+import { assertActive } from './observers.ts';
 import { remoteFailure } from './remote-exception.ts';
 import { parseRedirect, type DataLocation } from './redirect.ts';
 import { parseServer, urlOf, type Server } from './server.ts';
@@ -36,6 +37,8 @@ export interface Client {
   readonly transport: Transport;
   readonly nameNodes: NameNodes;
   readonly failedDataNodes: FailedDataNodes;
+  /** The operations that the server has turned out not to know. */
+  readonly unsupported: Set<string>;
   readonly retry: RetryConfig;
   readonly onWait: (message: string) => void;
   /** Sends an operation to the NameNode. Retries if `read` rejects the response as invalid. */
@@ -54,8 +57,10 @@ export function createClient(options: HdfsOptions): Client {
   const onWait = options.onWait ?? (() => undefined);
   const [first, ...others] = options.nameNodes.map(parseServer);
   if (first === undefined) throw new RangeError('At least one NameNode URL is required');
-  const nameNodes = createNameNodes([first, ...others], retry, onWait);
   const transport = openTransport(retry, options.tls ?? {});
+  const nameNodes = createNameNodes([first, ...others], retry, onWait, (server) =>
+    assertActive(transport, server),
+  );
   const { isUntrusted = false } = options;
   const auth = authParameters(options);
   const sendWithoutCredentials = async (
@@ -94,6 +99,7 @@ export function createClient(options: HdfsOptions): Client {
     transport,
     nameNodes,
     failedDataNodes: new FailedDataNodes(),
+    unsupported: new Set(),
     retry,
     onWait,
     // A cluster that the user has not named is untrusted, and its redirects get no cookie. It could

@@ -2,7 +2,7 @@
 // because messages differ between Hadoop versions.
 import type { ErrorCode } from '@lisping/core';
 import * as v from 'valibot';
-import { HdfsFailure, RejectedToken, type RetryAction } from '../failure.ts';
+import { HdfsFailure, RejectedOperation, RejectedToken, type RetryAction } from '../failure.ts';
 
 const RemoteException = v.object({
   RemoteException: v.object({
@@ -43,6 +43,13 @@ const CLASSIFICATIONS = new Map<string, Classification>([
   ['MaxDirectoryItemsExceededException', permanent('LISPING_E_HDFS_QUOTA')],
 ]);
 
+/** The last one comes from HttpFS, which may send it with the status 500. */
+const UNKNOWN_OPERATION = new Set([
+  'IllegalArgumentException',
+  'UnsupportedOperationException',
+  'QueryParamException',
+]);
+
 /** Converts the body of an error response. Returns null if it is not a RemoteException. */
 export function remoteFailure(json: unknown, request: string, status: number): HdfsFailure | null {
   const parsed = v.safeParse(RemoteException, json);
@@ -57,6 +64,7 @@ export function remoteFailure(json: unknown, request: string, status: number): H
     ? permanent('LISPING_E_HDFS_EXISTS') // a parent is a file; the exception class for this varies
     : (CLASSIFICATIONS.get(exception) ?? classifyUnlisted(exception, detail, status));
   const full = `${request}: ${exception}${detail === '' ? '' : `: ${detail}`}`;
+  if (UNKNOWN_OPERATION.has(exception)) return new RejectedOperation(full);
   // After a 4xx nothing has happened. After a 5xx the outcome is unknown.
   return new HdfsFailure(code, full, { retryAction, indeterminate: status >= 500 });
 }

@@ -74,7 +74,7 @@ function forSpeculation(client: Client, { signal }: Speculation): Client {
   };
 }
 
-async function openAt(
+export async function openAt(
   client: Client,
   path: string,
   at: number,
@@ -113,7 +113,7 @@ function truncatedError(path: string, at: number, end: number): HdfsFailure {
 }
 
 /** Prevents joining bytes from two versions of a file. */
-async function assertUnchanged(client: Client, before: FileVersion): Promise<void> {
+export async function assertUnchanged(client: Client, before: FileVersion): Promise<void> {
   const now = await statusOf(client, before.path);
   if (isSameFile(before, now)) return;
   throw permanentFailure(

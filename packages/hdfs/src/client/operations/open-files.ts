@@ -1,0 +1,32 @@
+// Detects a file that a writer has not closed. The NameNode's length of such a file covers only the
+// finished blocks and what a flush has reported (Hadoop's INodeFile.computeFileSize), so it can be
+// 0, or end within a row.
+import { readChunks } from '../http/body.ts';
+import type { Client } from '../http/client.ts';
+import { parseIsOpen } from '../http/schemas.ts';
+import { openFileError } from '../failure.ts';
+import type { FileVersion } from '../hdfs.ts';
+import { readOperation, requestIfSupported } from './metadata.ts';
+import { assertUnchanged, openAt } from './read.ts';
+
+export async function assertClosed(client: Client, file: FileVersion): Promise<void> {
+  const offset = Math.max(0, file.length - 1);
+  const operation = readOperation('GET_BLOCK_LOCATIONS', file.path, { offset, length: 1 });
+  const state = await requestIfSupported(client, operation, parseIsOpen);
+  const isOpen = state?.isOpen ?? (await hasUnreportedBytes(client, file));
+  // The writer may have closed the file since its length was requested.
+  if (state?.length !== file.length) await assertUnchanged(client, file);
+  if (isOpen) throw openFileError(file.path);
+}
+
+/**
+ * The test for a server without block locations, such as an older HttpFS. A read also returns the
+ * bytes that only the DataNodes know of (Hadoop's DFSInputStream.getFileLength).
+ */
+async function hasUnreportedBytes(client: Client, { path, length }: FileVersion): Promise<boolean> {
+  // A NameNode rejects an offset at the end of a file, unless the file is empty.
+  let at = Math.max(0, length - 1);
+  const response = await openAt(client, path, at, 2);
+  for await (const chunk of readChunks(response, client.retry.idleTimeoutMs)) at += chunk.length;
+  return at > length;
+}
