@@ -187,8 +187,18 @@ async function assertClosed(
       .flatMap((scan) => (scan.table.kind === 'Hive' ? [] : scan.files))
       .map((file) => file.location),
   );
-  const others = files.filter(({ location }) => isUrl(location) && !committed.has(location));
+  const others = files.filter(
+    (file) => isUrl(file.location) && !committed.has(file.location) && !hasFooter(file),
+  );
   await requestAll(others, (file) => fileSystems.assertClosed(file));
+}
+
+/**
+ * Returns true for a Parquet file that needs no such request, since its reader fails without the
+ * footer. An open one usually has only whole blocks, and is checked to give a clearer error.
+ */
+function hasFooter({ location, size, blockSize }: FileRef): boolean {
+  return location.endsWith('.parquet') && size % (blockSize ?? Infinity) > 0;
 }
 
 /** Two inputs may read the same table, and have the same warnings. */

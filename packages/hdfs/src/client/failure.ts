@@ -48,6 +48,16 @@ export class RejectedOperation extends HdfsFailure {
   }
 }
 
+/**
+ * A Java IOException that Lisping does not know, with the status 403. From a NameNode, it is a
+ * refusal. From a DataNode, it may also be a fault of that node: see data-node.ts.
+ */
+export class UnlistedIoException extends HdfsFailure {
+  constructor(message: string) {
+    super('LISPING_E_HDFS', message, { retryAction: 'fail' });
+  }
+}
+
 export function openFileError(path: string): HdfsFailure {
   return permanentFailure(
     'LISPING_E_INPUT_CHANGED',

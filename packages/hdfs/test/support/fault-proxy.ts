@@ -74,7 +74,9 @@ export async function startFaultProxy({
       const side = isGateway && isData ? 'dataNode' : listener;
       const fileExists = async (): Promise<boolean> => await isThere(nameNode, request);
       const ways = { reset, late, deliverLate, fileExists };
-      void pass({ request, response, upstream, redirectRewrite, ...ways }, take(side, op));
+      // A request without an operation, as for /isActive, is neither recorded nor faulted.
+      const fault = op === '' ? null : take(side, op);
+      void pass({ request, response, upstream, redirectRewrite, ...ways }, fault);
     };
     const server =
       certificate === undefined

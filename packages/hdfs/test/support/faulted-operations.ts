@@ -203,7 +203,7 @@ async function renameOne(lane: Lane, index: number): Promise<void> {
 
 async function listOne(lane: Lane): Promise<void> {
   const { dir, oracle } = lane.fixture;
-  plan(lane, [['nameNode', 'LISTSTATUS']]);
+  plan(lane, [['nameNode', 'LISTSTATUS_BATCH']]);
   let names: string[] = [];
   const isDone = await attempt(lane, async () => {
     names = (await lane.hdfs.list(dir)).map(({ path }) => path.slice(dir.length + 1));

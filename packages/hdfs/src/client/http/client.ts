@@ -5,6 +5,7 @@
 // DataNode. In step two, the client transfers the bytes with that DataNode.
 import { parseJson } from '@lisping/core';
 import { cookieHeader, sendAuthenticated } from '../../security/authenticate.ts';
+import { isKerberosError } from '../../security/kerberos-error.ts';
 import { asksForPassword, passwordError } from '../../security/password.ts';
 import { redactTokens } from '../../conf/redact-url.ts';
 import { excerpt, readText, type TextResponse } from './body.ts';
@@ -15,7 +16,7 @@ import { encodePath, encodeQueryValue } from '../hdfs-path.ts';
 import { createNameNodes, type NameNodes } from './name-nodes.ts';
 import { createModeChooser, type ChooseMode } from '../modes.ts';
 import { DEFAULT_RETRY_CONFIG, type HdfsOptions, type RetryConfig } from '../options.ts';
-import { assertActive } from './observers.ts';
+import { createActiveCheck } from './observers.ts';
 import { remoteFailure } from './remote-exception.ts';
 import { parseRedirect, type DataLocation } from './redirect.ts';
 import { parseServer, urlOf, type Server } from './server.ts';
@@ -52,17 +53,21 @@ export interface Client {
   credentialsFor(server: Server): Readonly<Record<string, string>>;
 }
 
+/** The part of a client that operations without file data need. */
+export type Requester = Pick<Client, 'request' | 'unsupported' | 'chooseMode' | 'retry' | 'onWait'>;
+
 export function createClient(options: HdfsOptions): Client {
   const retry = { ...DEFAULT_RETRY_CONFIG, ...options.retry };
   const onWait = options.onWait ?? (() => undefined);
   const [first, ...others] = options.nameNodes.map(parseServer);
   if (first === undefined) throw new RangeError('At least one NameNode URL is required');
+  const nameNodes = createNameNodes([first, ...others], retry, onWait);
   const transport = openTransport(retry, options.tls ?? {});
-  const nameNodes = createNameNodes([first, ...others], retry, onWait, (server) =>
-    assertActive(transport, server),
-  );
   const { isUntrusted = false } = options;
   const auth = authParameters(options);
+  const assertActive = createActiveCheck((server, target) =>
+    fetchPageStatus(transport, options, server, target),
+  );
   const sendWithoutCredentials = async (
     server: Server,
     operation: Operation,
@@ -77,6 +82,7 @@ export function createClient(options: HdfsOptions): Client {
     throw untrustedError(server, operation);
   };
   const send = async (server: Server, operation: Operation): Promise<HttpResponse> => {
+    await assertActive(server);
     if (isUntrusted) return await sendWithoutCredentials(server, operation);
     const response = await sendAuthenticated(
       urlOf(server, requestTarget(server, operation, auth)),
@@ -125,6 +131,32 @@ export function createClient(options: HdfsOptions): Client {
         },
       }),
   };
+}
+
+/**
+ * Requests a page outside WebHDFS, which a cluster may protect separately, and where a delegation
+ * token is not valid. Returns null if the user cannot log in there.
+ */
+async function fetchPageStatus(
+  transport: Transport,
+  { isUntrusted, token, user }: HdfsOptions,
+  server: Server,
+  path: string,
+): Promise<number | null> {
+  const get = async (credentials: Readonly<Record<string, string>>): Promise<HttpResponse> => {
+    const isNamed = user !== undefined && Object.keys(credentials).length === 0;
+    const target = isNamed ? `${path}?user.name=${encodeQueryValue(user)}` : path;
+    const response = await transport.call({ method: 'GET', server, target, credentials });
+    response.body.destroy();
+    return response;
+  };
+  if (isUntrusted === true || token !== undefined) return (await get({})).status;
+  try {
+    return (await sendAuthenticated(urlOf(server, path), get)).status;
+  } catch (error) {
+    if (isKerberosError(error)) return null;
+    throw error;
+  }
 }
 
 function untrustedError(server: Server, { op, path }: Operation): HdfsFailure {

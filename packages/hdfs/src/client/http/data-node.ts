@@ -4,7 +4,7 @@
 import { lookup } from 'node:dns/promises';
 import type { Client, Operation } from './client.ts';
 import type { HttpResponse } from './exchange.ts';
-import { HdfsFailure } from '../failure.ts';
+import { HdfsFailure, UnlistedIoException } from '../failure.ts';
 import type { DataLocation } from './redirect.ts';
 import { createRetryPolicy, backOff } from './retry.ts';
 
@@ -24,7 +24,7 @@ export async function withDataNode<T>(
     const operation = nextOperation();
     const location = await locateExcluding(client, operation, excluded);
     try {
-      const result = await use(location, operation);
+      const result = await use(location, operation).catch(blameDataNode);
       // Another DataNode has succeeded, so the fault lay with the excluded ones, and not with the
       // request.
       client.failedDataNodes.add(excluded);
@@ -41,6 +41,16 @@ export async function withDataNode<T>(
       await backOff(error, backoffMs, client.onWait);
     }
   }
+}
+
+/**
+ * A DataNode answers 403 for every IOException but a missing file (Hadoop's ExceptionHandler.java),
+ * also for its own lost connection to the NameNode. So another DataNode may succeed, and a write
+ * may have begun.
+ */
+function blameDataNode(error: unknown): never {
+  if (!(error instanceof UnlistedIoException)) throw error;
+  throw new HdfsFailure(error.code, error.message, { retryAction: 'retry', indeterminate: true });
 }
 
 /**

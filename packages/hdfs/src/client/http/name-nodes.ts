@@ -21,21 +21,15 @@ interface NameNodeRequest<T> {
   readonly idempotent: boolean;
 }
 
-/** Of several NameNodes, each must pass `assertActive` whenever the client turns to it. */
 export function createNameNodes(
   servers: readonly [Server, ...Server[]],
   retry: RetryConfig,
   onWait: (message: string) => void,
-  assertActive: (nameNode: Server) => Promise<void> = async () => {},
 ): NameNodes {
   let active = 0;
-  /** The check of the current NameNode, which concurrent requests share. */
-  let check: Promise<void> | undefined;
   const failOver = (failed: Server): void => {
     // A concurrent request may have failed over already. Advancing again would undo that.
-    if (servers[active] !== failed) return;
-    active = (active + 1) % servers.length;
-    check = undefined;
+    if (servers[active] === failed) active = (active + 1) % servers.length;
   };
   return {
     failOver,
@@ -43,15 +37,11 @@ export function createNameNodes(
       const policy = createRetryPolicy(retry, servers.length);
       for (;;) {
         const nameNode = servers[active] ?? servers[0];
-        let isSent = false;
         try {
-          if (servers.length > 1) await (check ??= assertActive(nameNode));
-          isSent = true;
           return await send(nameNode);
         } catch (error) {
           if (!(error instanceof HdfsFailure)) throw error;
-          if (!isSent) failOver(nameNode); // A later request must not inherit the failed check.
-          if (isSent && error.indeterminate && !idempotent) throw error;
+          if (error.indeterminate && !idempotent) throw error;
           const backoffMs = policy.nextBackoff(error);
           if (backoffMs === null) throw withAddressHint(error);
           if (error.retryAction !== 'wait') failOver(nameNode);

@@ -3,17 +3,30 @@
 // not those of WebHDFS.
 import { HdfsFailure } from '../failure.ts';
 import { authorityOf, type Server } from './server.ts';
-import type { Transport } from './transport.ts';
+
+/** An administrator may turn the active NameNode into an observer while a client is connected. */
+const RECHECK_MS = 30_000;
 
 /**
- * Asks Hadoop's IsActiveServlet, which answers 405 for a standby or an observer. Any other status
- * passes, since gateways and the releases that predate observers lack the servlet.
+ * Returns a function that throws unless a NameNode is active. It asks Hadoop's IsActiveServlet,
+ * which answers 405 for a standby or an observer. Any other status passes, since gateways and the
+ * releases that predate observers lack the servlet. `fetchStatus` sends a GET request.
  */
-export async function assertActive(transport: Transport, server: Server): Promise<void> {
-  const target = `${server.base}/isActive`;
-  const { status, body } = await transport.call({ method: 'GET', server, target });
-  body.destroy();
-  if (status !== 405) return;
-  const message = `The NameNode ${authorityOf(server)} is a standby or an observer`;
-  throw new HdfsFailure('LISPING_E_HDFS_STANDBY', message, { retryAction: 'failover' });
+export function createActiveCheck(
+  fetchStatus: (server: Server, target: string) => Promise<number | null>,
+): (server: Server) => Promise<void> {
+  const checks = new Map<Server, { readonly result: Promise<void>; readonly expiresAt: number }>();
+  const ask = async (server: Server): Promise<void> => {
+    if ((await fetchStatus(server, `${server.base}/isActive`)) !== 405) return;
+    const message = `The NameNode ${authorityOf(server)} is a standby or an observer`;
+    throw new HdfsFailure('LISPING_E_HDFS_STANDBY', message, { retryAction: 'failover' });
+  };
+  return (server) => {
+    const known = checks.get(server);
+    if (known !== undefined && performance.now() < known.expiresAt) return known.result;
+    const result = ask(server);
+    checks.set(server, { result, expiresAt: performance.now() + RECHECK_MS });
+    result.catch(() => checks.delete(server));
+    return result;
+  };
 }

@@ -2,7 +2,14 @@
 // because messages differ between Hadoop versions.
 import type { ErrorCode } from '@lisping/core';
 import * as v from 'valibot';
-import { HdfsFailure, RejectedOperation, RejectedToken, type RetryAction } from '../failure.ts';
+import {
+  HdfsFailure,
+  permanentFailure,
+  RejectedOperation,
+  RejectedToken,
+  UnlistedIoException,
+  type RetryAction,
+} from '../failure.ts';
 
 const RemoteException = v.object({
   RemoteException: v.object({
@@ -19,12 +26,15 @@ interface Classification {
 
 const permanent = (code: ErrorCode): Classification => ({ code, retryAction: 'fail' });
 
+const SAFE_MODE: Classification = { code: 'LISPING_E_HDFS_SAFE_MODE', retryAction: 'wait' };
+
 const CLASSIFICATIONS = new Map<string, Classification>([
   ['StandbyException', { code: 'LISPING_E_HDFS_STANDBY', retryAction: 'failover' }],
   ['ObserverRetryOnActiveException', { code: 'LISPING_E_HDFS_STANDBY', retryAction: 'failover' }],
   ['RetriableException', { code: 'LISPING_E_HDFS_STANDBY', retryAction: 'wait' }],
-  ['SafeModeException', { code: 'LISPING_E_HDFS_SAFE_MODE', retryAction: 'wait' }],
+  ['SafeModeException', SAFE_MODE],
   ['RecoveryInProgressException', { code: 'LISPING_E_HDFS', retryAction: 'wait' }],
+  ['AlreadyBeingCreatedException', permanent('LISPING_E_HDFS')],
   ['FileNotFoundException', permanent('LISPING_E_HDFS_MISSING')],
   ['PathNotFoundException', permanent('LISPING_E_HDFS_MISSING')],
   ['FileAlreadyExistsException', permanent('LISPING_E_HDFS_EXISTS')],
@@ -60,25 +70,31 @@ export function remoteFailure(json: unknown, request: string, status: number): H
   const exception = /InvalidToken: StandbyException/.test(detail) ? 'StandbyException' : outer;
   if (exception !== 'StandbyException' && /\bInvalidToken\b/.test(`${exception} ${detail}`))
     return new RejectedToken(request);
-  const { code, retryAction } = detail.endsWith('(is not a directory)')
-    ? permanent('LISPING_E_HDFS_EXISTS') // a parent is a file; the exception class for this varies
-    : (CLASSIFICATIONS.get(exception) ?? classifyUnlisted(exception, detail, status));
   const full = `${request}: ${exception}${detail === '' ? '' : `: ${detail}`}`;
+  const known = classify(exception, detail);
+  if (known !== undefined) {
+    // After a 5xx the outcome is unknown, unless the server has refused to begin.
+    const indeterminate = status >= 500 && known !== SAFE_MODE;
+    return new HdfsFailure(known.code, full, { retryAction: known.retryAction, indeterminate });
+  }
   if (UNKNOWN_OPERATION.has(exception)) return new RejectedOperation(full);
-  // After a 4xx nothing has happened. After a 5xx the outcome is unknown.
-  return new HdfsFailure(code, full, { retryAction, indeterminate: status >= 500 });
+  if (status === 403) return new UnlistedIoException(full);
+  if (status < 500) return permanentFailure('LISPING_E_HDFS', full);
+  return new HdfsFailure('LISPING_E_HDFS', full, { retryAction: 'retry', indeterminate: true });
 }
 
-/**
- * Classifies an exception that `CLASSIFICATIONS` does not list. Running out of space has no
- * exception class of its own. Other 5xx errors are retried.
- */
-function classifyUnlisted(exception: string, message: string, status: number): Classification {
+/** Looks at the message only where an exception has no class of its own. */
+function classify(exception: string, message: string): Classification | undefined {
+  // A parent is a file. The exception class for this varies.
+  if (message.endsWith('(is not a directory)')) return permanent('LISPING_E_HDFS_EXISTS');
   const isSpace =
     exception === 'IOException' &&
     /could only be written to \d+ of|Failed to find datanode/.test(message);
   if (isSpace) return permanent('LISPING_E_HDFS_SPACE');
-  return { code: 'LISPING_E_HDFS', retryAction: status >= 500 ? 'retry' : 'fail' };
+  // HttpFS does not unwrap this exception for a rename (DFSClient.rename, HttpFSExceptionProvider).
+  if (exception === 'RemoteException' && message.includes('Name node is in safe mode'))
+    return SAFE_MODE;
+  return CLASSIFICATIONS.get(exception);
 }
 
 /** Drops the stack trace that some versions append to the message. */

@@ -4,7 +4,13 @@
 import { shellCommand } from '@lisping/core';
 import type { Checksum, Speculation } from '@lisping/io';
 import { readChunks } from '../http/body.ts';
-import { readFailure, readSuccess, type Client, type Operation } from '../http/client.ts';
+import {
+  readFailure,
+  readSuccess,
+  type Client,
+  type Operation,
+  type Requester,
+} from '../http/client.ts';
 import { fetchFrom, withDataNode } from '../http/data-node.ts';
 import type { HttpResponse } from '../http/exchange.ts';
 import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
@@ -113,7 +119,7 @@ function truncatedError(path: string, at: number, end: number): HdfsFailure {
 }
 
 /** Prevents joining bytes from two versions of a file. */
-export async function assertUnchanged(client: Client, before: FileVersion): Promise<void> {
+export async function assertUnchanged(client: Requester, before: FileVersion): Promise<void> {
   const now = await statusOf(client, before.path);
   if (isSameFile(before, now)) return;
   throw permanentFailure(

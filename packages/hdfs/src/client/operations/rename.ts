@@ -1,7 +1,9 @@
 // Renames a path in HDFS. RENAME is not idempotent: after a lost response, a retry would fail
 // although the first attempt succeeded. So the client checks both paths before it retries.
+// The first attempt may also take effect after that check, and then leaves the retry without a
+// source (Hadoop's FSDirRenameOp.validateRenameSource). So every later failure is checked too.
 import { shellCommand } from '@lisping/core';
-import type { Client, Operation } from '../http/client.ts';
+import type { Operation, Requester } from '../http/client.ts';
 import { HdfsFailure, permanentFailure } from '../failure.ts';
 import type { FileStatus } from '../hdfs.ts';
 import { childOf, parentOf } from '../hdfs-path.ts';
@@ -12,38 +14,50 @@ import { createRetryPolicy, backOff } from '../http/retry.ts';
 
 /** Renames an existing file or directory to `target`. */
 export async function renamePath(
-  client: Client,
+  client: Requester,
   source: FileStatus,
   target: string,
   overwrite: boolean,
 ): Promise<void> {
   const policy = createRetryPolicy(client.retry);
-  for (;;) {
+  for (let isRetry = false; ; isRetry = true) {
     try {
-      return await renameOnce(client, source, target, overwrite);
+      if (await renameOnce(client, source, target, overwrite)) return;
+      if (isRetry && (await didRename(client, source, target))) return;
+      return await replaceOrExplain(client, source, target, overwrite);
     } catch (error) {
-      if (!(error instanceof HdfsFailure) || !error.indeterminate) throw error;
+      if (!(error instanceof HdfsFailure) || !(error.indeterminate || isRetry)) throw error;
       if (await didRename(client, source, target)) return;
-      const backoffMs = policy.nextBackoff(error);
+      const backoffMs = error.indeterminate ? policy.nextBackoff(error) : null;
       if (backoffMs === null) throw error;
       await backOff(error, backoffMs, client.onWait);
     }
   }
 }
 
+/** Returns false if HttpFS has declined, which gives no reason. */
 async function renameOnce(
-  client: Client,
+  client: Requester,
+  source: FileStatus,
+  target: string,
+  overwrite: boolean,
+): Promise<boolean> {
+  const renamed = await client.request(renameOperation(source, target, overwrite), (reply) =>
+    reply.text === '' ? null : parseBoolean(reply),
+  );
+  // HttpFS ignores `renameoptions`: it returns a boolean, never overwrites, and moves into
+  // directories.
+  if (renamed === true) await undoMoveIntoDirectory(client, source, target);
+  return renamed ?? true;
+}
+
+/** Completes a rename that HttpFS has declined, if it was to overwrite a file. Otherwise throws. */
+async function replaceOrExplain(
+  client: Requester,
   source: FileStatus,
   target: string,
   overwrite: boolean,
 ): Promise<void> {
-  const renamed = await client.request(renameOperation(source, target, overwrite), (reply) =>
-    reply.text === '' ? null : parseBoolean(reply),
-  );
-  if (renamed === null) return;
-  // HttpFS ignores `renameoptions`: it returns a boolean, never overwrites, and moves into
-  // directories.
-  if (renamed) return await undoMoveIntoDirectory(client, source, target);
   const existing = await statusOrNull(client, target);
   if (existing === null) throw renameFailedError(source, target);
   if (!overwrite || existing.kind === 'directory')
@@ -55,7 +69,7 @@ async function renameOnce(
 }
 
 /** Emulates an overwrite. The old file is moved aside first, so a failure never loses it. */
-async function replace(client: Client, source: FileStatus, old: FileStatus): Promise<void> {
+async function replace(client: Requester, source: FileStatus, old: FileStatus): Promise<void> {
   const target = old.path;
   const aside = { ...old, path: temporaryPathIn(parentOf(target)) };
   await renamePath(client, old, aside.path, false);
@@ -72,7 +86,7 @@ async function replace(client: Client, source: FileStatus, old: FileStatus): Pro
   }
 }
 
-async function restore(client: Client, aside: FileStatus, target: string): Promise<void> {
+async function restore(client: Requester, aside: FileStatus, target: string): Promise<void> {
   try {
     await renamePath(client, aside, target, false);
   } catch (cause) {
@@ -91,7 +105,7 @@ function renameOperation({ path }: FileStatus, destination: string, overwrite: b
 }
 
 /** Whether an indeterminate rename took effect. Throws if neither outcome matches. */
-async function didRename(client: Client, source: FileStatus, target: string): Promise<boolean> {
+async function didRename(client: Requester, source: FileStatus, target: string): Promise<boolean> {
   const from = await statusOrNull(client, source.path);
   const to = await statusOrNull(client, target);
   if (from !== null && isSameFile(from, source)) return false;
@@ -104,7 +118,7 @@ async function didRename(client: Client, source: FileStatus, target: string): Pr
 
 /** If `target` is a directory, HttpFS has moved the source into it. Moves it back and throws. */
 async function undoMoveIntoDirectory(
-  client: Client,
+  client: Requester,
   source: FileStatus,
   target: string,
 ): Promise<void> {

@@ -2,8 +2,8 @@
 //
 // A DataNode can start creating a file long after the client has timed out. So each attempt uses a
 // different name, or a late first attempt could truncate the second. All attempts go into one
-// temporary directory; once that is deleted, late attempts fail.
-import { readFailure, type Client, type Operation } from '../http/client.ts';
+// temporary directory; once that is deleted, late attempts cannot reach the final path.
+import { readFailure, type Client, type Operation, type Requester } from '../http/client.ts';
 import { excerpt, readText } from '../http/body.ts';
 import { withDataNode } from '../http/data-node.ts';
 import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
@@ -45,7 +45,11 @@ export async function createFile(
  * Otherwise it throws, before any data is sent. The final rename settles a race with another
  * writer.
  */
-async function isNameFree(client: Client, path: string, overwrite: boolean): Promise<boolean> {
+export async function isNameFree(
+  client: Requester,
+  path: string,
+  overwrite: boolean,
+): Promise<boolean> {
   const existing = await statusOrNull(client, path);
   if (existing === null) return true;
   if (overwrite && existing.kind !== 'directory') return false;
@@ -94,7 +98,8 @@ async function writeAndVerify(
     method: 'PUT',
     op: 'CREATE',
     path: nextPath(),
-    // Both are false, or a late attempt could truncate a file or recreate the directory.
+    // Both are false, or a late attempt could truncate a file or recreate the directory. HttpFS
+    // ignores `createparent` (HttpFSServer.java), so there it can leave a hidden directory behind.
     parameters: {
       overwrite: false,
       createparent: false,
