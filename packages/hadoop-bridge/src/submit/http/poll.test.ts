@@ -1,6 +1,7 @@
 // When the client polls, retries, resubmits or gives up, against a ResourceManager with scripted
 // answers.
 import { LispingError } from '@lisping/core';
+import { HttpError } from '@lisping/http';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { skipSleeps } from '../../../test/support/stub-server.ts';
 import {
@@ -11,10 +12,12 @@ import {
 import { killWithRetry, rejectedError, waitUntilAccepted, waitUntilEnded } from './poll.ts';
 import { submitApplication } from './submit-application.ts';
 
-const networkError = (code: string): LispingError =>
-  new LispingError('LISPING_E_NETWORK', code, { cause: Object.assign(new Error(code), { code }) });
-const REFUSED = networkError('ECONNREFUSED');
-const RESET = networkError('ECONNRESET');
+const networkError = (code: string, hasConnected: boolean): LispingError =>
+  new LispingError('LISPING_E_NETWORK', code, {
+    cause: new HttpError(new Error(code), hasConnected),
+  });
+const REFUSED = networkError('ECONNREFUSED', false);
+const RESET = networkError('ECONNRESET', true);
 const BAD_GATEWAY = new LispingError('LISPING_E_YARN', 'HTTP 502');
 
 let delays: readonly number[];

@@ -115,7 +115,7 @@ export function createClient(options: HdfsOptions): Client {
       await nameNodes.request({
         idempotent: operation.idempotent,
         send: async (nameNode) =>
-          read(await readSuccess(await send(nameNode, operation), operation, retry)),
+          read(await readSuccess(await send(nameNode, operation), operation)),
       }),
     locate: async (operation) =>
       await nameNodes.request({
@@ -124,7 +124,7 @@ export function createClient(options: HdfsOptions): Client {
         send: async (nameNode) => {
           const response = await send(nameNode, operation);
           if (response.status === 200) return { kind: 'inline', response };
-          if (response.status !== 307) throw await readFailure(response, operation, retry);
+          if (response.status !== 307) throw await readFailure(response, operation);
           const location = parseRedirect(response, operation.path, nameNode, options.hosts ?? {});
           await readText(response);
           return location;
@@ -195,10 +195,9 @@ function requestTarget(
 export async function readSuccess(
   response: HttpResponse,
   operation: Operation,
-  { idleTimeoutMs }: RetryConfig,
 ): Promise<TextResponse> {
   if (response.status < 200 || response.status > 299) {
-    throw await readFailure(response, operation, { idleTimeoutMs });
+    throw await readFailure(response, operation);
   }
   return { from: response.from, text: await readText(response) };
 }
@@ -207,7 +206,6 @@ export async function readSuccess(
 export async function readFailure(
   response: HttpResponse,
   { op, path }: Operation,
-  { idleTimeoutMs }: Pick<RetryConfig, 'idleTimeoutMs'>,
 ): Promise<HdfsFailure> {
   const { status, from } = response;
   const description = `${op} ${path}`;

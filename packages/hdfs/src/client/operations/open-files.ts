@@ -27,6 +27,6 @@ async function hasUnreportedBytes(client: Client, { path, length }: FileVersion)
   // A NameNode rejects an offset at the end of a file, unless the file is empty.
   let at = Math.max(0, length - 1);
   const response = await openAt(client, path, at, 2);
-  for await (const chunk of readChunks(response, client.retry.idleTimeoutMs)) at += chunk.length;
+  for await (const chunk of readChunks(response)) at += chunk.length;
   return at > length;
 }

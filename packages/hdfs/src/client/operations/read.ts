@@ -66,7 +66,7 @@ export async function readChecksum(client: Client, path: string): Promise<Checks
   });
   return await withDataNode(client, asking, async (location, operation) => {
     const response = await fetchFrom(client, location);
-    return parseChecksum(await readSuccess(response, operation, client.retry));
+    return parseChecksum(await readSuccess(response, operation));
   });
 }
 
@@ -95,7 +95,7 @@ export async function openAt(
   });
   return await withDataNode(client, opening, async (location, operation) => {
     const response = await fetchFrom(client, location);
-    if (response.status !== 200) throw await readFailure(response, operation, client.retry);
+    if (response.status !== 200) throw await readFailure(response, operation);
     return validateHeaders(response, requested);
   });
 }

@@ -143,7 +143,7 @@ async function sendTo(
   const { server, target } = location;
   const call = { method, server, target, credentials: client.credentialsFor(server) };
   const { response, sent, isComplete } = await client.transport.upload(call, source);
-  if (response.status !== 201) throw await readFailure(response, operation, client.retry);
+  if (response.status !== 201) throw await readFailure(response, operation);
   const body = await readText(response);
   if (!isComplete) {
     throw invalidResponse(response.from, `unexpected acknowledgment of ${op}: ${excerpt(body)}`);
