@@ -81,7 +81,7 @@ test.each([true, false])(
     const origin = url.replace('http', 'webhdfs');
     const files = connect(isNamed ? [origin] : []);
     expect(await files.status(`${origin}/a`)).toBeNull();
-    expect(requests.map((request) => request.includes(TOKEN))).toEqual([isNamed]);
+    expect(requests.map((request) => request.includes(TOKEN))).toEqual([false, isNamed]); // The first is for /isActive.
     expect((await files.delegate([`${origin}/a`])) !== null).toBe(isNamed);
   },
 );

@@ -135,12 +135,12 @@ describe('on a real HDFS', () => {
 
   test('LISPING_WEBHDFS_CLIENT selects the npm package, which rejects some names', async () => {
     const environment = { LISPING_NAMENODE: cluster.nameNode, LISPING_WEBHDFS_CLIENT: 'webhdfs' };
-    await hdfs('put', 'a', `${dir}/a`);
     await hdfs('put', 'a', `${dir}/a%20b`);
+    await hdfs('put', 'a', `${dir}/e\u0301`);
     const cat = (name: string) =>
       sandbox.lispingWithEnv(environment, 'hdfs', 'cat', `${dir}/${name}`);
-    expect(await cat('a')).toMatchObject({ code: 0, stdout: 'first\n' });
-    expect((await cat('a%20b')).stderr).toContain('LISPING_E_HDFS_UNSUPPORTED');
+    expect(await cat('a%20b')).toMatchObject({ code: 0, stdout: 'first\n' });
+    expect((await cat('e\u0301')).stderr).toContain('LISPING_E_HDFS_UNSUPPORTED');
   });
 
   test('a glob is expanded unless a file has that literal name', async () => {

@@ -99,3 +99,29 @@ test('withHdfsCopy() uploads a directory, and deletes it after success and failu
   const left = (await hdfs.list('/tmp')).map(({ path }) => path);
   for (const directory of directories) expect(left).not.toContain(directory);
 });
+
+test(
+  'runs and submits with the npm package webhdfs',
+  async () => {
+    const { cluster, hdfs, directory: root } = fixture();
+    await hdfs.create(`${root}/npm/at=10%3A00/a`, Buffer.from('oak elm oak\n'));
+    const environment = {
+      ...environmentOf('http'),
+      LISPING_NAMENODE: cluster.nameNode,
+      LISPING_WEBHDFS_CLIENT: 'webhdfs',
+    };
+    const commands = { run: [], submit: ['--resource-manager', cluster.resourceManager] };
+    for (const [command, flags] of Object.entries(commands)) {
+      const output = `${root}/npm-${command}`;
+      const paths = [`--input=hdfs://${root}/npm/*/a`, `--output=hdfs://${output}`];
+      const job = [join(EXAMPLES, 'word-count'), ...paths, ...flags];
+      const { code, stderr } = await sandbox.lispingWithEnv(environment, command, ...job);
+      expect(code, stderr).toBe(0);
+      const part = `${output}/part-00000`;
+      const { stdout } = await sandbox.lispingWithEnv(environment, 'hdfs', 'cat', part);
+      expect(stdout).toBe('elm\t1\noak\t2\n');
+    }
+    await expectNoLeftovers();
+  },
+  JOB_TIMEOUT_MS,
+);

@@ -23,6 +23,7 @@ const missing = (path: string): StubReply =>
   remoteException(404, 'FileNotFoundException', `File does not exist: ${path}`);
 const existing = (path: string): StubReply =>
   remoteException(403, 'FileAlreadyExistsException', `${path} already exists`);
+const operationOf = (query: URLSearchParams): string => query.get('op')?.toUpperCase() ?? '';
 const isWithin = (path: string, directory: string): boolean =>
   `${path}/`.startsWith(`${directory}/`);
 
@@ -31,6 +32,8 @@ export class StubHdfs {
   user = 'ann';
   /** Block i of each file is on the host `dn<i>`. */
   blockSize = 128 * 2 ** 20;
+  /** Hadoop's `dfs.ls.limit`. */
+  pageSize = 1000;
   /** The directories in which the user can create nothing. */
   readonly readOnly = new Set<string>();
   /** The files that a writer has open, with the length that the NameNode knows. */
@@ -102,7 +105,7 @@ export class StubHdfs {
   answer(request: StubRequest): StubReply {
     const { query, target, headers, body } = request;
     const path = request.path.slice(WEBHDFS.length) || '/';
-    const op = query.get('op') ?? '';
+    const op = operationOf(query);
     if (['OPEN', 'CREATE', 'GETFILECHECKSUM'].includes(op) && !query.has('datanode'))
       return [307, '', `http://${headers.host}${target}&datanode=true`];
     const isNew = (op === 'MKDIRS' || op === 'CREATE') && !this.#inodes.has(path);
@@ -114,6 +117,7 @@ export class StubHdfs {
         return [200, { boolean: true }];
       case 'CREATE':
         if (this.#inodes.has(path)) return existing(path);
+        if (query.get('createparent') !== 'false') this.mkdirs(posix.dirname(path));
         if (!this.#inodes.has(posix.dirname(path))) return missing(posix.dirname(path));
         this.#add(path, body, query.get('permission') ?? '644');
         return [201];
@@ -141,13 +145,21 @@ export class StubHdfs {
   /** Answers the operations that need an existing path. */
   #answerAbout(path: string, inode: Inode, query: URLSearchParams): StubReply {
     const numberAt = (name: string): number => Number(query.get(name));
-    switch (query.get('op') ?? '') {
+    switch (operationOf(query)) {
       case 'GETFILESTATUS':
         return [200, { FileStatus: this.#status(path, '') }];
       case 'LISTSTATUS': {
         const names = inode.bytes === null ? this.list(path) : [''];
         const FileStatus = names.map((name) => this.#status(path, name));
         return [200, { FileStatuses: { FileStatus } }];
+      }
+      case 'LISTSTATUS_BATCH': {
+        const after = query.get('startAfter') ?? '';
+        const names = inode.bytes === null ? this.list(path).filter((name) => name > after) : [''];
+        const FileStatus = names.slice(0, this.pageSize).map((name) => this.#status(path, name));
+        const partialListing = { FileStatuses: { FileStatus } };
+        const remainingEntries = names.length - FileStatus.length;
+        return [200, { DirectoryListing: { partialListing, remainingEntries } }];
       }
       case 'OPEN':
         return [200, this.read(path).subarray(numberAt('offset')).subarray(0, numberAt('length'))];

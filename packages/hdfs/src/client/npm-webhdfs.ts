@@ -1,24 +1,28 @@
 // Implements the Hdfs interface on the npm package `webhdfs`, for programs that already use it.
-// The package reports some failures as success and mangles some paths, so this adapter verifies
-// results itself and rejects those paths. The conformance suite lists the cases that it fails.
-import { randomBytes } from 'node:crypto';
+// The package reports some failed transfers as success, so this adapter verifies them itself. The
+// conformance suite lists the cases that it fails.
 import { once } from 'node:events';
 import { PassThrough, Readable } from 'node:stream';
 import type { PackageClient } from 'webhdfs';
-import { HdfsFailure, openFileError, permanentFailure } from './failure.ts';
-import type {
-  ByteSource,
-  CreateOptions,
-  FileStatus,
-  FileVersion,
-  Hdfs,
-  OpenOptions,
-} from './hdfs.ts';
-import { childOf, parentOf, normalizePath } from './hdfs-path.ts';
-import { createModeChooser, type ModeParameters } from './modes.ts';
+import { HdfsFailure, permanentFailure } from './failure.ts';
+import type { ByteSource, CreateOptions, FileStatus, Hdfs, OpenOptions } from './hdfs.ts';
+import { encodePath, normalizePath, parentOf } from './hdfs-path.ts';
+import type { Client, Requester } from './http/client.ts';
+import { parseChecksum } from './http/schemas.ts';
+import { parseServer, type Server } from './http/server.ts';
+import { createPackageRequester, toFailure } from './npm-requests.ts';
+import { deletePath, readOperation, statusOf } from './operations/metadata.ts';
+import { namespaceOperations } from './operations/namespace.ts';
+import { assertClosed } from './operations/open-files.ts';
+import { assertUnchanged } from './operations/read.ts';
+import { renamePath } from './operations/rename.ts';
+import { isNameFree } from './operations/write.ts';
 import type { HdfsOptions } from './options.ts';
-import { parseServer } from './http/server.ts';
-import { isSameFile, parseListing, parseStatus } from './http/schemas.ts';
+import { temporaryPathIn } from './temporary-path.ts';
+
+interface Connection extends Requester, Pick<Client, 'replication'> {
+  readonly client: PackageClient;
+}
 
 /**
  * Loads the npm package `webhdfs`, and returns a function that creates an HDFS client on it. The
@@ -35,51 +39,28 @@ export async function loadNpmWebHdfs(): Promise<(options: HdfsOptions) => Hdfs> 
       cause,
     });
   });
-  return (options) => adapt(webhdfs.createClient(packageOptions(options)), options);
+  return (options) => {
+    const server = onlyServerOf(options);
+    const { protocol, host, port, base } = server;
+    const address = { protocol: protocol.slice(0, -1), host, port, path: `${base}/webhdfs/v1` };
+    const client = webhdfs.createClient({ ...address, user: options.user });
+    const requester = createPackageRequester(client, server, options);
+    return adapt({ ...requester, client, replication: options.replication });
+  };
 }
 
-function adapt(client: PackageClient, { umask, replication }: HdfsOptions): Hdfs {
-  const chooseMode = createModeChooser(umask);
+function adapt(connection: Connection): Hdfs {
   return {
-    status: async (path) => await statusOf(client, toSafePath(path)),
-    list: async (path) =>
-      parseListing(
-        await reply((done) => client.readdir(toSafePath(path), done), ENTRIES),
-        toSafePath(path),
+    ...namespaceOperations(connection),
+    open: (path, settings = {}) => read(connection, toDataPath(path), settings),
+    assertClosed: async (file) =>
+      await assertClosed(connection, file, (offset, length) =>
+        download(connection, toDataPath(file.path), offset, length),
       ),
-    open: (path, settings = {}) => read(client, toSafePath(path), settings),
-    assertClosed: async (file) => await assertClosed(client, file),
     create: async (path, source, settings = {}) =>
-      await create(client, toSafePath(path), source, settings, {
-        ...chooseMode('file', settings.permission),
-        ...(replication && { replication }),
-      }),
-    mkdirs: async (path, permission) => {
-      // The package's `mkdir` sends only one of the two modes, so this makes the two calls that
-      // `mkdir` makes.
-      const url = client['_getOperationEndpoint'](
-        'mkdirs',
-        toSafePath(path),
-        chooseMode('directory', permission),
-      );
-      await callPackage((done) => client['_sendRequest']('PUT', url, done));
-    },
-    rename: async (source, target, settings = {}) => {
-      if (settings.overwrite === true) throw unsupported('renaming with overwrite');
-      await rename(client, await statusOf(client, toSafePath(source)), toSafePath(target));
-    },
-    delete: async (path, { recursive = false } = {}) =>
-      await remove(client, toSafePath(path), recursive),
-    // The package has no call for checksums, so only the length tells two files apart.
-    checksum: async (path) => {
-      const { length } = await statusOf(client, toSafePath(path));
-      return { kind: 'length', value: String(length) };
-    },
-    blockLocations: () => Promise.reject(unsupported('block locations')),
-    setTimes: () => Promise.reject(unsupported('setting file times')),
-    setPermission: async (path, permission) => {
-      await callPackage((done) => client.chmod(toSafePath(path), permission, done));
-    },
+      await create(connection, toDataPath(path), source, settings),
+    checksum: async (path) =>
+      await connection.request(readOperation('GETFILECHECKSUM', toDataPath(path)), parseChecksum),
     close: () => Promise.resolve(),
   };
 }
@@ -91,134 +72,81 @@ function unsupported(what: string): HdfsFailure {
   );
 }
 
-function packageOptions({ nameNodes, user, token, doAs, hosts, tls }: HdfsOptions) {
+function onlyServerOf({ nameNodes, token, doAs, hosts, tls }: HdfsOptions): Server {
   const [address, another] = nameNodes;
   if (another !== undefined) throw unsupported('more than one NameNode');
   if (token !== undefined || doAs !== undefined) throw unsupported('tokens or proxy users');
   if (hosts !== undefined || tls !== undefined) throw unsupported('host maps or TLS options');
-  const { protocol, host, port, base } = parseServer(address ?? '');
-  return { protocol: protocol.slice(0, -1), host, port, path: `${base}/webhdfs/v1`, user };
+  return parseServer(address ?? '');
 }
 
-/** The package does not encode paths and even decodes `%41`, so allow only URL-safe characters. */
-function toSafePath(path: string): string {
+/**
+ * Normalizes the path of a request that goes to a DataNode. The package follows the NameNode's
+ * redirect as it is, which would change a decomposed character (see http/redirect.ts).
+ */
+function toDataPath(path: string): string {
   const normalized = normalizePath(path);
-  if (/^[\w.~/-]*$/.test(normalized)) return normalized;
+  if (normalized === normalized.normalize('NFC')) return normalized;
   throw unsupported(`the special characters in ${JSON.stringify(normalized)}`);
-}
-
-type Done = (error: Error | null | undefined, result?: unknown) => void;
-
-/** Promisifies a call. The package's errors have only a message, so all get the same code. */
-async function callPackage(call: (done: Done) => unknown): Promise<unknown> {
-  return await new Promise((resolve, reject) => {
-    call((error, result) => {
-      if (error === null || error === undefined) resolve(result);
-      else reject(toFailure(error));
-    });
-  });
-}
-
-function toFailure(error: Error): HdfsFailure {
-  return new HdfsFailure('LISPING_E_HDFS', error.message, { retryAction: 'fail', cause: error });
-}
-
-type Wrap = (result: unknown) => object;
-const STATUS: Wrap = (result) => ({ FileStatus: result });
-const ENTRIES: Wrap = (result) => ({ FileStatuses: { FileStatus: result } });
-
-/** Restores the JSON envelope that the package removed, so that the usual schemas can check it. */
-async function reply(
-  call: (done: Done) => unknown,
-  wrap: Wrap,
-): Promise<{ from: string; text: string }> {
-  return { from: 'the npm package webhdfs', text: JSON.stringify(wrap(await callPackage(call))) };
-}
-
-async function statusOf(client: PackageClient, path: string): Promise<FileStatus> {
-  return parseStatus(await reply((done) => client.stat(path, done), STATUS), path);
-}
-
-/** Only the error message distinguishes a missing path from a failed request. */
-async function statusOrNull(client: PackageClient, path: string): Promise<FileStatus | null> {
-  try {
-    return await statusOf(client, path);
-  } catch (error) {
-    const isMissing =
-      error instanceof HdfsFailure && error.message.startsWith('File does not exist');
-    if (isMissing) return null;
-    throw error;
-  }
 }
 
 /** The package does not detect a truncated body, so count the bytes here. */
 async function* read(
-  client: PackageClient,
+  connection: Connection,
   path: string,
   { offset = 0, length, status }: OpenOptions,
 ): AsyncGenerator<Buffer, void, undefined> {
-  const file = status ?? (await statusOf(client, path));
+  const file = status ?? (await statusOf(connection, path));
   if (file.kind === 'directory') throw permanentFailure('LISPING_E_HDFS', `${path} is a directory`);
-  const requested = Math.min(length ?? file.length, file.length - offset);
-  if (requested <= 0) return;
+  const requested = Math.max(0, Math.min(length ?? file.length, file.length - offset));
   let received = 0;
-  for await (const chunk of stream(client, path, offset, requested)) {
+  for await (const chunk of requested === 0 ? [] : download(connection, path, offset, requested)) {
     received += chunk.length;
     if (received > requested) break;
     yield chunk;
   }
+  await assertUnchanged(connection, file);
   if (received !== requested) {
     const what = `Expected ${requested} bytes from ${path}, got ${received}`;
     throw permanentFailure('LISPING_E_HDFS_INTERRUPTED', what);
   }
 }
 
-/** The package has no call for block locations, so this looks for bytes after the known length. */
-async function assertClosed(client: PackageClient, { path, length }: FileVersion): Promise<void> {
-  let at = Math.max(0, length - 1);
-  for await (const chunk of stream(client, toSafePath(path), at, 2)) at += chunk.length;
-  if (at > length) throw openFileError(path);
-}
-
-function stream(
-  client: PackageClient,
+function download(
+  { client }: Connection,
   path: string,
   offset: number,
   length: number,
 ): AsyncIterable<Buffer> {
-  const source = client.createReadStream(path, { offset, length });
+  const source = client.createReadStream(encodePath(path), { offset, length });
   const through = new PassThrough();
   // The package emits `end` after `error`, and also after errors that it does not notice.
-  source.on('error', (error) => through.destroy(toFailure(error)));
+  source.on('error', (error) => through.destroy(toFailure(error, `OPEN ${path}`)));
   source.pipe(through);
   return through;
 }
 
 async function create(
-  client: PackageClient,
+  connection: Connection,
   path: string,
   source: ByteSource,
-  { overwrite, inPlace, blockSize }: CreateOptions,
-  parameters: ModeParameters & Pick<HdfsOptions, 'replication'>,
+  { overwrite = false, inPlace = false, permission, blockSize }: CreateOptions,
 ): Promise<FileStatus> {
-  const existing = await statusOrNull(client, path);
-  if (existing !== null && overwrite !== true) {
-    throw permanentFailure('LISPING_E_HDFS_EXISTS', `${path} already exists in HDFS`);
-  }
-  if (existing !== null) throw unsupported('replacing a file atomically');
-  const name = `.lisping-${randomBytes(8).toString('hex')}`;
-  const first = inPlace === true ? path : childOf(parentOf(path), name);
-  const more = {
-    ...parameters,
-    ...(blockSize === undefined ? {} : { blocksize: blockSize }),
+  const { client, chooseMode, replication } = connection;
+  const isFree = await isNameFree(connection, path, overwrite);
+  const first = inPlace && isFree ? path : temporaryPathIn(parentOf(path));
+  const parameters = {
+    ...chooseMode('file', permission),
+    ...(replication && { replication }),
+    ...(blockSize !== undefined && { blocksize: blockSize }),
   };
   try {
-    const sent = await send(client.createWriteStream(first, false, more), source);
-    const written = await verifyLength(client, first, sent);
-    if (first !== path) await rename(client, written, path);
+    const target = client.createWriteStream(encodePath(first), false, parameters);
+    const written = await verifyLength(connection, first, await send(target, first, source));
+    if (first !== path) await renamePath(connection, written, path, overwrite);
     return { ...written, path };
   } catch (error) {
-    await callPackage((done) => client.unlink(first, false, done)).catch(() => undefined);
+    await deletePath(connection, first, false).catch(() => undefined);
     throw error;
   }
 }
@@ -227,7 +155,11 @@ async function create(
  * Writes `source` to the package's stream, and returns the number of bytes. The package sends only
  * piped data, and emits `finish` even after an error.
  */
-async function send(target: NodeJS.WritableStream, source: ByteSource): Promise<number> {
+async function send(
+  target: NodeJS.WritableStream,
+  path: string,
+  source: ByteSource,
+): Promise<number> {
   let sent = 0;
   const counted = async function* (): AsyncGenerator<Uint8Array> {
     for await (const chunk of typeof source === 'function' ? source() : [source]) {
@@ -237,7 +169,7 @@ async function send(target: NodeJS.WritableStream, source: ByteSource): Promise<
   };
   const bytes = Readable.from(counted(), { objectMode: false });
   const broken = new Promise<never>((_, reject) => {
-    target.on('error', (error: Error) => reject(toFailure(error)));
+    target.on('error', (error: Error) => reject(toFailure(error, `CREATE ${path}`)));
     bytes.on('error', reject);
   });
   bytes.pipe(target);
@@ -246,30 +178,12 @@ async function send(target: NodeJS.WritableStream, source: ByteSource): Promise<
 }
 
 async function verifyLength(
-  client: PackageClient,
+  connection: Connection,
   path: string,
   length: number,
 ): Promise<FileStatus> {
-  const status = await statusOf(client, path);
+  const status = await statusOf(connection, path);
   if (status.length === length) return status;
   const what = `Expected ${path} to have ${length} bytes, got ${status.length}`;
   throw permanentFailure('LISPING_E_HDFS_INTERRUPTED', what);
-}
-
-/** The package discards the boolean result of RENAME, so check the target afterward. */
-async function rename(client: PackageClient, source: FileStatus, target: string): Promise<void> {
-  if ((await statusOrNull(client, target)) !== null) {
-    throw permanentFailure('LISPING_E_HDFS_EXISTS', `${target} already exists in HDFS`);
-  }
-  await callPackage((done) => client.rename(source.path, target, done));
-  const now = await statusOrNull(client, target);
-  if (now !== null && isSameFile(now, source)) return;
-  throw permanentFailure('LISPING_E_HDFS', `HDFS could not rename ${source.path} to ${target}`);
-}
-
-async function remove(client: PackageClient, path: string, recursive: boolean): Promise<boolean> {
-  if ((await statusOrNull(client, path)) === null) return false;
-  await callPackage((done) => client.unlink(path, recursive, done));
-  if ((await statusOrNull(client, path)) === null) return true;
-  throw permanentFailure('LISPING_E_HDFS', `HDFS could not delete ${path}`);
 }

@@ -3,19 +3,10 @@ import { withSharedToken } from '../security/delegation-token.ts';
 import { createClient } from './http/client.ts';
 import type { Hdfs } from './hdfs.ts';
 import { normalizePath } from './hdfs-path.ts';
-import {
-  deletePath,
-  listOf,
-  locationsOf,
-  makeDirectories,
-  setPermission,
-  setTimes,
-  statusOf,
-} from './operations/metadata.ts';
-import { assertClosed } from './operations/open-files.ts';
+import { namespaceOperations } from './operations/namespace.ts';
+import { assertClosed, readUnchecked } from './operations/open-files.ts';
 import type { HdfsOptions } from './options.ts';
 import { readChecksum, readRange } from './operations/read.ts';
-import { renamePath } from './operations/rename.ts';
 import { createFile } from './operations/write.ts';
 
 /**
@@ -30,29 +21,15 @@ import { createFile } from './operations/write.ts';
 export function webHdfs(options: HdfsOptions): Hdfs {
   const { client, cancel } = withSharedToken(createClient(options), options);
   return {
-    status: async (path) => await statusOf(client, normalizePath(path)),
-    list: async (path) => await listOf(client, normalizePath(path)),
+    ...namespaceOperations(client),
     open: (path, settings = {}) => readRange(client, normalizePath(path), settings),
-    assertClosed: async (file) => await assertClosed(client, file),
+    assertClosed: async (file) =>
+      await assertClosed(client, file, (offset, length) =>
+        readUnchecked(client, file.path, offset, length),
+      ),
     create: async (path, source, settings = {}) =>
       await createFile(client, normalizePath(path), source, settings),
-    mkdirs: async (path, permission) =>
-      await makeDirectories(client, normalizePath(path), permission),
-    rename: async (source, target, { overwrite = false } = {}) =>
-      await renamePath(
-        client,
-        await statusOf(client, normalizePath(source)),
-        normalizePath(target),
-        overwrite,
-      ),
-    delete: async (path, { recursive = false } = {}) =>
-      await deletePath(client, normalizePath(path), recursive),
     checksum: async (path) => await readChecksum(client, normalizePath(path)),
-    blockLocations: async (path, range = {}) =>
-      await locationsOf(client, normalizePath(path), range),
-    setTimes: async (path, times) => await setTimes(client, normalizePath(path), times),
-    setPermission: async (path, permission) =>
-      await setPermission(client, normalizePath(path), permission),
     close: async () => {
       client.transport.close();
       await cancel();

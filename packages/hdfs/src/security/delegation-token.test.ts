@@ -31,6 +31,7 @@ test('replaces the token for transfers when it has expired, and cancels the new 
   await cancel();
   client.transport.close();
   expect(requests).toEqual([
+    '/isActive',
     'OPEN',
     'OPEN&delegation=first',
     'OPEN&delegation=first',

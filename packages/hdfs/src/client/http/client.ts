@@ -82,7 +82,7 @@ export function createClient(options: HdfsOptions): Client {
     throw untrustedError(server, operation);
   };
   const send = async (server: Server, operation: Operation): Promise<HttpResponse> => {
-    await assertActive(server);
+    if (operation.method === 'GET') await assertActive(server); // An observer refuses the others.
     if (isUntrusted) return await sendWithoutCredentials(server, operation);
     const response = await sendAuthenticated(
       urlOf(server, requestTarget(server, operation, auth)),

@@ -2,18 +2,25 @@
 // finished blocks and what a flush has reported (Hadoop's INodeFile.computeFileSize), so it can be
 // 0, or end within a row.
 import { readChunks } from '../http/body.ts';
-import type { Client } from '../http/client.ts';
+import type { Client, Requester } from '../http/client.ts';
 import { parseIsOpen } from '../http/schemas.ts';
 import { openFileError } from '../failure.ts';
 import type { FileVersion } from '../hdfs.ts';
 import { readOperation, requestIfSupported } from './metadata.ts';
 import { assertUnchanged, openAt } from './read.ts';
 
-export async function assertClosed(client: Client, file: FileVersion): Promise<void> {
+/** Reads a range of the file, also beyond the length that the NameNode reports. */
+type ReadUnchecked = (offset: number, length: number) => AsyncIterable<Uint8Array>;
+
+export async function assertClosed(
+  client: Requester,
+  file: FileVersion,
+  read: ReadUnchecked,
+): Promise<void> {
   const offset = Math.max(0, file.length - 1);
   const operation = readOperation('GET_BLOCK_LOCATIONS', file.path, { offset, length: 1 });
   const state = await requestIfSupported(client, operation, parseIsOpen);
-  const isOpen = state?.isOpen ?? (await hasUnreportedBytes(client, file));
+  const isOpen = state?.isOpen ?? (await hasUnreportedBytes(file, read));
   // The writer may have closed the file since its length was requested.
   if (state?.length !== file.length) await assertUnchanged(client, file);
   if (isOpen) throw openFileError(file.path);
@@ -23,10 +30,18 @@ export async function assertClosed(client: Client, file: FileVersion): Promise<v
  * The test for a server without block locations, such as an older HttpFS. A read also returns the
  * bytes that only the DataNodes know of (Hadoop's DFSInputStream.getFileLength).
  */
-async function hasUnreportedBytes(client: Client, { path, length }: FileVersion): Promise<boolean> {
+async function hasUnreportedBytes({ length }: FileVersion, read: ReadUnchecked): Promise<boolean> {
   // A NameNode rejects an offset at the end of a file, unless the file is empty.
   let at = Math.max(0, length - 1);
-  const response = await openAt(client, path, at, 2);
-  for await (const chunk of readChunks(response)) at += chunk.length;
+  for await (const chunk of read(at, 2)) at += chunk.length;
   return at > length;
+}
+
+export async function* readUnchecked(
+  client: Client,
+  path: string,
+  offset: number,
+  length: number,
+): AsyncGenerator<Buffer, void, undefined> {
+  yield* readChunks(await openAt(client, path, offset, length));
 }
