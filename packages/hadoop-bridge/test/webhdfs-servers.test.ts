@@ -166,7 +166,10 @@ describe('a listing', () => {
 
   test('is read whole if the pages do not advance', async () => {
     const cluster = await start();
-    cluster.intercept = ({ query }) => void query.delete('startAfter');
+    cluster.intercept = ({ query }) => {
+      query.delete('startAfter');
+      return undefined;
+    };
     expect(await namesIn(await connect(cluster))).toEqual(NAMES);
   });
 });

@@ -161,8 +161,10 @@ export class StubHdfs {
         const remainingEntries = names.length - FileStatus.length;
         return [200, { DirectoryListing: { partialListing, remainingEntries } }];
       }
-      case 'OPEN':
-        return [200, this.read(path).subarray(numberAt('offset')).subarray(0, numberAt('length'))];
+      case 'OPEN': {
+        const length = query.has('length') ? numberAt('length') : undefined;
+        return [200, this.read(path).subarray(numberAt('offset')).subarray(0, length)];
+      }
       case 'GETFILECHECKSUM': {
         const bytes = createHash('md5').update(this.read(path)).digest('hex');
         return [200, { FileChecksum: { algorithm: 'MD5-of-0MD5-of-512CRC32C', bytes } }];
