@@ -25,7 +25,7 @@ const host = built('host');
 const instruments = '^packages/host/dist/instruments\\.';
 const bundle = '^packages/bundle/dist/(index|analysis/index|evaluate/index|load-analyzer)\\.';
 const builtin =
-  '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
+  '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|querystring|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
 const npm = (...names) => `(^|/)node_modules/(@types/)?(${names.join('|')})/`;
 
 /** The folders of packages/sim/src, each with the other folders that it may import. */

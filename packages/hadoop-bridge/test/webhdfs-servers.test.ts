@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { job } from '@lisping/core';
 import { download, hdfsFileSystem, selectClient, webHdfs, type Hdfs } from '@lisping/hdfs';
-import { findFiles } from '@lisping/io';
+import { findFiles, toLocation } from '@lisping/io';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { StubCluster } from './support/stub-cluster.ts';
 import type { StubReply, StubRequest } from './support/stub-server.ts';
@@ -50,7 +50,9 @@ describe('a file that is open for writing', () => {
     const cluster = await StubCluster.start({ '/a': '12500\n' });
     cluster.hdfs.openFiles.set('/a', 2);
     const target = join(temporaryDirectory(), 'a');
-    await expect(download(await connect(cluster), '/a', target, {})).rejects.toMatchObject(OPEN);
+    await expect(
+      download(await connect(cluster), '/a', target, { overwrite: false }),
+    ).rejects.toMatchObject(OPEN);
     expect(existsSync(target)).toBe(false);
   });
 
@@ -94,12 +96,12 @@ describe('a server that decodes a path twice', () => {
       Object.fromEntries(names.map((each) => [`/in/${each}/a.csv`, '1\n'])),
     );
     const files = hdfsFileSystem(await connect(cluster));
-    expect(await findFiles(files, 'hdfs:///in/*/a.csv')).toHaveLength(3);
+    expect(await findFiles(files, toLocation('hdfs:///in/*/a.csv'))).toHaveLength(3);
     cluster.intercept = (request) => {
       const path = decodeURIComponent(request.path.replaceAll('+', ' '));
       return path === request.path ? undefined : cluster.hdfs.answer({ ...request, path });
     };
-    await expect(findFiles(files, `hdfs:///in/${glob}`)).rejects.toMatchObject({
+    await expect(findFiles(files, toLocation(`hdfs:///in/${glob}`))).rejects.toMatchObject({
       message: expect.stringContaining(`/in/${name}`),
       hint: expect.stringContaining('HDFS-14423'),
     });

@@ -12,7 +12,7 @@ const CLASSES = { u: 0o100, g: 0o010, o: 0o001 } as const;
 const RIGHTS = { r: 4, w: 2, x: 1 } as const;
 
 /** The query parameters of `CREATE` and `MKDIRS`, in octal digits. */
-export type ModeParameters = Readonly<Record<'permission' | 'unmaskedpermission', string>>;
+type ModeParameters = Readonly<Record<'permission' | 'unmaskedpermission', string>>;
 
 /**
  * Returns the parameters for a new entry. An `exact` mode, such as that of a private directory,
