@@ -91,3 +91,29 @@ test('fails with the error of its source, and the server sees no complete body',
   await expect(send({ method: 'PUT', body: source() })).rejects.toBe(failure);
   expect(await received).toMatchObject({ code: 'ECONNRESET' });
 });
+
+test('reports the bytes that it has sent, unless the response comes before the last', async () => {
+  const { server, send } = await serve((request, response) => {
+    request.resume().on('end', () => response.end());
+  });
+  const request = { method: 'PUT', body: Buffer.alloc(1_000_000) };
+  expect((await send(request)).sent).toBe(1_000_000);
+  server.on('checkContinue', (_, response) => response.writeHead(403).end());
+  const refused = await send({ ...request, headers: { expect: '100-continue' } });
+  expect(refused).toMatchObject({ status: 403, sent: null });
+});
+
+test('times out if the server takes no more of a body', async () => {
+  const { send } = await serve(() => {});
+  function* endless(): Generator<Uint8Array> {
+    for (;;) yield Buffer.alloc(1_000_000);
+  }
+  const sending = send({
+    method: 'PUT',
+    body: endless(),
+    timeouts: { ...PATIENT, idleTimeoutMs: 20 },
+  });
+  await expect(sending).rejects.toMatchObject({
+    timeout: { awaited: 'the server to accept data' },
+  });
+});

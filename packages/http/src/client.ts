@@ -1,12 +1,12 @@
 // Sends single HTTP requests over pooled connections. It never retries, since only a service knows
 // what is safe to repeat, and it follows no redirect, which could send credentials to another host.
-import http, { type OutgoingHttpHeaders } from 'node:http';
+import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { TLSSocket, type ConnectionOptions } from 'node:tls';
 import { LispingError } from '@lisping/core';
 import { getProxyForUrl } from 'proxy-from-env';
-import { beginExchange, type HttpResponse, type Timeouts } from './exchange.ts';
-import { upload, type Uploaded } from './upload.ts';
+import { awaitResponse, type Timeouts } from './exchange.ts';
+import { upload, type Body } from './upload.ts';
 
 /** The default high-water mark is less than one socket read, so every chunk would pause. */
 const SOCKETS = { keepAlive: true, highWaterMark: 256 * 1024 };
@@ -24,15 +24,24 @@ export interface HttpRequest {
   readonly server: Server;
   /** The encoded path and query. It is sent unmodified, whereas a URL would be normalized. */
   readonly target: string;
-  readonly headers?: OutgoingHttpHeaders | undefined;
+  readonly headers?: http.OutgoingHttpHeaders | undefined;
   /** If an iterable throws, the request fails with that error. */
-  readonly body?: string | Parameters<typeof upload>[2] | null | undefined;
+  readonly body?: string | Body | null | undefined;
   readonly timeouts: Timeouts;
   /** Cancels the request and its response. */
   readonly signal?: AbortSignal | undefined;
   readonly tls?: ConnectionOptions | undefined;
   /** Called once the server itself, and not only a proxy, has accepted a connection. */
   readonly onConnect?: () => void;
+}
+
+/** The caller must read or destroy the body. It throws if it stalls or is cut off. */
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: IncomingMessage;
+  /** The bytes of the request's body, or null if the response has arrived before the last one. */
+  readonly sent: number | null;
 }
 
 interface ClientOptions {
@@ -53,15 +62,6 @@ export class HttpClient {
 
   /** Resolves to a response of any status. @throws An `HttpError`, or the error of the body. */
   async send(request: HttpRequest): Promise<HttpResponse> {
-    const { response, uploaded } = await this.begin(request);
-    uploaded.catch(() => undefined); // the response has the same error
-    return await response;
-  }
-
-  /** Like `send`, for a caller that must know how much of the body was sent. */
-  async begin(
-    request: HttpRequest,
-  ): Promise<{ response: Promise<HttpResponse>; uploaded: Promise<Uploaded> }> {
     const { method, server, target, timeouts, signal, tls } = request;
     const body = typeof request.body === 'string' ? Buffer.from(request.body) : request.body;
     const isSecure = server.protocol === 'https:';
@@ -73,14 +73,22 @@ export class HttpClient {
     const options = { ...tls, method, path: target, headers, agent, signal };
     const outgoing = (isSecure ? https : http).request({ ...options, host, port: server.port });
     // Behind a proxy, only a TLS handshake through the tunnel shows that the server is there.
-    const exchange = beginExchange(outgoing, timeouts, () => {
+    const responded = awaitResponse(outgoing, timeouts, () => {
       if (proxy === '' || (outgoing.socket instanceof TLSSocket && isSecure)) request.onConnect?.();
     });
-    const { response } = exchange;
-    if (body !== undefined && body !== null)
-      return { response, uploaded: upload(outgoing, exchange, body) };
-    outgoing.end();
-    return { response, uploaded: Promise.resolve({ sent: 0, isComplete: true }) };
+    let sent = 0;
+    const uploaded = upload(outgoing, body ?? [], (bytes) => (sent += bytes));
+    // A partial body must not look complete to the server, and its connection cannot be reused.
+    uploaded.catch(() => outgoing.destroy());
+    const reply = await Promise.race([responded, uploaded.then(() => responded)]);
+    const isComplete = outgoing.writableEnded || sent === headers['content-length'];
+    reply.once('close', () => outgoing.writableFinished || outgoing.destroy());
+    return {
+      status: reply.statusCode ?? 0,
+      headers: reply.headers,
+      body: reply,
+      sent: isComplete ? sent : null,
+    };
   }
 
   /** Closes all connections. */
@@ -90,17 +98,14 @@ export class HttpClient {
 
   async #agentFor(server: Server, proxy: string): Promise<http.Agent> {
     const key = server.protocol + proxy;
-    const known = this.#agents.get(key);
-    if (known !== undefined) return known;
     const { Agent } = server.protocol === 'https:' ? https : http;
-    const created =
-      proxy === ''
-        ? new Agent({ ...SOCKETS, ...this.#options.agent })
-        : await createProxyAgent(server, proxy);
-    // A concurrent request may have added an agent meanwhile.
-    const agent = this.#agents.get(key) ?? created;
-    this.#agents.set(key, agent);
-    return agent;
+    if (!this.#agents.has(key)) {
+      const options = { ...SOCKETS, ...this.#options.agent };
+      const created = proxy === '' ? new Agent(options) : await createProxyAgent(server, proxy);
+      // A concurrent request may have added an agent meanwhile.
+      if (!this.#agents.has(key)) this.#agents.set(key, created);
+    }
+    return this.#agents.get(key)!;
   }
 }
 

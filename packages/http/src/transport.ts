@@ -6,6 +6,8 @@ import { HttpClient, type HttpRequest } from './client.ts';
 /** The usual timeout is too long for an address that may be wrong. */
 const FIRST_CONNECT_TIMEOUT_MS = 5000;
 
+type Message = Pick<HttpRequest, 'method' | 'headers' | 'body' | 'signal'>;
+
 export class Transport {
   readonly #client = new HttpClient({ usesProxy: true });
   readonly #timeoutMs: number;
@@ -17,27 +19,13 @@ export class Transport {
   }
 
   /** Makes one attempt. */
-  async send(
-    url: URL,
-    { method, headers, body, signal }: Pick<HttpRequest, 'method' | 'headers' | 'body' | 'signal'>,
-  ): Promise<IncomingMessage> {
+  async send(server: URL, { method, headers, body, signal }: Message): Promise<IncomingMessage> {
     const backoff = this.#backoff;
-    const timeouts = {
-      connectTimeoutMs: backoff.isUntried ? FIRST_CONNECT_TIMEOUT_MS : this.#timeoutMs,
-      responseTimeoutMs: this.#timeoutMs,
-      idleTimeoutMs: this.#timeoutMs,
-    };
-    const address = { server: url, target: url.pathname + url.search };
+    const connectTimeoutMs = backoff.isUntried ? FIRST_CONNECT_TIMEOUT_MS : this.#timeoutMs;
+    const request = { method, server, target: server.pathname + server.search, headers, body };
+    const timeouts = { connectTimeoutMs, idleTimeoutMs: this.#timeoutMs };
     const onConnect = (): void => backoff.recordConnection();
-    const response = await this.#client.send({
-      ...address,
-      method,
-      headers,
-      body,
-      signal,
-      timeouts,
-      onConnect,
-    });
+    const response = await this.#client.send({ ...request, signal, timeouts, onConnect });
     const { status } = response;
     const isFromProxy = status === 502 || status === 504 || 'x-squid-error' in response.headers;
     if (status < 500 && status !== 429) backoff.recordSuccess();

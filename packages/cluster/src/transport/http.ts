@@ -1,12 +1,7 @@
 // The client side of the data plane: HTTP requests over pooled TLS connections.
 import type { IncomingMessage } from 'node:http';
 import { LispingError, parseJson } from '@lisping/core';
-import {
-  HttpClient as Client,
-  HttpError,
-  readAtMost,
-  type HttpRequest as Request,
-} from '@lisping/http';
+import * as http from '@lisping/http';
 import { errorCodeSchema } from '@lisping/protocol';
 import * as v from 'valibot';
 import { parseEndpoint } from './address.ts';
@@ -18,7 +13,10 @@ import { clientTlsOptions } from './tls.ts';
 export const IDLE_TIMEOUT_MS = 30_000;
 const JSON_BYTES_MAX = 32 * 1024 * 1024;
 
-export interface HttpRequest extends Pick<Request, 'method' | 'headers' | 'body' | 'signal'> {
+export interface HttpRequest extends Pick<
+  http.HttpRequest,
+  'method' | 'headers' | 'body' | 'signal'
+> {
   readonly path: string;
   /** [default: 30 s] */
   readonly idleTimeoutMs?: number;
@@ -26,11 +24,13 @@ export interface HttpRequest extends Pick<Request, 'method' | 'headers' | 'body'
 
 /** Sends requests to the nodes of one cluster. It never retries. */
 export class HttpClient {
-  readonly #client: Client;
+  readonly #client: http.HttpClient;
 
   constructor(secret: Secret) {
     const pool = { timeout: IDLE_TIMEOUT_MS, maxFreeSockets: 16, maxCachedSessions: 0 };
-    this.#client = new Client({ agent: { ...clientTlsOptions(secret), ...pool, noDelay: true } });
+    this.#client = new http.HttpClient({
+      agent: { ...clientTlsOptions(secret), ...pool, noDelay: true },
+    });
   }
 
   /**
@@ -42,16 +42,11 @@ export class HttpClient {
     const { path: target, idleTimeoutMs = IDLE_TIMEOUT_MS, ...request } = options;
     const { host: hostname, port } = parseEndpoint(endpoint);
     const server = { protocol: 'https:', hostname, port };
-    const timeouts = {
-      connectTimeoutMs: idleTimeoutMs,
-      responseTimeoutMs: idleTimeoutMs,
-      idleTimeoutMs,
-    };
     const { status, body } = await this.#client
-      .send({ ...request, server, target, timeouts })
+      .send({ ...request, server, target, timeouts: { idleTimeoutMs } })
       .catch((error: unknown) => {
         request.signal?.throwIfAborted();
-        throw error instanceof HttpError ? connectionError(endpoint, error) : error;
+        throw error instanceof http.HttpError ? connectionError(endpoint, error) : error;
       });
     if (status >= 300) throw await responseError(endpoint, body);
     return body;
@@ -93,5 +88,5 @@ export async function responseError(
 
 /** Reads a JSON body. Resolves to undefined if it is malformed or too large. */
 export async function readJson(body: AsyncIterable<Uint8Array>): Promise<unknown> {
-  return parseJson((await readAtMost(body, JSON_BYTES_MAX)) ?? '');
+  return parseJson((await http.readAtMost(body, JSON_BYTES_MAX)) ?? '');
 }

@@ -7,11 +7,6 @@ import { HttpClient, HttpError, isTlsFailure } from '@lisping/http';
 import * as v from 'valibot';
 
 const TIMEOUT_MS = 30_000;
-const TIMEOUTS = {
-  connectTimeoutMs: TIMEOUT_MS,
-  responseTimeoutMs: TIMEOUT_MS,
-  idleTimeoutMs: TIMEOUT_MS,
-};
 /** It closes an unused connection before Hadoop does, and so needs no `close`. */
 const client = new HttpClient({ agent: { timeout: 5000 } });
 
@@ -81,11 +76,7 @@ async function exchange(
   { method = 'GET', body, accept = 'application/json' }: RestCall,
   credentials: Readonly<Record<string, string>>,
 ): Promise<RestResponse> {
-  const {
-    status,
-    headers,
-    body: reply,
-  } = await client.send({
+  const response = await client.send({
     method,
     server: url,
     target: url.pathname + url.search,
@@ -96,9 +87,11 @@ async function exchange(
       ...(body && { 'Content-Type': 'application/json' }),
     },
     body: body && JSON.stringify(body),
-    timeouts: TIMEOUTS,
+    timeouts: { idleTimeoutMs: TIMEOUT_MS },
   });
-  return { status, headers, text: String(await buffer(reply)), location: headers.location ?? null };
+  const { status, headers } = response;
+  const text = String(await buffer(response.body));
+  return { status, headers, text, location: headers.location ?? null };
 }
 
 /** Parses a JSON response. Returns null if it does not match the schema. */

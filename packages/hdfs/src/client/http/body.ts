@@ -1,8 +1,9 @@
 // Reads the body of a response, as chunks or as text. A body that stalls or ends before its
 // Content-Length is an error, never a short result.
-import { readAtMost } from '@lisping/http';
-import { interruptedFailure, type HttpResponse } from './exchange.ts';
-import { invalidResponse } from '../failure.ts';
+import { errorCode } from '@lisping/core';
+import { HttpError, readAtMost } from '@lisping/http';
+import type { HttpResponse } from './exchange.ts';
+import { HdfsFailure, invalidResponse } from '../failure.ts';
 
 /** A response whose body has been read completely. */
 export interface TextResponse {
@@ -12,15 +13,16 @@ export interface TextResponse {
 }
 
 /** Yields the chunks of a body. */
-export async function* readChunks({
-  from,
-  body,
-}: HttpResponse): AsyncGenerator<Buffer, void, undefined> {
+export async function* readChunks({ from, body }: HttpResponse): AsyncGenerator<Buffer, void> {
   try {
-    const chunks: AsyncIterable<Buffer> = body; // no encoding was set
-    yield* chunks;
+    yield* body;
   } catch (error) {
-    throw interruptedFailure(error, from);
+    const message =
+      error instanceof HttpError && error.timeout !== null
+        ? `Timed out after ${error.timeout.milliseconds / 1000} s waiting for data from ${from}`
+        : `The response from ${from} was truncated (${errorCode(error)})`;
+    const details = { retryAction: 'retry', indeterminate: true, cause: error } as const;
+    throw new HdfsFailure('LISPING_E_HDFS_INTERRUPTED', message, details);
   }
 }
 

@@ -1,5 +1,4 @@
 // The response to one request, and the failures of getting one.
-import { errorCode } from '@lisping/core';
 import { HttpError, isTlsFailure, type HttpResponse as AnyResponse } from '@lisping/http';
 import { HdfsFailure, invalidResponse } from '../failure.ts';
 
@@ -11,19 +10,8 @@ export interface HttpResponse extends AnyResponse {
   readonly from: string;
 }
 
-/** Awaits the response of the server `from`. @throws An `HdfsFailure` if none arrives. */
-export async function awaitResponse(
-  response: Promise<AnyResponse>,
-  from: string,
-): Promise<HttpResponse> {
-  try {
-    return { ...(await response), from };
-  } catch (error) {
-    throw error instanceof HttpError ? toFailure(error, from) : error;
-  }
-}
-
-function toFailure(error: HttpError, to: string): HdfsFailure {
+/** The failure of a request to the server `to` that has got no response. */
+export function connectionFailure(error: HttpError, to: string): HdfsFailure {
   const { code, hasConnected, timeout } = error;
   if (code.startsWith('HPE_')) return invalidResponse(to, `not HTTP (${code})`);
   if (isTlsFailure(error)) {
@@ -41,15 +29,4 @@ function toFailure(error: HttpError, to: string): HdfsFailure {
       : `Timed out after ${timeout.milliseconds / 1000} s waiting for ${timeout.awaited} (${to})`;
   const details = { retryAction: 'retry', indeterminate: hasConnected, cause: error } as const;
   return new HdfsFailure('LISPING_E_NETWORK', message, details);
-}
-
-/** The failure of a body that has stalled, or has ended before its Content-Length. */
-export function interruptedFailure(error: unknown, from: string): HdfsFailure {
-  const timeout = error instanceof HttpError ? error.timeout : null;
-  const message =
-    timeout === null
-      ? `The response from ${from} was truncated (${errorCode(error)})`
-      : `Timed out after ${timeout.milliseconds / 1000} s waiting for data from ${from}`;
-  const details = { retryAction: 'retry', indeterminate: true, cause: error } as const;
-  return new HdfsFailure('LISPING_E_HDFS_INTERRUPTED', message, details);
 }

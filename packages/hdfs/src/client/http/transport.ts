@@ -1,7 +1,7 @@
 // Sends the requests of WebHDFS, with the headers that Hadoop's servers require.
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
-import { HttpClient, type HttpRequest, type Uploaded } from '@lisping/http';
-import { awaitResponse, type HttpResponse } from './exchange.ts';
+import { HttpClient, HttpError } from '@lisping/http';
+import { connectionFailure, type HttpResponse } from './exchange.ts';
 import type { ByteSource } from '../hdfs.ts';
 import type { RetryConfig, TlsOptions } from '../options.ts';
 import { authorityOf, type Server } from './server.ts';
@@ -18,48 +18,36 @@ export interface Call {
 }
 
 export interface Transport {
-  /** Sends a request without a body. */
-  call(call: Call): Promise<HttpResponse>;
   /**
-   * Sends a request with a body. A DataNode sends `100 Continue` before it asks the NameNode to
-   * create the file, so only the response shows that the file exists.
+   * Sends a request. With a `source`, a DataNode sends `100 Continue` before it asks the NameNode
+   * to create the file, so only the response shows that the file exists.
    */
-  upload(call: Call, source: ByteSource): Promise<Uploaded & { readonly response: HttpResponse }>;
+  call(call: Call, source?: ByteSource): Promise<HttpResponse>;
   close(): void;
 }
 
 export function openTransport(retry: RetryConfig, tls: TlsOptions): Transport {
   const client = new HttpClient({ agent: tls });
-  const toRequest = ({ method, server, target, credentials, signal }: Call): HttpRequest => ({
-    method,
-    server: { ...server, hostname: server.host },
-    target,
-    signal,
-    timeouts: retry,
-    tls: server.ownName === undefined ? undefined : acceptEitherName(server.ownName, server.host),
-    headers: {
+  const call: Transport['call'] = async ({ server, credentials, ...request }, source) => {
+    const { host: hostname, ownName } = server;
+    const from = authorityOf(server);
+    const headers = {
       'X-XSRF-HEADER': 'lisping', // required by clusters with CSRF protection, with any value
       // HttpFS requires this content type on a write, even when it only redirects.
-      ...(method !== 'GET' && { 'Content-Type': 'application/octet-stream' }),
+      ...(request.method !== 'GET' && { 'Content-Type': 'application/octet-stream' }),
+      ...(source && { Expect: '100-continue' }),
       ...credentials,
-    },
-  });
-  return {
-    call: (call) => awaitResponse(client.send(toRequest(call)), authorityOf(call.server)),
-    upload: async (call, source) => {
-      const request = toRequest(call);
-      const { response, uploaded } = await client.begin({
-        ...request,
-        headers: { ...request.headers, Expect: '100-continue' },
-        body: typeof source === 'function' ? openLater(source) : source,
-      });
-      return {
-        ...(await uploaded),
-        response: await awaitResponse(response, authorityOf(call.server)),
-      };
-    },
-    close: () => client.close(),
+    };
+    const body = typeof source === 'function' ? openLater(source) : source;
+    const message = { ...request, server: { ...server, hostname }, headers, body, timeouts: retry };
+    const names = ownName === undefined ? undefined : acceptEitherName(ownName, hostname);
+    try {
+      return { ...(await client.send({ ...message, tls: names })), from };
+    } catch (error) {
+      throw error instanceof HttpError ? connectionFailure(error, from) : error;
+    }
   };
+  return { call, close: () => client.close() };
 }
 
 /** Opens a source only once the server is ready for it. */

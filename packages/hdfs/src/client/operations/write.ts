@@ -142,13 +142,13 @@ async function sendTo(
   }
   const { server, target } = location;
   const call = { method, server, target, credentials: client.credentialsFor(server) };
-  const { response, sent, isComplete } = await client.transport.upload(call, source);
+  const response = await client.transport.call(call, source);
   if (response.status !== 201) throw await readFailure(response, operation);
   const body = await readText(response);
-  if (!isComplete) {
+  if (response.sent === null) {
     throw invalidResponse(response.from, `unexpected acknowledgment of ${op}: ${excerpt(body)}`);
   }
-  return sent;
+  return response.sent;
 }
 
 function lengthMismatchError(path: string, length: number, sent: number): HdfsFailure {
