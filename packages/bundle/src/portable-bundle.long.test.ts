@@ -8,7 +8,7 @@ test('decodes zstd without node_modules', async () => {
     file: fileURLToPath(import.meta.url),
     jobApi: new URL('../../cli/dist/job.js', import.meta.url).href,
     entry: `import { decompressAll } from '@lisping/formats/decompress';
-      export const text = String(decompressAll('f', 'zstd', Buffer.from('28b52ffd200109000078', 'hex')));`,
+      export const text = String(Buffer.from(decompressAll('f', 'zstd', Buffer.from('28b52ffd200109000078', 'hex'))));`,
   });
   const url = `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`;
   expect(await import(url)).toHaveProperty('text', 'x');
