@@ -1,5 +1,6 @@
 // The `lisping hdfs` subcommands against a real HDFS.
 import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import {
   mkdirSync,
   readdirSync,
@@ -8,6 +9,7 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
+import { request } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
 import { createHdfsResolver, webHdfs } from '@lisping/hdfs';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -58,6 +60,27 @@ describe('on a real HDFS', () => {
     expect((await sandbox.lisping('hdfs', 'get', `${web}${dir}/b c`, 'back')).code).toBe(0);
     expect(readFileSync(sandbox.file('back'), 'utf8')).toBe('second\n');
     expect(sandbox.listFiles()).toEqual(['a', 'b c', 'back', 'empty']);
+  });
+
+  test('a file that is still being written is refused until it is closed', async () => {
+    const create = `${cluster.nameNode}/webhdfs/v1${dir}/open?op=CREATE&user.name=${cluster.user}`;
+    const { headers } = await fetch(create, { method: 'PUT', redirect: 'manual' });
+    const writer = request(headers.get('location')!, { method: 'PUT' });
+    writer.write('12');
+    await expect.poll(async () => (await hdfs('ls', `${dir}/open`)).code).toBe(0);
+
+    writeFileSync(sandbox.file('copy.ts'), jobFile('map(line, emit) { emit(line); },'));
+    const run = ['run', 'copy.ts', `--input=hdfs://${dir}`, '--output=out', '--json'];
+    const refused = await sandbox.lispingWithEnv({ LISPING_NAMENODE: cluster.nameNode }, ...run);
+    expect(parseJson(refused)['error']).toMatchObject({
+      code: 'LISPING_E_INPUT_CHANGED',
+      message: expect.stringContaining('is still open for writing'),
+    });
+    expect(await hdfs('cat', `${dir}/open`)).toMatchObject({ code: 4, stdout: '' });
+
+    await once(writer.end('500\n'), 'response');
+    writer.destroy();
+    expect(await hdfs('cat', `${dir}/open`)).toMatchObject({ code: 0, stdout: '12500\n' });
   });
 
   test('put and get replace an existing file only with --overwrite', async () => {
