@@ -1,17 +1,18 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { HttpClient, type HttpRequest } from './client.ts';
 
 const PATIENT = { connectTimeoutMs: 60_000, responseTimeoutMs: 60_000, idleTimeoutMs: 60_000 };
 
-async function serve(listener: RequestListener) {
+async function serve(listener: RequestListener, { usesProxy = false } = {}) {
   const server = createServer(listener).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const client = new HttpClient();
+  const client = new HttpClient({ usesProxy });
   onTestFinished(() => {
     client.close();
     server.closeAllConnections();
@@ -25,7 +26,7 @@ async function serve(listener: RequestListener) {
     timeouts: PATIENT,
   };
   const send = (request: Partial<HttpRequest> = {}) => client.send({ ...usual, ...request });
-  return { server, send };
+  return { server, port, send };
 }
 
 test('sends the target as it is, and the length of a body', async () => {
@@ -116,4 +117,33 @@ test('times out if the server takes no more of a body', async () => {
   await expect(sending).rejects.toMatchObject({
     timeout: { awaited: 'the server to accept data' },
   });
+});
+
+test('reuses the tunnel through a proxy', async () => {
+  // A pre-shared key needs no certificate.
+  const psk = Buffer.alloc(32, 1);
+  const ciphers = 'TLS_AES_128_GCM_SHA256';
+  const origin = createSecureServer({ ciphers, pskCallback: () => psk }, (_, response) => {
+    response.end('a');
+  });
+  const { server: proxy, port, send } = await serve(() => {}, { usesProxy: true });
+  let tunnels = 0;
+  proxy.on('connect', (_, socket) => {
+    tunnels++;
+    socket.write('HTTP/1.1 200 OK\r\n\r\n');
+    origin.emit('connection', socket);
+  });
+  vi.stubEnv('https_proxy', `http://127.0.0.1:${port}`);
+  vi.stubEnv('no_proxy', 'other.invalid');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const request = {
+    server: new URL('https://s3.invalid'),
+    tls: {
+      ciphers,
+      pskCallback: () => ({ psk, identity: 'me' }),
+      checkServerIdentity: () => undefined,
+    },
+  };
+  for (let count = 0; count < 3; count++) expect(await text((await send(request)).body)).toBe('a');
+  expect(tunnels).toBe(1);
 });

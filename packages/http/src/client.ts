@@ -70,8 +70,10 @@ export class HttpClient {
     const length = body instanceof Uint8Array && { 'content-length': body.length };
     const headers = { ...length, ...request.headers };
     const host = server.hostname.replaceAll(/^\[|\]$/g, '');
-    const options = { ...tls, method, path: target, headers, agent, signal };
-    const outgoing = (isSecure ? https : http).request({ ...options, host, port: server.port });
+    // Without `protocol`, a proxy's agent cannot find its idle tunnels, and opens one per request.
+    const address = { protocol: server.protocol, host, port: server.port };
+    const options = { ...tls, ...address, method, path: target, headers, agent, signal };
+    const outgoing = (isSecure ? https : http).request(options);
     // Behind a proxy, only a TLS handshake through the tunnel shows that the server is there.
     const responded = awaitResponse(outgoing, timeouts, () => {
       if (proxy === '' || (outgoing.socket instanceof TLSSocket && isSecure)) request.onConnect?.();
