@@ -200,10 +200,21 @@ test.each([
   expect(requests.at(-1)?.url).toBe(`${start}shop%1Fnorth/tables/sales`);
 });
 
+test.each(['http://catalog.test/api', 'http://localhost:8181/api/', 'http://catalog:8181'])(
+  'a catalog behind a gateway, which calls itself %s, is still reached through the gateway',
+  async (uri) => {
+    const { table, requests } = tableWith({}, configured({ overrides: { uri } }));
+    await table.load();
+    expect(requests.at(-1)?.url).toBe(
+      'https://catalog.test/api/v1/namespaces/shop%1Fnorth/tables/sales',
+    );
+  },
+);
+
 test.each([
-  ['https://me:hunter2@other.test/api', 'another server, https://other.test/api'],
-  ['http://catalog.test/api', 'another server'],
-  ['https://catalog.test:8443/api', 'another server'],
+  ['https://me:hunter2@other.test/new', 'another server, https://other.test/new'],
+  ['http://catalog.test/new', 'another server'],
+  ['https://catalog.test:8443/new', 'another server'],
   ['/api', 'an invalid URL'],
 ])('the override %s gets no request', async (uri, problem) => {
   const { table, requests } = tableWith({}, configured({ overrides: { uri } }));

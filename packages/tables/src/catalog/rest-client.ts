@@ -168,11 +168,16 @@ export class RestClient {
    * Returns the address with which the catalog overrides ours (`getConfig` in the protocol), as
    * Nessie does for a branch. It must have the same origin, since it gets the user's token, and
    * since the catalog's host decides which locations a table may have.
+   *
+   * A catalog behind a gateway or a forwarded port reports its own address, such as
+   * `http://nessie:19120/iceberg` for `https://gateway/lake/iceberg`. If our path ends with the
+   * catalog's, the override only names the same API differently, and we keep our address.
    */
   #checkOverride(uri: string): string {
     const url = URL.canParse(uri) ? new URL(uri) : null;
     const address = url && `${url.protocol}//${url.host}${url.pathname}`.replace(/\/+$/, '');
     if (address !== null && url?.origin === this.server.origin) return address;
+    if (url !== null && this.#url.endsWith(url.pathname.replace(/\/+$/, ''))) return this.#url;
     const target =
       address === null
         ? 'an invalid URL'
