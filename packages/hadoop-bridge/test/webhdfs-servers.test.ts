@@ -166,6 +166,21 @@ describe('a listing', () => {
     expect(await namesIn(await connect(cluster))).toEqual(NAMES);
   });
 
+  test.each([400, 403, 405, 501])(
+    'is read whole at once if a gateway answers %i',
+    async (status) => {
+      const cluster = await start();
+      let refusals = 0;
+      cluster.intercept = (request) => {
+        if (!isOperation(request, 'LISTSTATUS_BATCH')) return undefined;
+        refusals++;
+        return [status];
+      };
+      expect(await namesIn(await connect(cluster))).toEqual(NAMES);
+      expect(refusals).toBe(1);
+    },
+  );
+
   test('is read whole if the pages do not advance', async () => {
     const cluster = await start();
     cluster.intercept = ({ query }) => {

@@ -11,7 +11,7 @@ import { redactTokens } from '../../conf/redact-url.ts';
 import { excerpt, readText, type TextResponse } from './body.ts';
 import type { HttpResponse } from './exchange.ts';
 import { FailedDataNodes } from './failed-data-nodes.ts';
-import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
+import { HdfsFailure, invalidResponse, permanentFailure, RejectedOperation } from '../failure.ts';
 import { encodePath, encodeQueryValue } from '../hdfs-path.ts';
 import { createNameNodes, type NameNodes } from './name-nodes.ts';
 import { createModeChooser, type ChooseMode } from '../modes.ts';
@@ -30,6 +30,8 @@ export interface Operation {
   readonly parameters?: Readonly<Record<string, string | number | boolean | undefined>>;
   /** Whether the operation can safely be retried when its outcome is unknown. */
   readonly idempotent: boolean;
+  /** True if the caller can do without the operation, so that a refusal needs no retry. */
+  readonly hasFallback?: boolean;
 }
 
 export interface Client {
@@ -202,10 +204,13 @@ export async function readSuccess(
   return { from: response.from, text: await readText(response) };
 }
 
+/** The statuses with which a gateway refuses an operation that it does not know. */
+const GATEWAY_REFUSALS = [400, 403, 405, 501];
+
 /** Converts an error response into an HdfsFailure. */
 export async function readFailure(
   response: HttpResponse,
-  { op, path }: Operation,
+  { op, path, hasFallback }: Operation,
 ): Promise<HdfsFailure> {
   const { status, from } = response;
   const description = `${op} ${path}`;
@@ -219,6 +224,8 @@ export async function readFailure(
       `${description}: ${from} requires authentication`,
     );
   }
+  if (hasFallback === true && GATEWAY_REFUSALS.includes(status))
+    return new RejectedOperation(`${description}: HTTP ${status} from ${from}`);
   if (status < 500)
     return invalidResponse(from, `HTTP ${status} for ${description}: ${excerpt(text)}`);
   const page = excerpt(text.slice(0, 10_000).replaceAll(/<(style|title)[^]*?<\/\1>|<[^>]*>/g, ' '));
