@@ -1,7 +1,7 @@
 // Every YARN request must carry `user.name`, because a cluster may reject anonymous requests.
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { PROGRESS_COUNTER } from '../streaming/reporter.ts';
 import { fetchLog } from './container-log.ts';
 import {
@@ -12,6 +12,7 @@ import {
   runningJob,
 } from './mapreduce-job.ts';
 import { createResourceManager } from './resource-manager.ts';
+import { request } from './rest.ts';
 import { waitForContainerExit } from './running-container.ts';
 import { fetchAttempts, fetchTasks } from './task-attempts.ts';
 
@@ -109,4 +110,12 @@ test.each([
   const { service } = createResourceManager({ resourceManager: here, user: 'ann & co' });
   const progress = await fetchProgress(runningJob(service, `application_${id}`), `job_${id}`);
   expect(progress).toMatchObject({ maps: { fraction }, reduces: { fraction: 0.1 } });
+});
+
+test('sends the user and the password of a URL as Basic authentication', async () => {
+  const proxy = http.createServer(({ headers }, response) => response.end(headers.authorization));
+  onTestFinished(() => void proxy.close());
+  const url = (await listening(proxy)).replace('//', '//ann:p%40w@');
+  const { text } = await request(historyServerAt(url, 'ann'), { path: '/' });
+  expect(text).toBe(`Basic ${btoa('ann:p@w')}`);
 });

@@ -1,5 +1,6 @@
 // Sends JSON requests to YARN's web servers and the history server, without retries.
 import type { IncomingHttpHeaders } from 'node:http';
+import { unescape } from 'node:querystring';
 import { buffer } from 'node:stream/consumers';
 import { errorCode, isLispingError, LispingError, parseJson } from '@lisping/core';
 import { redactUrl, sendAuthenticated, TLS_HINT } from '@lisping/hdfs';
@@ -81,6 +82,7 @@ async function exchange(
     server: url,
     target: url.pathname + url.search,
     headers: {
+      ...basicAuthorization(url),
       ...credentials,
       Accept: accept,
       'X-XSRF-HEADER': 'lisping', // required by clusters with CSRF protection
@@ -92,6 +94,13 @@ async function exchange(
   const { status, headers } = response;
   const text = String(await buffer(response.body));
   return { status, headers, text, location: headers.location ?? null };
+}
+
+/** Returns the header for the user and the password in a URL, which a reverse proxy may ask for. */
+function basicAuthorization({ username, password }: URL): { Authorization?: string } {
+  if (username === '' && password === '') return {};
+  const login = Buffer.from(unescape(`${username}:${password}`));
+  return { Authorization: `Basic ${login.toString('base64')}` };
 }
 
 /** Parses a JSON response. Returns null if it does not match the schema. */
