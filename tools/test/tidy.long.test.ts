@@ -1,5 +1,5 @@
 // Checks the style rules that the linter cannot, and that each lint and compiler ban takes effect.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import {
   copyFileSync,
   mkdirSync,
@@ -15,7 +15,6 @@ import { basename, delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { REGISTRY_ENV } from '@lisping/test-support/cli';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -164,10 +163,6 @@ describe('oxlint rejects', () => {
     bans.forEach(([name, , code], index) => {
       const file = join(copy, 'packages', name, 'src', `ban-${index}.ts`);
       writeFileSync(file, `${code}\n`);
-    });
-    execFileSync('npm', ['run', '-s', 'pretool'], {
-      cwd: root,
-      env: { ...process.env, ...REGISTRY_ENV },
     });
     const tools = join(root, 'tools/node_modules/.bin');
     const { stdout } = spawnSync('oxlint', ['--type-aware', '-f', 'unix', 'packages'], {
