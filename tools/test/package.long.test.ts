@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { lispingJson, NO_HADOOP, partsIn, REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
 import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
+import { testFirstUse } from './first-use.ts';
 import { testNewestTools } from './newest-tools.ts';
 import { searchPath } from './snippets.ts';
 import { testTutorial } from './tutorial.ts';
@@ -86,6 +87,8 @@ describe('the tarball', () => {
     expect(printed.install).not.toContain('deprecated');
     run(home, 'npm', 'ls', '--all');
   });
+
+  testFirstUse(home);
 
   test('has no sources, tests, source maps or build state', () => {
     const files = run(home, 'tar', '-tzf', tarball).split('\n');
