@@ -1,4 +1,7 @@
 // Shuffles the groups of an aggregate in blocks of consecutive integer keys (ADR 96).
+// Up to 64 consecutive keys therefore go to one reduce task, with the steps after the aggregate.
+// The plan decides on blocks, since all tasks of a pass must agree. An output, an audit and
+// `--no-optimize` do not use them.
 //
 // The engine encodes, sorts and merges each pair of a shuffle, which is most of the work if groups
 // are small, as in `items.groupBy('orderId')`. So one pair carries all the groups that a map task

@@ -7,6 +7,9 @@
  * The search builds such an order one call at a time, and backtracks when the model rejects a
  * response. It is from J. Wing and C. Gong, "Testing and Verifying Concurrent Objects", 1993, with
  * the memoization from G. Lowe, "Testing for Linearizability", 2017.
+ *
+ * A wrong history throws, because the failure must name a call, and a returned string or object
+ * would be truthy: `keys.every((key) => linearizable(...))` would then pass.
  */
 import { LispingError } from '@lisping/core';
 import type { Microseconds } from '@lisping/protocol';

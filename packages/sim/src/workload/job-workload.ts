@@ -137,8 +137,8 @@ function plannedSplits(
 }
 
 /**
- * Adds the splits to a job. `{ ...spec, splits }` would give every plan its own hidden class in V8
- * (ADR 27).
+ * Adds the splits to a job. `{ ...spec, splits }` would give every plan its own hidden class in V8,
+ * which deoptimizes the code that reads it.
  */
 export function planOf(spec: JobSpec, splits: readonly PlannedSplit[]): JobPlan {
   return Object.assign({}, spec, { splits });

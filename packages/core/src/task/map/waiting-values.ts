@@ -64,6 +64,10 @@ export class WaitingValues {
  * The decision rests on the size of an accumulator after its first value, since that is what a key
  * pays again after each drain. What an accumulator gains from later values, as a list does, is
  * written only once whether or not the values wait.
+ *
+ * The later size also would not bound the memory. Suppose that a fold keeps 30 bytes for each byte
+ * of its values, and has grown to 1 MiB. If values then waited until they took 1 MiB, folding them
+ * would give an accumulator of 30 MiB.
  */
 export class WaitPolicy {
   /** The mode is `direct` until the table has filled. Only in the mode `waiting` do values wait. */

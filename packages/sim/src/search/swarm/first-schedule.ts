@@ -1,6 +1,6 @@
 /**
  * Draws the first schedule of a user's simulation, which is the only one in a property test
- * (ADR 116).
+ * (ADR 12).
  *
  * The swarm tests the protocol, and most of its schedules run each task once. The first schedule
  * tests the job instead. It has random faults that let the job succeed, and it crashes a replica
