@@ -69,7 +69,7 @@ export const overwriteFlags = {
     ...TABLE,
     ...REPEATABLE,
     helpValue: 'MEMBER',
-    summary: 'Like --allow-shrink, but only for this member of outputs(). Can be repeated',
+    summary: 'Like --allow-shrink, but only for this member of outputs()',
   }),
   'add-columns': Flags.boolean({
     ...TABLE,
