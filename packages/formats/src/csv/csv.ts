@@ -2,6 +2,7 @@
 // the job rules that out.
 import {
   builtInOutput,
+  isBuiltInOutput,
   type DeclaredColumns,
   type FileSchema,
   type InputFormat,
@@ -56,6 +57,10 @@ import { textFormat } from '../text/text-format.ts';
  * has rows starts with the column names. A row that does not fit `columns` fails the task with
  * `LISPING_E_VALUE`. So does a delimiter or a line break in a field, with `quote: false` and no
  * `escape`.
+ *
+ * In a dataset's `write()`, a `header` needs no `columns` if the program says which columns the
+ * rows have: with a schema, `select`, or an `aggregate` by named columns. After a function that
+ * builds rows, such as that of `map`, list them.
  *
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  *
@@ -135,11 +140,7 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
       options,
     );
   }
-  const output: OutputFormat = {
-    ...builtInOutput('csv', () => openCsvOutput(options, checked)),
-    delimiter: checked.delimiter,
-    fileSchema: fileSchemaOf(checked, checked.columns?.map((name) => [name, 'string?']) ?? null),
-  };
+  const output = untypedOutput(options, checked);
   // Input takes the column names either from the header or from `columns`.
   if (checked.header && checked.columns !== null) return output;
   const mayHaveNonRows = !checked.header && checked.columns === null;
@@ -148,6 +149,29 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
     skipsMalformed: checked.skipsMalformed,
     table: { ...UNTYPED_TEXT_TABLE, mayHaveNonRows },
     ...output,
+  };
+}
+
+/** A CSV output that has a header, but does not know its columns yet. */
+interface CsvWithoutColumns extends OutputFormat {
+  withColumns(columns: readonly string[]): OutputFormat;
+}
+
+/** Returns true for `csv({ header: true })` without `columns` or a `schema`. */
+export function isCsvWithoutColumns(format: OutputFormat): format is CsvWithoutColumns {
+  return 'withColumns' in format && isBuiltInOutput(format);
+}
+
+function untypedOutput(options: CsvOptions, checked: CheckedCsvOptions): OutputFormat {
+  const withColumns = (columns: readonly string[]): OutputFormat => {
+    const completed = { ...options, columns };
+    return untypedOutput(completed, checkCsvOptions(completed));
+  };
+  return {
+    ...builtInOutput('csv', () => openCsvOutput(options, checked)),
+    delimiter: checked.delimiter,
+    fileSchema: fileSchemaOf(checked, checked.columns?.map((name) => [name, 'string?']) ?? null),
+    ...(checked.header && checked.columns === null && { withColumns }),
   };
 }
 
