@@ -79,6 +79,18 @@ test('a schedule ends with the first pass that has no output', () => {
   expect(sumResults(whole)).toMatchObject({ verdict: 'passed', schedules: 30 });
 });
 
+test('says which passes have failed as expected, and does not claim that the job finishes', () => {
+  const failures = whole.listExpectedFailures();
+  const counts = whole.passes.map(({ result }, pass) => ({ pass, count: result.failedJobs }));
+  expect(failures).toMatchObject(counts.filter(({ count }) => count > 0));
+  const [first] = failures;
+  assert(first !== undefined);
+  const { reported } = whole.rerun(first.schedule - 1).passes[first.pass]!;
+  expect(reported).toMatchObject({ failedJobs: 1, error: first.error });
+  const check = sumResults(whole).checks.find(({ name }) => name === 'finished-in-time');
+  expect(check?.title).toBe('one: The job ends in time, even if a fault stops it');
+});
+
 test('every pass reports the same schedule, even if a later one has ended in the first pass', async () => {
   const ended = [...(whole.passes[1]?.options.skipped ?? [])].find((schedule) => schedule > 0);
   assert(ended !== undefined);

@@ -26,6 +26,7 @@ import type {
   TaskProgress,
 } from '@lisping/sim';
 import type { EncodedRun, ScheduleTimes } from '@lisping/report';
+import type { ExpectedFailure } from './expected-failures.ts';
 import type { JobTime } from './job-time.ts';
 import type { SimSubject } from './subject.ts';
 
@@ -187,6 +188,10 @@ export interface SimReply extends Omit<
    * last of `passes`, since no pass runs after one that has failed.
    */
   readonly failures?: readonly FailedSchedules[] | undefined;
+  /** The passes that have failed as their faults demand. Present if the verdict is `passed`. */
+  readonly expectedFailures?: readonly ExpectedFailure[] | undefined;
+  /** The indexes of the passes that have been planned for a join. */
+  readonly joinPasses?: readonly number[] | undefined;
   /** A few lines that show where two executions of the schedule diverge. */
   readonly divergence?: readonly string[];
   /**

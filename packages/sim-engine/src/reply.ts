@@ -105,6 +105,8 @@ export function replyOf(
     }),
     stack: named?.stack ?? '',
     shrunk: null,
+    ...(figures.verdict === 'passed' && { expectedFailures: run.listExpectedFailures() }),
+    joinPasses: summary.joins.map(({ pass }) => pass),
     ...(request.keepGoing && { failures: describeFailureGroups(request, prepared, faults, run) }),
     replay: encodeReplayId(recordOf(request, prepared, faults, run)),
     properties: [],

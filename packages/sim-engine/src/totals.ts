@@ -2,6 +2,7 @@
 import type { AnyJob } from '@lisping/core';
 import type { Check, SimulationResult } from '@lisping/sim';
 import type { PassesResult, ReportedPass } from './engine.ts';
+import { allowForStops } from './expected-failures.ts';
 import { sum, sumFaultsAndTasks } from './figures.ts';
 import { contentHash } from './files/content-hash.ts';
 
@@ -10,6 +11,9 @@ export function sumResults({ passes, last, schedule }: PassesResult): Simulation
   const results = passes.map(({ result }) => result);
   const { error, verdict } = last.result;
   const hasStopped = verdict !== 'passed' && !last.options.keepGoing;
+  const hasStops = sum(results, 'cancelled') + sum(results, 'failedJobs') > 0;
+  const checksOf = (pass: ReportedPass): readonly Check[] =>
+    hasStops ? reportedChecks(pass).map(allowForStops) : reportedChecks(pass);
   return {
     ...last.result,
     ...(error && { error: error.with({ pass: last.plan.pass }) }),
@@ -21,7 +25,7 @@ export function sumResults({ passes, last, schedule }: PassesResult): Simulation
     cancelled: sum(results, 'cancelled'),
     failedJobs: sum(results, 'failedJobs'),
     traceHash: combineHashes(results.map(({ traceHash }) => traceHash)),
-    checks: combineChecks(passes.map((pass) => [pass.options.job, reportedChecks(pass)])),
+    checks: combineChecks(passes.map((pass) => [pass.options.job, checksOf(pass)])),
   };
 }
 

@@ -1,11 +1,26 @@
 // The notes in the summary of `lisping sim`. They point out what the verdict alone would hide.
-import { formatCount, plural } from '@lisping/core';
+import { formatCount, plural, type ErrorCode } from '@lisping/core';
 import type { SimReply } from '@lisping/sim-engine';
 import { JOB_COST } from '../check/summary.ts';
 import { escapeLine } from '../terminal/escape.ts';
 
+/** The fault behind each error with which a job may fail in a schedule that passes. */
+const FATAL_FAULTS: Partial<Record<ErrorCode, string>> = {
+  LISPING_E_TASK_FAILED: 'a task was made to throw in every attempt',
+  LISPING_E_TASK_STUCK: 'a task was made to hang in every attempt',
+  LISPING_E_TASK_DIED: 'a task was made to crash in every attempt',
+  LISPING_E_DISK_FULL: 'a disk or the output store was full',
+  LISPING_E_SHUFFLE_STALLED: 'the replicas could not reach each other for the shuffle',
+  LISPING_E_NONDETERMINISTIC_MAP: 'a map task was made to give other output when it was rerun',
+  LISPING_E_JOB_EXPIRED: 'the client was away until the primary had forgotten the job',
+  LISPING_E_INPUT_MISSING: 'the input was removed',
+  LISPING_E_OUTPUT_DELETED: 'the output directory was deleted',
+  LISPING_E_OUTPUT_EXISTS: 'the output directory was created before the job',
+  LISPING_E_OUTPUT_TAKEN: 'another job wrote a part of the output',
+};
+
 export function simNotes(reply: SimReply, isReplay: boolean): string[] {
-  const { forcedRestarts, cancelled, failedJobs, passes, verdict, schedules, inputShare } = reply;
+  const { forcedRestarts, cancelled, passes, verdict, schedules, inputShare } = reply;
   const inSchedules = (count: number): string =>
     schedules === 1 ? '' : ` in ${formatCount(count)} of ${formatCount(schedules)} schedules`;
   const subject = passes.length === 1 ? 'The job' : 'A pass';
@@ -23,8 +38,12 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
   if (cancelled > 0) {
     notes.push(`${subject} was canceled${inSchedules(cancelled)} and wrote no output.`);
   }
-  if (failedJobs > 0) {
-    notes.push(`${subject} failed${inSchedules(failedJobs)}, as expected under these faults.`);
+  for (const { pass: index, count, schedule, error } of reply.expectedFailures ?? []) {
+    const name = escapeLine(reply.title.passes[index]?.job ?? '');
+    const failed = reply.title.passes.length === 1 ? 'The job' : `Pass ${index + 1} (${name})`;
+    const fault = FATAL_FAULTS[error.code] ?? `a fault that ends in "${escapeLine(error.message)}"`;
+    const where = schedules === 1 ? '' : ` in schedule ${formatCount(schedule)}`;
+    notes.push(`${failed} failed as expected${inSchedules(count)}. The fault${where}: ${fault}.`);
   }
   // A replay only repeats one recorded run, so notes on how thoroughly the job was tested do not
   // apply.

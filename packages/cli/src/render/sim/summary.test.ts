@@ -93,6 +93,20 @@ function maxWidth(text: string): number {
   return Math.max(...lines.map((line) => stringWidth(line)));
 }
 
+test('names the pass and the fault of an expected failure', () => {
+  const passes = ['distinct', 'sortBy day'].map((job) => ({ job, reduces: 1 }));
+  const error = { code: 'LISPING_E_OUTPUT_DELETED', message: '' } as const;
+  const text = summarize({
+    title: { ...PASSED.title, passes },
+    schedules: 3,
+    failedJobs: 1,
+    expectedFailures: [{ pass: 1, count: 1, schedule: 2, error }],
+  });
+  expect(text.replaceAll(/\s+/g, ' ')).toContain(
+    'Pass 2 (sortBy day) failed as expected in 1 of 3 schedules. The fault in schedule 2: the output directory was deleted.',
+  );
+});
+
 test('counts the failed schedules of --keep-going, with a replay for each check', () => {
   const failures = [
     { check: 'finished-in-time', count: 3, first: 2, replay: 'r1.late' },
