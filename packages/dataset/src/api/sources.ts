@@ -42,8 +42,9 @@ export function read<R>(name: string, format: InputFormat<R>): TypedDataset<R> {
 /**
  * Like `read`, but a record that cannot be parsed or does not fit the schema goes to `rejected`. A
  * file that cannot be read at all, or whose header lacks a required column, still fails the run.
- * Each result that is used reads the input, with all columns of the schema. With `maxRejected`, one
- * more pass reads it first.
+ * Each result that is used reads the input, with all columns of the schema. For `maxRejected`, the
+ * first of these reads counts the records. One more pass reads the input only if there are too many
+ * rejected ones, if Hadoop reports no counters, or if the program has read this input before.
  *
  * @throws The same as `read`. The run fails with `LISPING_E_EXPECTATION` if more than `maxRejected`
  * is rejected.

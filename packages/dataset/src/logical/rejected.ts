@@ -46,6 +46,14 @@ export function wellFormed(reason: string): string {
   return reason.replace(/\p{Surrogate}/gu, '\uFFFD');
 }
 
+/**
+ * Returns the lines of a rejected CSV record beyond its first. A stray quote merges many rows into
+ * one record, so a `maxRejected` counts each such line as one more rejected row.
+ */
+export function countExtraLines(text: string): number {
+  return text.match(/\r\n?|\n/g)?.length ?? 0;
+}
+
 /** Returns a format that drops the records that `format` cannot parse. */
 export function acceptedRecordsOf<R>(format: InputFormat<R>): InputFormat<R> {
   const accepting = separating(format, (emit, drop) => ({ onRow: emit, onRejected: drop }));

@@ -15,7 +15,7 @@ import type {
   RowExpectation,
 } from '../logical/expressions.ts';
 import type { FindingsNode, VerdictNode } from '../logical/nodes.ts';
-import type { RejectedRecord } from '../logical/rejected.ts';
+import { countExtraLines, type RejectedRecord } from '../logical/rejected.ts';
 import type { Aggregate } from './aggregate.ts';
 import { count, first } from './aggregators.ts';
 import { folded } from './folds.ts';
@@ -93,10 +93,7 @@ export function findDuplicates(key: unknown, rows: Iterable<unknown>, push: Push
 interface Tally {
   readonly rule: FractionExpectation;
   readonly failed: number;
-  /**
-   * The lines of rejected CSV records, beyond the first line of each. A stray quote merges many
-   * rows into one record, so each such line counts as one more row that has failed.
-   */
+  /** The sum of `countExtraLines` over the rejected CSV records. */
   readonly extraLines: number;
   readonly examples: readonly unknown[];
 }
@@ -171,7 +168,7 @@ function extraLinesOf(rule: FractionExpectation): Aggregate {
       if (!countsLines || finding === null) return 0;
       // A `maxRejected` is the only rule of its verdict.
       const [{ text }] = finding as [RejectedRecord];
-      return text.match(/\r\n?|\n/g)?.length ?? 0;
+      return countExtraLines(text);
     },
     start: () => 0,
     add,

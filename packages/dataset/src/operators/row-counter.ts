@@ -21,6 +21,7 @@ import { specialize } from '@lisping/formats';
 import type { MethodCall } from '../logical/call.ts';
 import type { Node, ShuffleNode, StepNode } from '../logical/nodes.ts';
 import { isListed, isOneToOne } from '../logical/properties.ts';
+import { countExtraLines } from '../logical/rejected.ts';
 import type { FusedStep } from '../planner/pass.ts';
 import { buildSideOf } from './joins/matching.ts';
 import type { Push } from './operator.ts';
@@ -71,6 +72,22 @@ export class RowCounter {
   /** Implements `Task.reportFailed`. */
   reportFailed(context: Context, rule: MethodCall, rows: number): void {
     if (rows > 0) context.count?.(failedRowsCounterOf(this.calls.indexOf(rule)), rows);
+  }
+
+  /**
+   * Returns a format of `tryRead` that also reports the extra lines of the records that it rejects.
+   * The driver needs them to compare the counts with a `maxRejected`.
+   */
+  countingExtraLines(format: InputFormat<unknown>, read: MethodCall): InputFormat<unknown> {
+    const counter = failedRowsCounterOf(this.calls.indexOf(read));
+    return adaptParsers(format, ({ emit, context }) => {
+      const reject: typeof context.reject = (record) => {
+        const lines = countExtraLines(record.text);
+        if (lines > 0) context.count(counter, lines);
+        context.reject?.(record);
+      };
+      return { emit, context: { ...context, reject } };
+    });
   }
 
   /** Implements `Task.reportKeyType`. */

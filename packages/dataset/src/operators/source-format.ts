@@ -2,19 +2,25 @@
 // them.
 import { adaptParsers, counterOf, type InputFormat, type RowCounts } from '@lisping/core';
 import type { Source } from '../planner/pass.ts';
-import { countingRejected } from './row-counter.ts';
+import { countingRejected, type RowCounter } from './row-counter.ts';
 
 /**
  * Returns the format that reads a source's files, adapted so that no record is counted twice, or
- * null if the source is not a `read`. `counts` is present if the records of the source count as the
- * input of the run.
+ * null if the source is not a `read`. `counting` is present if the records of the source count as
+ * the input of the run.
  */
-export function formatOf(source: Source, counts: RowCounts | null): InputFormat<unknown> | null {
+export function formatOf(
+  source: Source,
+  counting: { readonly counts: RowCounts; readonly rows: RowCounter } | null,
+): InputFormat<unknown> | null {
   if (source.kind !== 'input' || source.node.kind !== 'read') return null;
-  const { format, keeps } = source.node;
+  const { format, keeps, call } = source.node;
   if (source.isRepeated) return silent(format);
-  if (counts === null) return withoutInputCount(format);
-  return keeps === undefined ? format : countingRejected(format, counts);
+  if (counting === null) return withoutInputCount(format);
+  if (keeps === undefined) return format;
+  const counted = countingRejected(format, counting.counts);
+  const isLimitedCsv = keeps === 'outcomes' && format.csv !== undefined;
+  return isLimitedCsv ? counting.rows.countingExtraLines(counted, call) : counted;
 }
 
 /**

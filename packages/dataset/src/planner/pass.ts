@@ -1,6 +1,7 @@
 // The physical plan. A pass reads branches, may shuffle them, and writes rows. Like the logical
 // plan, it is only data.
 import type { AdaptiveJoin, FinalShuffle, JoinBuild, PassRole } from '@lisping/core';
+import type { MethodCall } from '../logical/call.ts';
 import type {
   JoinNode,
   LoopNode,
@@ -22,6 +23,11 @@ interface BasePass {
   readonly output: WriteNode | null;
   /** The pass lists the files that an update changes. */
   readonly isSearch?: true;
+  /**
+   * Present for the verdict on a `maxRejected`, which the driver skips if an earlier pass has
+   * counted no more than this fraction of rejected rows.
+   */
+  readonly rejectionLimit?: { readonly call: MethodCall; readonly fraction: number };
   /**
    * The auxiliary passes that the driver can run instead, to repartition an output whose number of
    * parts would otherwise be determined by the input.

@@ -58,6 +58,7 @@ import {
 export function planPasses(plan: Plan): Block {
   const planner = new Planner(plan);
   for (const write of plan) evaluate(planner.addOutput(write));
+  evaluate(planner.addDeferredVerdicts());
   return planner.program;
 }
 
@@ -104,6 +105,8 @@ class Planner {
    * counters again.
    */
   readonly #counted = new Map<MethodCall, readonly Node[]>();
+  /** The verdicts that follow all outputs, with their limits. See `#defersVerdict`. */
+  readonly #deferred = new Map<Node, NonNullable<Pass['rejectionLimit']>>();
   /** The loops whose bodies are being planned, outermost first. */
   readonly #openLoops: { readonly variable: VariableNode; readonly body: (Pass | Loop)[] }[] = [];
 
@@ -132,6 +135,25 @@ class Planner {
     } else {
       this.program.push(yield* this.#writingJoin(output, last.join, last.steps));
     }
+  }
+
+  *addDeferredVerdicts(): Recursion<void> {
+    for (const [verdict, rejectionLimit] of this.#deferred)
+      this.program.push({ ...(yield* this.#storingPass(verdict)), rejectionLimit });
+  }
+
+  /**
+   * Returns true if `node` is the limit on rejected rows, and records its verdict for the end of
+   * the program. No step relies on that limit, so the rows need not wait for it. The first pass
+   * that uses them counts them, which usually makes the verdict needless (ADR 87). A limit in a
+   * loop applies to each round, and so cannot wait for the end.
+   */
+  #defersVerdict(node: StepNode): boolean {
+    if (node.kind !== 'expect' || node.verdict === undefined) return false;
+    const [rule] = node.expectations;
+    if (rule?.kind !== 'accepted' || this.#variables.of(node).size > 0) return false;
+    this.#deferred.set(node.verdict, { call: rule.call, fraction: rule.limit });
+    return true;
   }
 
   /**
@@ -287,6 +309,7 @@ class Planner {
       assert(isStep(node), 'the rules have replaced every other node');
       const first = branches.length;
       yield* descend(this.#addBranches(node, streamedParent(node), branches));
+      if (this.#defersVerdict(node)) return;
       const step = yield* this.#fuse(node);
       for (const { steps } of branches.slice(first)) steps.push(step);
     }

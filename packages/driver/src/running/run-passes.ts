@@ -15,6 +15,7 @@ import {
   withInstructions,
   type AdaptiveJoin,
   type PassOutline,
+  type PassRef,
   type Warning,
 } from '@lisping/core';
 import { emptyFileOf } from '../output/empty-file.ts';
@@ -39,6 +40,7 @@ import { PassCursor } from '../planning/pass-cursor.ts';
 import { storedOutput, type Stored } from '../planning/stored-outputs.ts';
 import type { Program } from '../program.ts';
 import { invalidInputWarnings } from './invalid-files.ts';
+import { RejectionLimits } from './rejection-limits.ts';
 import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
 import { summarize, type FinishedPass, type RunSummary } from '../summary/summary.ts';
@@ -134,6 +136,7 @@ class Run {
   readonly #chooser: JoinChooser;
   readonly #sizer: OutputSizer;
   readonly #scans: CsvScans;
+  readonly #limits: RejectionLimits;
   /**
    * The inputs whose remote CSV files are divided at arbitrary offsets, which may fall within a
    * quoted field. If a task then fails, its pass is discarded and repeated, and the input moves to
@@ -151,6 +154,7 @@ class Run {
     this.#cursor = new PassCursor(program.passes);
     this.#sizer = new OutputSizer(request);
     this.#scans = new CsvScans(program);
+    this.#limits = new RejectionLimits(program.facts.operators);
     this.#tentativeInputs = tentativeInputsOf(
       engine.runsTentativePasses === true ? program.passes : [],
       request.inputs,
@@ -169,6 +173,7 @@ class Run {
   async runAll(): Promise<boolean> {
     const cursor = this.#cursor;
     while (!cursor.isAtEnd) {
+      const firstStep = this.finished.length;
       if (!(await this.#chooseJoin())) return false;
       const outlines = this.#passesToRun();
       if (outlines.length === 0) this.#sizer.notePass(cursor.outline, undefined);
@@ -183,6 +188,21 @@ class Run {
         else stored = this.#keep(outline, { ...result, parts: result.parts });
       }
       await cursor.advance(stored, this.#request.endsLoop);
+      if (!(await this.#enforceLimits(this.finished.slice(firstStep)))) return false;
+    }
+    return true;
+  }
+
+  /**
+   * Runs a verdict ahead of its turn if these passes have rejected too many rows, so that the run
+   * fails without doing the rest of its work. Returns false if the engine has ended the run.
+   */
+  async #enforceLimits(passes: readonly FinishedPass[]): Promise<boolean> {
+    const exceeded = this.#limits.compare(passes);
+    // A verdict on a part of the input never fails.
+    if (this.#engine.lacksRows === true) return true;
+    for (const verdict of exceeded.flatMap((index) => this.#program.passes[index] ?? [])) {
+      if ((await this.#runPass(verdict)).parts === null) return false;
     }
     return true;
   }
@@ -245,10 +265,11 @@ class Run {
   /**
    * Returns the passes to run at the cursor: the main pass, preceded or replaced by auxiliary
    * passes as needed. The list is empty if the main pass is a broadcast join that later passes
-   * perform in their map tasks.
+   * perform in their map tasks, or a needless verdict.
    */
   #passesToRun(): PassOutline[] {
     const { outline } = this.#cursor;
+    if (this.#limits.isNeedless(outline.index)) return [];
     const { sample, join, finalShuffle } = outline;
     if (sample !== undefined && this.#sizer.partsOf(sample) > 1) return [sample, outline];
     if (finalShuffle !== undefined && this.#sizer.needsFinalShuffle(outline))
@@ -274,10 +295,8 @@ class Run {
     const program = this.#program;
     const cursor = this.#cursor;
     const request = this.#request;
-    // An auxiliary pass is reported under its main pass, even if the program has only one main
-    // pass.
-    const { index, name } = cursor.outline;
-    const pass = cursor.pass ?? (outline.role === 'main' ? undefined : { index, name });
+    const pass = this.#reportedPassOf(outline);
+    const isAhead = outline.mainIndex !== cursor.outline.index;
     const began = performance.now();
     try {
       const planned = await planPass(
@@ -297,7 +316,8 @@ class Run {
       const readsAll = limited.limit === undefined || limited.hasReduce;
       if (readsAll) this.#warnOfPlan(limited);
       const headers = readsAll ? await sampleHeaders(program, limited) : [];
-      const plan = { ...limited, tableBytes: this.#chooser.tableBytesOf(outline) };
+      const tableBytes = this.#chooser.tableBytesOf(outline);
+      const plan = { ...limited, ...(isAhead && { pass }), tableBytes };
       const span = {
         start: Math.max(this.#fraction, cursor.fractionOfRun(0)),
         end: cursor.fractionOfRun(fractionAfter(plan)),
@@ -331,6 +351,16 @@ class Run {
     } catch (error) {
       throw isLispingError(error) ? error.with({ pass }) : error;
     }
+  }
+
+  /** Returns the pass that errors and progress reports name while `outline` runs. */
+  #reportedPassOf(outline: PassOutline): PassRef | undefined {
+    const { index, name } = this.#cursor.outline;
+    // A verdict may run ahead of the cursor.
+    if (outline.mainIndex !== index) return { index: outline.index, name: outline.name };
+    // An auxiliary pass is reported under its main pass, even if the program has only one main
+    // pass.
+    return this.#cursor.pass ?? (outline.role === 'main' ? undefined : { index, name });
   }
 
   /** Has the tentatively divided inputs of a discarded pass scanned, for the rest of the run. */
