@@ -17,7 +17,7 @@ import { CommitRefusedError } from '../src/errors.ts';
 import { MemberTables, restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
 import type { LakeKind, PreparedCommit, WritableTable } from '../src/lake-table.ts';
 import type { KeptTable } from '../src/upkeep/open.ts';
-import type { CommitOptions } from '../src/write/committer.ts';
+import type { CommitOptions } from '../src/write/commit-options.ts';
 import { deleteRow } from './support/delete-row.ts';
 import { FORMATS, Lake, ROOT } from './support/lake.ts';
 import { compactRows, encodeRows, LAYOUT, readRows, stageRows, type Row } from './support/rows.ts';

@@ -13,7 +13,7 @@ import type { Replacement } from './replacement.ts';
 
 export type StagedPart = StagedFile & Pick<NewFile, 'partition'>;
 
-interface TableLoad {
+export interface TableLoad {
   readonly files: FileSystem;
   readonly name: string;
   readonly member: string | undefined;
