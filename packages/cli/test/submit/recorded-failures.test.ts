@@ -7,7 +7,7 @@ import { isLispingError, type LispingError } from '@lisping/core';
 import type { Hdfs } from '@lisping/hdfs';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { diagnoseFailure } from '../../../hadoop-bridge/src/submit/diagnose/diagnose.ts';
-import { createLauncher } from '../../../hadoop-bridge/src/submit/launcher.ts';
+import { createLauncher } from '../../../hadoop-bridge/src/submit/create-launcher.ts';
 import { taskMemory } from '../../../hadoop-bridge/src/submit/memory.ts';
 import type { HttpRoute } from '../../../hadoop-bridge/src/submit/route.ts';
 import { createResourceManager } from '../../../hadoop-bridge/src/yarn/resource-manager.ts';

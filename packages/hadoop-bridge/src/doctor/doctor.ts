@@ -25,7 +25,7 @@ import {
   type HttpRoute,
   type RouteOptions,
 } from '../submit/route.ts';
-import { userStagingDirectory } from '../submit/http/prepare.ts';
+import { userStagingDirectory } from '../submit/staging-directory.ts';
 import type { SubmitEvent } from '../submit/options.ts';
 import { historyServerAt } from '../yarn/mapreduce-job.ts';
 import { createResourceManager } from '../yarn/resource-manager.ts';

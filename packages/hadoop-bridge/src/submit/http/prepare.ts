@@ -3,7 +3,6 @@ import { isLispingError, isUrl, type ErrorCode, type InputFile } from '@lisping/
 import type { Hdfs } from '@lisping/hdfs';
 import { inParallel } from '@lisping/io';
 import { credentialsOf, SECURE_JOB_PROPERTIES } from './application-token.ts';
-import { jobIdOf } from '../../yarn/mapreduce-job.ts';
 import { findQueue, type NewApplication, type Queue } from '../../yarn/resource-manager.ts';
 import { buildSubmission } from './application-master.ts';
 import type { ClusterConfig } from '../cluster-config.ts';
@@ -11,6 +10,7 @@ import { jobXml, type Properties } from './job-xml.ts';
 import { buildJobProperties } from './job-properties.ts';
 import { encodeSplitFiles, type FileSplit } from './split-files.ts';
 import { openStaging, resourceOf, upload, type Resource, type Staging } from './staging.ts';
+import { stagingDirectory } from '../staging-directory.ts';
 import type { CacheEntry, ShippedFile, StreamingJob } from '../streaming-job.ts';
 
 export interface HttpSubmission {
@@ -25,23 +25,6 @@ export interface HttpSubmission {
   readonly queues: readonly Queue[] | null;
   /** The application's HDFS delegation token, or null without Kerberos. */
   readonly token: string | null;
-}
-
-/** The staging directory of one application. */
-export function stagingDirectory(
-  { staging }: ClusterConfig,
-  user: string,
-  application: string,
-): string {
-  return `${userStagingDirectory({ staging }, user)}/${jobIdOf(application)}`;
-}
-
-/** The directory that contains a user's staging directories. */
-export function userStagingDirectory(
-  { staging }: Pick<ClusterConfig, 'staging'>,
-  user: string,
-): string {
-  return `${staging}/${user}/.staging`;
 }
 
 /**
