@@ -5,7 +5,8 @@
 import type { LispingError, RecordRef } from '@lisping/core';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Check } from '../../checkers/index.ts';
-import { Simulation, type CheckedSchedule } from '../../run/simulate.ts';
+import { Simulation } from '../../run/simulate.ts';
+import type { CheckedSchedule } from '../../run/verdict.ts';
 import type { SimulationOptions } from '../../run/options.ts';
 import type { TimelineLine } from '../../kernel/timeline.ts';
 import { combinedHash } from '../../kernel/trace-hash.ts';

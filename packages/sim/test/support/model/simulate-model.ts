@@ -18,7 +18,7 @@ import { NO_KNOBS } from '../../../src/cluster/knobs.ts';
 import { summarizeOutput, type SimulationResult } from '../../../src/run/result.ts';
 import { runSchedules } from '../../../src/run/run-schedules.ts';
 import { Memo } from '../../../src/workload/memo.ts';
-import { MAKESPAN_SEED } from '../../../src/run/simulate.ts';
+import { MAKESPAN_SEED } from '../../../src/run/makespan.ts';
 import { scheduleSeed } from '../../../src/kernel/random.ts';
 import { eventLimit } from '../../../src/run/schedule-factory.ts';
 import type { Check } from '../../../src/checkers/index.ts';
