@@ -23,6 +23,26 @@ export function plural(count: number, one: string, many = `${one}s`): string {
   return `${formatCount(count)} ${count === 1 ? one : many}`;
 }
 
+/**
+ * Formats microseconds as seconds, with `digits` decimal places.
+ *
+ * @example
+ * formatSeconds(4_100_000); // '4.100 s'
+ * formatSeconds(4_100_000, 1, 's'); // '4.1s'
+ */
+export function formatSeconds(microseconds: number, digits = 3, unit = ' s'): string {
+  return (microseconds / 1_000_000).toFixed(digits) + unit;
+}
+
+/** Divides whole seconds into the parts of a duration: 7,503 are 2 h, 5 min and 3 s. */
+export function splitSeconds(total: number): { hours: number; minutes: number; seconds: number } {
+  return {
+    hours: Math.floor(total / 3600),
+    minutes: Math.floor(total / 60) % 60,
+    seconds: total % 60,
+  };
+}
+
 /** Quotes an argument for a POSIX shell, if it needs quoting. */
 export function shellQuote(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

@@ -1,5 +1,4 @@
-// The protocol's pure helpers: identities, digests, lists, queues and the derived configuration.
-import fc from 'fast-check';
+// The protocol's pure helpers: identities, digests, lists and the derived configuration.
 import { expect, test } from 'vitest';
 import {
   attemptElement,
@@ -15,7 +14,6 @@ import {
 } from '../src/index.ts';
 import { withItem, without } from '../src/lists.ts';
 import { JobList } from '../src/primary/job-list.ts';
-import { Queue } from '../src/primary/queue.ts';
 import { attempt, neighborsOf } from './support/fixtures.ts';
 
 function expectDistinct(values: readonly number[]): void {
@@ -48,27 +46,6 @@ test('the list helpers copy, and keep the order', () => {
     for (const item of [0, 1, 2])
       expect(without(list, item)).toEqual(list.filter((n) => n !== item));
   }
-});
-
-test('a queue behaves like an array, also when it compacts itself', () => {
-  const bursts = fc.array(fc.tuple(fc.nat(30), fc.nat(30)));
-  fc.assert(
-    fc.property(bursts, (steps) => {
-      const queue = new Queue<number>();
-      const model: number[] = [];
-      let next = 0;
-      for (const [pushes, shifts] of steps) {
-        for (let i = 0; i < pushes; i++) {
-          queue.push(next);
-          model.push(next++);
-        }
-        const taken = Array.from({ length: shifts }, () => queue.shift());
-        expect(taken).toEqual(Array.from({ length: shifts }, () => model.shift()));
-        expect(queue).toHaveLength(model.length);
-      }
-    }),
-    { numRuns: 20 },
-  );
 });
 
 test('a job list stays in submission order', () => {

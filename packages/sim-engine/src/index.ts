@@ -1,5 +1,5 @@
 // The public API of @lisping/sim-engine.
-export { describeJobTime, seconds, type JobTime } from './job-time.ts';
+export { describeJobTime, type JobTime } from './job-time.ts';
 export {
   type FiguresSoFar,
   type Recording,

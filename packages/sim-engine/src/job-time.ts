@@ -1,6 +1,6 @@
 // Says how much the faults have slowed a program. Its passes run one after the other, so their
 // times add up.
-import { formatCount } from '@lisping/core';
+import { formatCount, formatSeconds } from '@lisping/core';
 import type { Figures, SimulationResult } from '@lisping/sim';
 
 /** The simulated time from the start of a program to its success, over all its passes. */
@@ -87,17 +87,17 @@ export function describeJobTime(
   const hasFaults = sum(Object.values(faults)) > 0;
   const withRatio = (microseconds: number): string =>
     hasFaults && faultFree !== null
-      ? `${seconds(microseconds)} (${(microseconds / faultFree).toFixed(2)}×)`
-      : seconds(microseconds);
+      ? `${formatSeconds(microseconds, 1)} (${(microseconds / faultFree).toFixed(2)}×)`
+      : formatSeconds(microseconds, 1);
   const isOwn = time.baseline === 'slowest';
   const condition = isOwn ? 'with its settings and no faults' : 'without faults';
-  const baseline = faultFree === null ? [] : [`${seconds(faultFree)} ${condition}`];
+  const baseline = faultFree === null ? [] : [`${formatSeconds(faultFree, 1)} ${condition}`];
   if (schedules === 1) return [withRatio(meanMicroseconds), ...baseline];
   const label =
     time.schedules < schedules
       ? `mean of the ${formatCount(time.schedules)} that succeeded`
       : 'mean';
-  const mean = isOwn ? seconds(meanMicroseconds) : withRatio(meanMicroseconds);
+  const mean = isOwn ? formatSeconds(meanMicroseconds, 1) : withRatio(meanMicroseconds);
   return [`${label} ${mean}`, `slowest ${withRatio(slowestMicroseconds)}`, ...baseline];
 }
 
@@ -109,9 +109,4 @@ function sumIfKnown(values: readonly (number | null)[]): number | null {
 
 function sum(values: readonly number[]): number {
   return values.reduce((a, b) => a + b, 0);
-}
-
-/** Formats a simulated time, as in `27.0 s`. */
-export function seconds(microseconds: number): string {
-  return `${(microseconds / 1e6).toFixed(1)} s`;
 }

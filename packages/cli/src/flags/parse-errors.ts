@@ -1,5 +1,5 @@
 // Rewords oclif's parse errors as usage errors.
-import { nearestName, usageError, type LispingError } from '@lisping/core';
+import { didYouMean, nearestName, usageError, type LispingError } from '@lisping/core';
 import type { Errors } from '@oclif/core';
 
 /** The parts of a command that a usage error refers to. */
@@ -62,7 +62,7 @@ export function unknownCommandError(id: string, commandIds: readonly string[]): 
   const names = inTopic ? subcommands : [...new Set(commandIds.map((c) => c.split(':')[0] ?? c))];
   // A command may be the abbreviation of the given word, as `sim` is of `simulate`.
   const abbreviation = names.find((other) => other !== name && name.startsWith(other));
-  const advice = didYouMean(name, names) || suggest(abbreviation);
+  const advice = suggestNearest(name, names) || suggest(abbreviation);
   return usageError(
     `Unknown command "${prefix}${name}"`,
     `${advice}Commands: ${names.join(', ')}. See \`lisping ${prefix}--help\`.`,
@@ -79,12 +79,12 @@ function unknownFlagError(arg: string, command: CommandSyntax): LispingError {
   const advice =
     flag === '--on' && command.name === 'lisping status'
       ? 'The address is an argument: `lisping status HOST:PORT`. '
-      : didYouMean(flag, known);
+      : suggestNearest(flag, known);
   const hint = advice + helpHint(command);
   return usageError(`Unknown flag ${flag} for "${command.name}"`, hint);
 }
 
-function didYouMean(name: string, known: readonly string[]): string {
+function suggestNearest(name: string, known: readonly string[]): string {
   const nearest = nearestName(
     name,
     known.filter((other) => other !== name),
@@ -93,7 +93,7 @@ function didYouMean(name: string, known: readonly string[]): string {
 }
 
 function suggest(name: string | undefined): string {
-  return name === undefined ? '' : `Did you mean "${name}"? `;
+  return name === undefined ? '' : `${didYouMean(name)} `;
 }
 
 function helpHint({ name }: CommandSyntax): string {

@@ -1,6 +1,6 @@
 // The sentence on which the report of a passed simulation opens: what the faults did and cost.
-import { formatCount, plural } from '@lisping/core';
-import { seconds, type SimReply } from '@lisping/sim-engine';
+import { formatCount, formatSeconds, plural } from '@lisping/core';
+import type { SimReply } from '@lisping/sim-engine';
 
 type Figures = Pick<
   SimReply,
@@ -29,9 +29,10 @@ export function simHeadline(figures: Figures): string {
   const { meanMicroseconds, slowestMicroseconds, faultFreeMicroseconds, baseline } = jobTime;
   if (faultFreeMicroseconds === null) return `${statement}.`;
   const compare = (microseconds: number): string =>
-    `or ${(microseconds / faultFreeMicroseconds).toFixed(2)}× its ${seconds(faultFreeMicroseconds)}`;
+    `or ${(microseconds / faultFreeMicroseconds).toFixed(2)}× its ${formatSeconds(faultFreeMicroseconds, 1)}`;
   if (baseline === 'mean') return `${statement}, ${compare(meanMicroseconds)} without faults.`;
-  const slowest = schedules === 1 ? '' : `. The slowest took ${seconds(slowestMicroseconds)}`;
+  const slowest =
+    schedules === 1 ? '' : `. The slowest took ${formatSeconds(slowestMicroseconds, 1)}`;
   return `${statement}${slowest}, ${compare(slowestMicroseconds)} with the same settings and no faults.`;
 }
 
@@ -41,10 +42,10 @@ function describeEnd({ schedules, cancelled, failedJobs, jobTime }: Figures): st
   if (schedules === 1) {
     if (cancelled > 0) return 'was canceled';
     if (failedJobs > 0) return 'failed, as expected';
-    return jobTime === null ? 'succeeded' : `took ${seconds(jobTime.meanMicroseconds)}`;
+    return jobTime === null ? 'succeeded' : `took ${formatSeconds(jobTime.meanMicroseconds, 1)}`;
   }
   const successes = `succeeded in ${succeeded === 0 ? 'none' : formatCount(succeeded)} of the schedules`;
   if (jobTime === null) return successes;
-  const took = `took ${seconds(jobTime.meanMicroseconds)} on average`;
+  const took = `took ${formatSeconds(jobTime.meanMicroseconds, 1)} on average`;
   return succeeded === schedules ? took : `${successes}, where it ${took}`;
 }

@@ -2,11 +2,10 @@
 // directory, and only then renamed into a store, so neither ever holds a partial file.
 import { randomUUID } from 'node:crypto';
 import { utimesSync } from 'node:fs';
-import { rm, statfs, writeFile } from 'node:fs/promises';
+import { rm, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorCode, LispingError } from '@lisping/core';
-import { renameWithRetry } from '@lisping/io';
-import { syncDirectory } from '../disk.ts';
+import { replaceFile } from '../disk.ts';
 import { withChecksums } from './checksums.ts';
 
 /**
@@ -49,13 +48,11 @@ export async function receiveFile(
 ): Promise<void> {
   const staged = join(staging, randomUUID());
   try {
-    await writeFile(staged, withinReserve(staging, withChecksums(chunks)), { flush: true });
-    await renameWithRetry(staged, path);
+    await replaceFile(path, withinReserve(staging, withChecksums(chunks)), staged);
   } catch (error) {
     await rm(staged, { force: true });
     throw error;
   }
-  await syncDirectory(dirname(path));
 }
 
 /** Joins the 16 KB records of TLS into larger writes, and checks the free space before each. */

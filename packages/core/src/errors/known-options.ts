@@ -1,7 +1,7 @@
 // Rejects unknown options of an input format, a codec or an API function.
 import type { ErrorCode } from './codes.ts';
 import { LispingError } from './lisping-error.ts';
-import { nearestName } from './nearest.ts';
+import { didYouMean, nearestName } from './nearest.ts';
 
 /** The options that a function accepts. */
 export interface KnownOptions {
@@ -37,6 +37,6 @@ export function assertKnownOptions(
   const synonym = Object.hasOwn(synonyms, unknown) ? synonyms[unknown] : undefined;
   const nearest = nearestName(synonym ?? unknown, names);
   throw new LispingError(code, `Unknown ${owner}() option "${unknown}"`, {
-    hint: nearest === undefined ? valid : `Did you mean "${nearest}"? ${valid}`,
+    hint: nearest === undefined ? valid : `${didYouMean(nearest)} ${valid}`,
   });
 }

@@ -30,9 +30,12 @@ export function nearestName(name: string, known: readonly string[]): string | un
  */
 export function suggestName(name: string, known: readonly string[]): string {
   const nearest = nearestName(name, known);
-  return nearest === undefined
-    ? `Expected one of: ${known.join(', ')}.`
-    : `Did you mean "${nearest}"?`;
+  return nearest === undefined ? `Expected one of: ${known.join(', ')}.` : didYouMean(nearest);
+}
+
+/** Returns the sentence that suggests `name`, for a hint that has its own way to find it. */
+export function didYouMean(name: string): string {
+  return `Did you mean "${name}"?`;
 }
 
 /** A shorter name is too often one edit away from an unrelated one, as `min` is from `mix`. */

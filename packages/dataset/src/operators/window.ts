@@ -3,7 +3,7 @@
 // `lag` by one row gives null, 5, 5.
 //
 // The group is streamed. Only as many rows are buffered as the offsets of `lag` and `lead` require.
-import { describeValue, isStruct } from '@lisping/core';
+import { describeValue, isStruct, Queue } from '@lisping/core';
 import type { WindowColumn } from '../logical/expressions.ts';
 import { getterOf, type Getter } from './keys.ts';
 import type { Operator, Push } from './operator.ts';
@@ -128,33 +128,3 @@ function takenError(operator: Operator, name: string): Error {
   const message = `The window column "${name}" has the name of a column of the row`;
   return operator.error('LISPING_E_JOB_SHAPE', message, 'Rename the window column.');
 }
-
-/** A FIFO queue. Unlike `Array.shift`, its `shift` takes amortized constant time at any length. */
-class Queue<T> {
-  #items: T[] = [];
-  #start = 0;
-
-  get length(): number {
-    return this.#items.length - this.#start;
-  }
-
-  at(offset: number): T | undefined {
-    return this.#items[this.#start + offset];
-  }
-
-  push(item: T): void {
-    this.#items.push(item);
-  }
-
-  shift(): T | undefined {
-    const item = this.#items[this.#start++];
-    if (this.#start > this.length + QUEUE_SLACK) {
-      this.#items = this.#items.slice(this.#start);
-      this.#start = 0;
-    }
-    return item;
-  }
-}
-
-/** A queue drops its consumed items once they outnumber the remaining ones by more than this. */
-const QUEUE_SLACK = 64;

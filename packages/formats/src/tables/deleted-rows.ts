@@ -4,9 +4,9 @@
 // positions.
 //
 // For example, the deleted rows 3, 4, 5 and 9 are the varints 3, 3, 3, 1.
+import { appendVarint, ByteWriter } from '@lisping/core';
 
 const VARINT_BASE = 128;
-const VARINT_BYTES_MAX = 8;
 
 /**
  * The rows from `start` up to, but not including, `end`. Positions count from the start of the
@@ -19,8 +19,7 @@ interface Run {
 
 /** Encodes runs of deleted rows. It joins those that touch or overlap. */
 export class DeletedRowsEncoder {
-  #bytes = Buffer.alloc(VARINT_BYTES_MAX);
-  #length = 0;
+  readonly #out = new ByteWriter();
   #writtenEnd = 0;
   /** The last run, which is not written while it can still grow. */
   #start = 0;
@@ -40,23 +39,14 @@ export class DeletedRowsEncoder {
   /** Returns the text, which is empty if no row is deleted. Call it once. */
   finish(): string {
     this.#writeRun();
-    return this.#bytes.toString('base64', 0, this.#length);
+    return Buffer.from(this.#out.bytes.buffer).toString('base64', 0, this.#out.length);
   }
 
   #writeRun(): void {
     if (this.#end === this.#start) return;
-    this.#writeVarint(this.#start - this.#writtenEnd);
-    this.#writeVarint(this.#end - this.#start);
+    appendVarint(this.#out, this.#start - this.#writtenEnd);
+    appendVarint(this.#out, this.#end - this.#start);
     this.#writtenEnd = this.#end;
-  }
-
-  #writeVarint(value: number): void {
-    if (this.#length + VARINT_BYTES_MAX > this.#bytes.length)
-      this.#bytes = Buffer.concat([this.#bytes], 2 * this.#bytes.length);
-    let rest = value;
-    for (; rest >= VARINT_BASE; rest = Math.floor(rest / VARINT_BASE))
-      this.#bytes[this.#length++] = VARINT_BASE + (rest % VARINT_BASE);
-    this.#bytes[this.#length++] = rest;
   }
 }
 

@@ -3,7 +3,7 @@
  * scheduler without preemption between jobs. Within a job, maps go before reduces. A reduce is
  * preempted only if it waits for a map of its own job that finds no slot.
  */
-import { assert } from '@lisping/core';
+import { assert, type Queue } from '@lisping/core';
 import type { AttemptId, Microseconds } from '../ids.ts';
 import { SHUFFLE_SHARE, type TaskSpec } from '../plan.ts';
 import {
@@ -23,7 +23,6 @@ import {
   type ReplicaRecord,
   type Task,
 } from './state.ts';
-import type { Queue } from './queue.ts';
 
 /** How many queued tasks to examine when looking for one that does not avoid a replica. */
 const LOOK_AHEAD = 8;

@@ -1,5 +1,5 @@
 /** Renders a snapshot of the cluster. Names and paths are untrusted, and stay text nodes. */
-import { describeSource, formatCount, plural } from '@lisping/core/strings';
+import { describeSource, formatCount, plural, splitSeconds } from '@lisping/core/strings';
 import type {
   AttemptView,
   ClusterSnapshot,
@@ -260,9 +260,7 @@ function meter(kind: AttemptView['kind'], fraction: number, label: string): Node
 
 /** Formats a duration as `41s`, `2m 3s` or `3h 5m`. */
 function duration(milliseconds: number): string {
-  const seconds = Math.floor(milliseconds / 1000);
-  const minutes = Math.floor(seconds / 60);
-  if (minutes === 0) return `${seconds}s`;
-  if (minutes < 60) return `${minutes}m ${seconds % 60}s`;
-  return `${Math.floor(minutes / 60)}h ${minutes % 60}m`;
+  const { hours, minutes, seconds } = splitSeconds(Math.floor(milliseconds / 1000));
+  if (hours > 0) return `${hours}h ${minutes}m`;
+  return minutes === 0 ? `${seconds}s` : `${minutes}m ${seconds}s`;
 }

@@ -6,7 +6,7 @@
  * failure. A run is simulated (`lisping sim`) or real (`lisping run`). A record is one event of a
  * run, identified by its index.
  */
-import { plural } from '@lisping/core/strings';
+import { formatSeconds, plural } from '@lisping/core/strings';
 import { updateHeader, header, isDark, nextTheme, runPicker, tabBar } from './controls.ts';
 import { compareView } from './compare.ts';
 import { countersView } from './counters.ts';
@@ -234,7 +234,7 @@ export class App {
     this.#searched = '';
     this.#matches = null;
     const onSpan = (from: number, to: number): void => this.#change(spanWithin(run, from, to));
-    const label = `${run.title}: ${plural(run.count, 'trace entry', 'trace entries')} on ${plural(run.nodes.length - 1, 'node')} over ${(run.end / 1e6).toFixed(1)} seconds. Use the arrow keys to step through events.`;
+    const label = `${run.title}: ${plural(run.count, 'trace entry', 'trace entries')} on ${plural(run.nodes.length - 1, 'node')} over ${formatSeconds(run.end, 1, ' seconds')}. Use the arrow keys to step through events.`;
     const diagram = new Diagram(run, label, {
       onSelect: (record, node) => this.#select(record, node === 0 ? undefined : node),
       onSpan,

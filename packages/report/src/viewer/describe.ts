@@ -1,14 +1,8 @@
 /**
- * Formats times and records for display. A record is one event of a run's trace, identified by its
- * index.
+ * Formats records for display. A record is one event of a run's trace, identified by its index.
  */
 import type { Shape } from '../format/report.ts';
 import { nodeName, shapeOf, textOf, type Run } from './model.ts';
-
-/** Formats microseconds as seconds: `4.100 s`. */
-export function formatTime(at: number, digits: number = 3): string {
-  return `${(at / 1e6).toFixed(digits)} s`;
-}
 
 /** Describes a record without naming its node: `sends assign map-3/1.0 to replica-7`. */
 export function describeRecord(run: Run, record: number): string {

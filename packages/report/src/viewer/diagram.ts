@@ -6,6 +6,7 @@
  * all lanes, and each scroll redraws the canvas. A record is one trace event, and a bar is one task
  * attempt. Times are in microseconds.
  */
+import { formatSeconds } from '@lisping/core/strings';
 import { h } from '../page/dom.ts';
 import { drawScoreboard } from './draw/scoreboard.ts';
 import { drawAxes, drawBackground, drawFaults, drawMarkers, type Scene } from './draw/frame.ts';
@@ -14,7 +15,7 @@ import { AXIS, GUTTER, layOut, timeAt, xOf, type Layout, type Span } from './lan
 import { lowerBound, nodeName, outcomeOf, textOf, type Run } from './model.ts';
 import { spansOf, type Spans } from './spans.ts';
 import type { Palette } from './palette.ts';
-import { describeRecord, formatTime } from './describe.ts';
+import { describeRecord } from './describe.ts';
 
 /** What the diagram displays. */
 export interface DiagramState {
@@ -284,18 +285,19 @@ export class Diagram {
     if (state === null) return [];
     const fault = this.#faultAt(x, y);
     if (fault !== null) {
-      const end = fault.until === null ? '' : ` – ${formatTime(fault.until)}`;
-      return [fault.text, `${formatTime(fault.at)}${end}`];
+      const end = fault.until === null ? '' : ` – ${formatSeconds(fault.until)}`;
+      return [fault.text, `${formatSeconds(fault.at)}${end}`];
     }
     const node = this.#nodeAt(y);
     if (node === 0 || x < GUTTER) return [];
     const at = timeAt(this.#span(state), x);
-    const lines: string[] = [`${nodeName(run, node)} · ${formatTime(at)}`];
+    const lines: string[] = [`${nodeName(run, node)} · ${formatSeconds(at)}`];
     if (state.mode === 'scoreboard') lines.push(...this.#scoreboardAt(node, at));
     else lines.push(...this.#barsAt(node, at));
     const record = this.#recordAt(x, node);
     const isNear = record !== null && Math.abs(xOf(this.#span(state), run.at[record] ?? 0) - x) < 5;
-    if (isNear) lines.push(`${formatTime(run.at[record] ?? 0, 6)}  ${describeRecord(run, record)}`);
+    if (isNear)
+      lines.push(`${formatSeconds(run.at[record] ?? 0, 6)}  ${describeRecord(run, record)}`);
     return lines;
   }
 
@@ -307,7 +309,7 @@ export class Diagram {
       const end = bars.end[bar] ?? 0;
       if (bars.node[bar] !== node || at < start || at > end) continue;
       const name = textOf(this.#run, bars.attempt[bar]);
-      lines.push(`${name}: ${outcomeOf(bars, bar)}, took ${formatTime(end - start)}`);
+      lines.push(`${name}: ${outcomeOf(bars, bar)}, took ${formatSeconds(end - start)}`);
     }
     return lines;
   }

@@ -6,10 +6,9 @@
  *
  * Positions are percentages and sizes are pixels, so the plot fits any width without a repaint.
  */
-import { formatCount, plural } from '@lisping/core/strings';
+import { formatCount, formatSeconds, plural } from '@lisping/core/strings';
 import type { ScheduleTimes } from '../format/report.ts';
 import { h, svg } from '../page/dom.ts';
-import { formatTime } from './describe.ts';
 
 /** The most intervals that the time axis has. */
 const INTERVALS_MAX = 5;
@@ -51,7 +50,7 @@ export function jobTimesSection(data: ScheduleTimes): HTMLElement {
     }));
   const drawn = points.find(({ schedule }) => schedule === data.drawn);
   const ticks = Array.from({ length: intervals + 1 }, (_, index) => index * step);
-  const label = `The job times of ${plural(times.length, 'schedule')}. The longest is ${formatTime(slowest, 1)}.`;
+  const label = `The job times of ${plural(times.length, 'schedule')}. The longest is ${formatSeconds(slowest, 1)}.`;
 
   const plot = svg(
     'svg',
@@ -111,7 +110,7 @@ function scheduleMark(point: Point, data: ScheduleTimes, faultFreeY: string): SV
     // A path cannot be placed by percentages, but a nested `svg` can.
     svg('svg', { x, y }, time === null ? svg('path', { d: cross }) : svg('circle', { r: radius })),
     time !== null && data.times.length <= LABELED_MAX
-      ? svg('text', { x, y, dy: time < (data.faultFree ?? 0) ? 17 : -17 }, formatTime(time, 1))
+      ? svg('text', { x, y, dy: time < (data.faultFree ?? 0) ? 17 : -17 }, formatSeconds(time, 1))
       : '',
   );
 }
@@ -119,8 +118,8 @@ function scheduleMark(point: Point, data: ScheduleTimes, faultFreeY: string): SV
 /** Returns text such as `37.0 s (1.48×)`. */
 function describeTime(time: number | null, faultFree: number | null): string {
   if (time === null) return 'no output';
-  if (faultFree === null) return formatTime(time, 1);
-  return `${formatTime(time, 1)} (${(time / faultFree).toFixed(2)}×)`;
+  if (faultFree === null) return formatSeconds(time, 1);
+  return `${formatSeconds(time, 1)} (${(time / faultFree).toFixed(2)}×)`;
 }
 
 function legend(data: ScheduleTimes): HTMLElement {
@@ -135,7 +134,7 @@ function legend(data: ScheduleTimes): HTMLElement {
     'ul',
     { class: 'legend' },
     item('dot', 'one schedule'),
-    faultFree === null ? '' : item('fault-free', `without faults: ${formatTime(faultFree, 1)}`),
+    faultFree === null ? '' : item('fault-free', `without faults: ${formatSeconds(faultFree, 1)}`),
     item('drawn', `schedule ${formatCount(drawn + 1)}, in the Timeline: ${drawnTime}`),
     endings.length === 0 ? '' : item('cross', `no output: ${endings.join(', ')}`),
   );

@@ -1,8 +1,7 @@
 /** The tab that lists each lost attempt and each lost map output, grouped by its fault. */
-import { plural } from '@lisping/core/strings';
+import { formatSeconds, plural } from '@lisping/core/strings';
 import type { LostCounts, Report, ReportedLoss } from '../format/report.ts';
 import { h, type Child } from '../page/dom.ts';
-import { formatTime } from './describe.ts';
 import { nodeName, outcomeOf, textOf, type Run } from './model.ts';
 import { timeLink, type SummaryEvents } from './summary.ts';
 
@@ -106,7 +105,7 @@ function faultRow(run: Run, losses: readonly ReportedLoss[]): HTMLElement {
   const costs = [
     outputs < losses.length ? plural(losses.length - outputs, 'attempt') : '',
     outputs > 0 ? plural(outputs, 'output') : '',
-    `${formatTime(work, 1)} of work`,
+    `${formatSeconds(work, 1)} of work`,
     losses.length > ROWS_MAX ? `showing the first ${plural(ROWS_MAX, 'row')}` : '',
   ];
   return h(
@@ -115,7 +114,9 @@ function faultRow(run: Run, losses: readonly ReportedLoss[]): HTMLElement {
     h(
       'th',
       { scope: 'rowgroup', colspan: String(COLUMNS.length) },
-      fault === undefined ? 'No fault explains these' : `${fault.text}, at ${formatTime(fault.at)}`,
+      fault === undefined
+        ? 'No fault explains these'
+        : `${fault.text}, at ${formatSeconds(fault.at)}`,
       h('small', {}, costs.filter((cost) => cost !== '').join(', ')),
     ),
   );
@@ -131,7 +132,7 @@ function lossRow(run: Run, loss: ReportedLoss, events: SummaryEvents): HTMLEleme
     h('td', {}, timeLink(at, node, events)),
     h('td', {}, what === 'output' ? `output of ${attempt}` : attempt),
     h('td', {}, node),
-    h('td', {}, formatTime(durationOf(run, bar), 1)),
+    h('td', {}, formatSeconds(durationOf(run, bar), 1)),
     h('td', {}, reason),
     rerun === null ? h('td', { class: 'faint' }, 'no') : rerunCell(run, rerun, events),
   );

@@ -1,4 +1,5 @@
 /** The scrolling list of a run's records (trace events). Only the rows in view exist in the DOM. */
+import { formatSeconds } from '@lisping/core/strings';
 import { h } from '../page/dom.ts';
 import { lowerBound, nodeName, type Run } from './model.ts';
 import { describeRecord } from './describe.ts';
@@ -82,7 +83,7 @@ export class RecordList {
   }
 
   #row(run: Run, record: number, index: number): HTMLElement {
-    const at = ((run.at[record] ?? 0) / 1e6).toFixed(6);
+    const at = formatSeconds(run.at[record] ?? 0, 6, '');
     const text = describeRecord(run, record);
     const isSelected = record === this.#selected;
     const row = h(

@@ -2,13 +2,13 @@
  * The side panel, which shows the selected record (trace event), and the state of the selected node
  * after that event.
  */
-import { formatCount, plural } from '@lisping/core/strings';
+import { formatCount, formatSeconds, plural } from '@lisping/core/strings';
 import type { LabeledText } from '../format/report.ts';
 import { h, term } from '../page/dom.ts';
 import { faultsAt } from './draw/frame.ts';
 import { barOf, nodeName, outcomeOf, shapeOf, textOf, type Run } from './model.ts';
 import type { NodeState } from './node-state.ts';
-import { describeRecord, formatTime } from './describe.ts';
+import { describeRecord } from './describe.ts';
 
 export interface PanelEvents {
   /** Selects a record and its node. */
@@ -22,7 +22,7 @@ export function recordPanel(run: Run, record: number, events: PanelEvents): HTML
     h(
       'p',
       { class: 'moment' },
-      h('strong', {}, formatTime(at, 6)),
+      h('strong', {}, formatSeconds(at, 6)),
       h(
         'span',
         { class: 'faint' },
@@ -46,7 +46,7 @@ export function recordPanel(run: Run, record: number, events: PanelEvents): HTML
     const link = h(
       'a',
       { href: '#' },
-      `${word} ${formatTime(took, 6)} ${event === 'sent' ? 'later' : 'earlier'}`,
+      `${word} ${formatSeconds(took, 6)} ${event === 'sent' ? 'later' : 'earlier'}`,
     );
     link.addEventListener('click', (click) => {
       click.preventDefault();
@@ -78,7 +78,7 @@ export function nodePanel(run: Run, node: number, record: number, state: NodeSta
   return h(
     'section',
     { class: 'node', 'aria-label': `State of ${name}` },
-    h('h3', {}, name, h('span', { class: 'faint' }, ` at ${formatTime(at)}`)),
+    h('h3', {}, name, h('span', { class: 'faint' }, ` at ${formatSeconds(at)}`)),
     h('dl', {}, ...rows),
   );
 }
@@ -103,7 +103,7 @@ export function realPanels(run: Run, node: number, record: number): HTMLElement[
     panels.push(
       panel(textOf(run, bars.attempt[bar]), [
         ['outcome', outcomeOf(bars, bar)],
-        ['time', `${formatTime(duration(bar))}, from ${formatTime(bars.start[bar] ?? 0)}`],
+        ['time', `${formatSeconds(duration(bar))}, from ${formatSeconds(bars.start[bar] ?? 0)}`],
         ...(details?.bars[bar] ?? []),
       ]),
     );
@@ -111,7 +111,7 @@ export function realPanels(run: Run, node: number, record: number): HTMLElement[
   const own = [...bars.node.keys()].filter((each) => bars.node[each] === node);
   if (own.length === 0) return panels;
   const busy = own.reduce((sum, each) => sum + duration(each), 0);
-  const work = `${plural(own.length, 'attempt')}, ${formatTime(busy)} in total`;
+  const work = `${plural(own.length, 'attempt')}, ${formatSeconds(busy)} in total`;
   return [...panels, panel(nodeName(run, node), [...(details?.nodes[node] ?? []), ['ran', work]])];
 }
 
@@ -122,7 +122,7 @@ function processText({ up, paused, incarnation }: NodeState): string {
 
 function replicaRows(state: NodeState, at: number): HTMLElement[] {
   const running = [...state.running.values()].map(({ attempt, doing, since }) =>
-    h('div', {}, h('code', {}, attempt), ` ${doing}, ${formatTime(at - since)} so far`),
+    h('div', {}, h('code', {}, attempt), ` ${doing}, ${formatSeconds(at - since)} so far`),
   );
   return [
     ...term('running', ...(running.length === 0 ? ['none'] : running)),
@@ -137,7 +137,9 @@ function registrationText({ member, epoch, leaseUntil }: NodeState, at: number):
   if (leaseUntil !== null) {
     const left = leaseUntil - at;
     parts.push(
-      left >= 0 ? `lease expires in ${formatTime(left)}` : `lease expired ${formatTime(-left)} ago`,
+      left >= 0
+        ? `lease expires in ${formatSeconds(left)}`
+        : `lease expired ${formatSeconds(-left)} ago`,
     );
   }
   return parts.join(', ');

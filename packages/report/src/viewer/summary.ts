@@ -1,9 +1,8 @@
 /** The summary tab: the job times of the schedules, the checks, settings, key events and faults. */
-import { plural } from '@lisping/core/strings';
+import { formatSeconds, plural } from '@lisping/core/strings';
 import { h, type Child } from '../page/dom.ts';
 import type { Report, ReportedCheck, ReportedLine } from '../format/report.ts';
 import type { Run } from './model.ts';
-import { formatTime } from './describe.ts';
 import { jobTimesSection } from './job-times.ts';
 
 export interface SummaryEvents {
@@ -108,7 +107,7 @@ export function faultsSection(run: Run, events: SummaryEvents): HTMLElement {
       'tr',
       {},
       h('td', {}, timeLink(fault.at, fault.node === null ? '' : fault.target, events)),
-      h('td', {}, fault.until === null ? '' : `until ${formatTime(fault.until)}`),
+      h('td', {}, fault.until === null ? '' : `until ${formatSeconds(fault.until)}`),
       h('td', {}, fault.text),
     ),
   );
@@ -122,7 +121,7 @@ export function faultsSection(run: Run, events: SummaryEvents): HTMLElement {
 }
 
 export function timeLink(at: number, node: string, events: SummaryEvents): HTMLElement {
-  const link = h('a', { href: '#' }, formatTime(at));
+  const link = h('a', { href: '#' }, formatSeconds(at));
   link.addEventListener('click', (event) => {
     event.preventDefault();
     events.onTime(at, node);

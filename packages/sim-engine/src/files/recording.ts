@@ -1,5 +1,12 @@
 // Collects the runs that the page of `--report` draws.
-import { describePass, formatCount, plural, publicCounters, type PassOutline } from '@lisping/core';
+import {
+  describePass,
+  formatCount,
+  formatSeconds,
+  plural,
+  publicCounters,
+  type PassOutline,
+} from '@lisping/core';
 import { encodeRun, type ReportRun, type ScheduleTimes } from '@lisping/report';
 import {
   describeKnobs,
@@ -10,7 +17,7 @@ import {
   type SimulationResult,
   type TraceEvent,
 } from '@lisping/sim';
-import { describeJobTime, programTimes, seconds } from '../job-time.ts';
+import { describeJobTime, programTimes } from '../job-time.ts';
 import type { Recording, SimHeader, SimReply, SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { replayCommand } from '../replay/command.ts';
@@ -191,7 +198,7 @@ function factsOf(
     plural(replicas, 'replica'),
     faults,
     ...(latency === null ? [] : [`latency ${formatLatency(latency)}`]),
-    jobTime === null ? `${seconds(microseconds)} simulated` : `job ${jobTime.join(', ')}`,
+    jobTime === null ? `${formatSeconds(microseconds, 1)} simulated` : `job ${jobTime.join(', ')}`,
   ];
 }
 
@@ -229,5 +236,7 @@ function scheduleFact(
   const passing = jobTime === null ? 'last' : 'slowest';
   const which = failing === undefined ? passing : 'first failing';
   const number = `${formatCount(run.schedule + 1)} of ${formatCount(schedules)}`;
-  return [`showing the ${which} schedule (${number}), which took ${seconds(microseconds)}`];
+  return [
+    `showing the ${which} schedule (${number}), which took ${formatSeconds(microseconds, 1)}`,
+  ];
 }

@@ -1,4 +1,5 @@
 /** Describes the base faults in words, for timelines and reports. */
+import { formatSeconds } from '@lisping/core';
 import type { Microseconds } from '@lisping/protocol';
 import type { DelayFault, DuplicationFault, HoldFault, LossFault } from '../kernel/link-faults.ts';
 import { isLinkKind, type BaseFault, type BaseFaultKind, type FaultRecord } from './fault.ts';
@@ -7,11 +8,6 @@ import { isLinkKind, type BaseFault, type BaseFaultKind, type FaultRecord } from
 export function faultLocation(fault: FaultRecord): string {
   if (isLinkKind(fault.kind)) return 'network';
   return fault.target === '*' ? 'all nodes' : fault.target;
-}
-
-/** Formats a time as `1.500 s`. */
-export function formatSeconds(time: Microseconds): string {
-  return `${(time / 1_000_000).toFixed(3)} s`;
 }
 
 const DISK_TEXT = {

@@ -2,7 +2,7 @@
  * Validates fault schedules from untrusted sources, such as a file or a replay id. A protocol
  * describes its faults in a {@link FaultSchema}. The error names the first invalid entry.
  */
-import { LispingError } from '@lisping/core';
+import { didYouMean, LispingError } from '@lisping/core';
 import { sortByTime, type BaseFaultKind, type FaultRecord } from './fault.ts';
 import { findNearest, listChoices, quote, suggest } from './target.ts';
 
@@ -76,7 +76,7 @@ export function oneOf(...choices: readonly string[]): Rule {
     const value = fields[name];
     if (typeof value === 'string' && choices.includes(value)) return;
     const nearest = typeof value === 'string' ? findNearest(value, choices) : undefined;
-    const hint = nearest === undefined ? '' : `. Did you mean "${nearest}"?`;
+    const hint = nearest === undefined ? '' : `. ${didYouMean(nearest)}`;
     fail(`"${name}" must be ${listChoices(choices)}, got ${formatValue(value)}${hint}`);
   };
 }

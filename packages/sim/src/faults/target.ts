@@ -1,5 +1,5 @@
 /** Parses and validates the `target` of a fault. */
-import { nearestName, shorten } from '@lisping/core';
+import { didYouMean, nearestName, shorten } from '@lisping/core';
 import type { NodeId } from '@lisping/protocol';
 import { ANY_NODE } from '../kernel/network.ts';
 
@@ -109,6 +109,6 @@ export function findNearest(name: string, valid: readonly string[]): string | un
 /** The sentence that follows an unknown name: the nearest valid name, or else all of them. */
 export function suggest(name: string, valid: readonly string[], plural: string): string {
   const nearest = findNearest(name, valid);
-  if (nearest !== undefined) return `Did you mean "${nearest}"?`;
+  if (nearest !== undefined) return didYouMean(nearest);
   return `Valid ${plural}: ${valid.join(', ')}`;
 }

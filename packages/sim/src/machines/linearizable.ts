@@ -11,9 +11,8 @@
  * A wrong history throws, because the failure must name a call, and a returned string or object
  * would be truthy: `keys.every((key) => linearizable(...))` would then pass.
  */
-import { LispingError } from '@lisping/core';
+import { formatSeconds, LispingError } from '@lisping/core';
 import type { Microseconds } from '@lisping/protocol';
-import { formatSeconds } from '../faults/describe.ts';
 import { groupBy } from './group-by.ts';
 import { canonicalText } from './plain-data.ts';
 import { formatValue } from './timeline/values.ts';

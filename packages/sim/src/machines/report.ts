@@ -1,5 +1,5 @@
 /** The result of `simulateMachines`, and its plain-text report. */
-import { formatCount, plural } from '@lisping/core';
+import { formatCount, formatSeconds, plural } from '@lisping/core';
 import type { Microseconds } from '@lisping/protocol';
 import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
 import { isOmission, type TimelineLine } from '../kernel/timeline.ts';
@@ -81,7 +81,7 @@ export function formatReport(
     faultCounts.push(`${formatCount(result.ineffectiveFaults)} with no effect`);
   const lines = [
     `  ran       ${run}${twice ? ', twice each' : ''}`,
-    `  events    ${formatCount(events)} in ${seconds(simulatedMicroseconds)} of virtual time, trace ${traceHash}`,
+    `  events    ${formatCount(events)} in ${formatSeconds(simulatedMicroseconds, 3, 's')} of virtual time, trace ${traceHash}`,
     ...(calls === 0
       ? []
       : [`  history   ${plural(calls, 'call')}, ${plural(responses, 'response')}`]),
@@ -133,7 +133,7 @@ function failureLines(failure: MachineFailure): string[] {
   const { original, faults, events, schedule, seed, timeline } = failure;
   const width = timeline.reduce((max, { node }) => Math.max(max, node.length), 0);
   const lines = timeline.map(({ at, node, text, isViolation }) => {
-    const time = seconds(at).padStart(11);
+    const time = formatSeconds(at, 3, 's').padStart(11);
     return `${time}  ${node.padEnd(width)}  ${text}${isViolation ? '  ← violation' : ''}`;
   });
   // Shrinking removes faults. The events may grow, because the violation can come later.
@@ -163,8 +163,4 @@ function wrapList(head: string, words: readonly string[]): string[] {
     } else lines[last] += more;
   }
   return lines.map((line) => line.trimEnd());
-}
-
-function seconds(time: Microseconds): string {
-  return `${(time / 1_000_000).toFixed(3)}s`;
 }

@@ -5,6 +5,8 @@
 // The high 32 bits of a position select a bitmap, the next 16 a container in it, and the container
 // stores the low 16. So position 70,000 is the value 4,464 in container 1 of bitmap 0. A container
 // is a sorted array, a bitset, or a list of runs of consecutive values.
+//
+// Lisping decodes the bitmap itself, since a library would add WebAssembly (ADR 126).
 import { crc32 } from 'node:zlib';
 import { errorMessage } from '@lisping/core';
 import { Cursor, DeletedRowsEncoder } from '@lisping/formats/tables';

@@ -2,13 +2,13 @@
  * Draws the parts that the timeline and the scoreboard share: the time axis, the horizontal lane of
  * each node, the injected faults and the vertical markers.
  */
+import { formatSeconds } from '@lisping/core/strings';
 import type { ReportedFault } from '../../format/report.ts';
 import { placeLabels, type Label } from '../fault-labels.ts';
 import { AXIS, GUTTER, ticks, xOf, type Lane, type Layout, type Span } from '../lanes.ts';
 import { nodeName, type Run } from '../model.ts';
 import { isWithin, statusAt, type Interval, type NodeStatus, type Spans } from '../spans.ts';
 import type { Palette } from '../palette.ts';
-import { formatTime } from '../describe.ts';
 
 /** The input of every draw function. `top` is the vertical scroll offset in pixels. */
 export interface Scene {
@@ -230,7 +230,7 @@ export function drawAxes(scene: Scene): void {
   context.textAlign = 'center';
   for (const { at, digits } of ticks(span, (span.width - GUTTER) / 110)) {
     const x = xOf(span, at);
-    if (x > GUTTER + 16 && x < span.width - 20) context.fillText(formatTime(at, digits), x, 11);
+    if (x > GUTTER + 16 && x < span.width - 20) context.fillText(formatSeconds(at, digits), x, 11);
   }
   context.textAlign = 'left';
   context.strokeStyle = palette.line;

@@ -2,6 +2,7 @@
  * R1: slots never deadlock. While no fault is active and a primary is up, the job must make
  * progress within the recovery delay: user code runs, an entry is journaled, or the store changes.
  */
+import { formatSeconds } from '@lisping/core';
 import type { Epoch, JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
 import { fetchRoundTripTime } from '../../cluster/deadline.ts';
 import { replicaNode } from '../../cluster/nodes.ts';
@@ -14,7 +15,6 @@ import type { CheckContext } from '../checker.ts';
 import { explainStall } from './explain-stall.ts';
 import type { AttemptHistory } from '../support/attempt-history.ts';
 import type { CommittedLog } from '../support/committed-log.ts';
-import { seconds } from '../support/seconds.ts';
 
 export class DeadlockChecker extends BaseChecker {
   readonly name: string = 'slots-never-deadlock';
@@ -104,7 +104,10 @@ export class DeadlockChecker extends BaseChecker {
     // With every replica down, there are no slots to deadlock.
     if (this.lastProgressAt === now || !this.isAnyReplicaUp(this.world)) return;
     const stall = explainStall(this.context, this.journal, this.history, this.world);
-    this.violation.report(now, `no progress for ${seconds(now - this.lastProgressAt)} s; ${stall}`);
+    this.violation.report(
+      now,
+      `no progress for ${formatSeconds(now - this.lastProgressAt, 1)}; ${stall}`,
+    );
   }
 
   private isAnyReplicaUp(world: WorldView): boolean {

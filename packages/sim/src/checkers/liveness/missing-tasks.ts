@@ -3,11 +3,11 @@
  * messages of the termination and deadlock checkers. An example is `reduce-0/1.0 on replica-2 waits
  * for map 3 (not stored or running anywhere)`.
  */
+import { formatSeconds } from '@lisping/core';
 import { attemptName, type AttemptId, type Microseconds, type NodeId } from '@lisping/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import type { WorkView, WorldView } from '../../cluster/observer.ts';
 import type { CheckContext } from '../checker.ts';
-import { seconds } from '../support/seconds.ts';
 
 /** How many tasks are listed individually. */
 const MAX_LISTED = 3;
@@ -72,7 +72,7 @@ export class MissingTasks {
     const state = up ? (paused ? ' (paused)' : '') : ' (down)';
     const assigned = `${attemptName(attempt)} was assigned to ${nodeName(to)}${state}`;
     const segments = kind === 'reduce' ? ` and waits for ${this.describeMissingInput([])}` : '';
-    return `${assigned} at ${seconds(at)} s${segments}`;
+    return `${assigned} at ${formatSeconds(at, 1)}${segments}`;
   }
 
   private waits({ attempt, asks, segments }: WorkView): string {

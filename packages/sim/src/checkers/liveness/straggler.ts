@@ -8,11 +8,11 @@
  * The bound does not hold for a replica that slows down later. A map that is slowed near its end
  * may get no speculative attempt. Its duration then raises the threshold for the next straggler.
  */
+import { formatSeconds } from '@lisping/core';
 import type { JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
-import { seconds } from '../support/seconds.ts';
 
 const MAX_SLOWDOWN = 10;
 /** In a smaller cluster, the lost capacity alone exceeds the bound. */
@@ -74,7 +74,7 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
     // Detection takes up to a tick, once for a map and once for a reduce.
     const delay = waits * speculation + 2 * timing.tickInterval;
     const allowed = Math.floor((faultFree * 3) / 2) + delay;
-    const description = `${seconds(this.finishedAt)} s with a slow node, ${seconds(faultFree)} s without`;
+    const description = `${formatSeconds(this.finishedAt, 1)} with a slow node, ${formatSeconds(faultFree, 1)} without`;
     if (this.finishedAt > allowed) this.violation.report(this.finishedAt, description);
     return this.violation.verdict(description);
   }

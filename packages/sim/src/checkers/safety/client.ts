@@ -3,6 +3,7 @@
  * progress that the client shows never regresses. A job that the user cancels long enough before
  * its outcome is decided ends as cancelled.
  */
+import { formatSeconds } from '@lisping/core';
 import type {
   Effect,
   JobProgress,
@@ -17,7 +18,6 @@ import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
 import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
-import { seconds } from '../support/seconds.ts';
 import { FaultSet } from '../../faults/active.ts';
 
 const FIELDS = ['maps', 'mapsDone', 'reduces', 'reducesDone'] as const;
@@ -189,8 +189,8 @@ export class ClientChecker extends BaseChecker implements JournalReader {
     const since =
       Math.max(cancelledAt, this.quietSince) + searchTime + 3 * timing.clientPollInterval;
     if (now <= since) return;
-    const late = seconds(now - cancelledAt);
-    this.violation.report(now, `the job is ${entry.outcome} ${late} s after the user cancelled it`);
+    const late = formatSeconds(now - cancelledAt, 1);
+    this.violation.report(now, `the job is ${entry.outcome} ${late} after the user cancelled it`);
   }
 
   /** Returns true if the fault can make the client search for the primary. */

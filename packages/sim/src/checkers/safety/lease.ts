@@ -6,6 +6,7 @@
  * registration that the primary has acknowledged. With a lease of 3 s, a heartbeat that is sent at
  * 10 s and acknowledged at 12 s permits work until 13 s.
  */
+import { formatSeconds } from '@lisping/core';
 import {
   attemptName,
   type AttemptId,
@@ -22,7 +23,6 @@ import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
 import { hasClockFault } from '../support/clock-faults.ts';
-import { seconds } from '../support/seconds.ts';
 
 /** An upper bound on the lease of one incarnation of a replica. */
 interface Lease {
@@ -110,7 +110,7 @@ export class LeaseChecker extends BaseChecker {
       const detail = `${nodeName(node)} started or uploaded ${attemptName(attempt)}`;
       return this.violation.report(
         now,
-        `${detail} ${seconds(now - until)} s after its lease expired`,
+        `${detail} ${formatSeconds(now - until, 1)} after its lease expired`,
       );
     }
   }
@@ -160,10 +160,10 @@ export class LeaseChecker extends BaseChecker {
   private checkNoneRunning(now: Microseconds, node: NodeId, until: Microseconds): void {
     const [attempt] = this.world?.replica(replicaIndex(node)).executing ?? [];
     if (attempt === undefined) return;
-    const late = seconds(now - until);
+    const late = formatSeconds(now - until, 1);
     this.violation.report(
       now,
-      `${nodeName(node)} was running ${attemptName(attempt)} ${late} s after its lease expired`,
+      `${nodeName(node)} was running ${attemptName(attempt)} ${late} after its lease expired`,
     );
   }
 

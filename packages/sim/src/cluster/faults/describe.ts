@@ -1,10 +1,6 @@
 /** Describes the faults of a cluster in words, for timelines and reports. */
-import {
-  baseFaultEndText,
-  baseFaultText,
-  faultLocation,
-  formatSeconds,
-} from '../../faults/describe.ts';
+import { formatSeconds } from '@lisping/core';
+import { baseFaultEndText, baseFaultText, faultLocation } from '../../faults/describe.ts';
 import { isBaseFault, isLinkKind } from '../../faults/fault.ts';
 import type { Fault, FaultKind, TaskFault } from './fault.ts';
 

@@ -3,14 +3,9 @@
  * effects that it produced. The entries explain a failure, and locate the first difference between
  * two runs.
  */
-import { assert } from '@lisping/core';
+import { assert, formatSeconds } from '@lisping/core';
 import type { Microseconds, NodeId } from '@lisping/protocol';
-import {
-  baseFaultEndText,
-  faultLocation,
-  baseFaultText,
-  formatSeconds,
-} from '../../faults/describe.ts';
+import { baseFaultEndText, faultLocation, baseFaultText } from '../../faults/describe.ts';
 import type { BaseFault, BaseFaultKind } from '../../faults/fault.ts';
 import type { Fate } from '../../kernel/observer.ts';
 import type { TimelineLine } from '../../kernel/timeline.ts';

@@ -2,6 +2,7 @@
  * Checks that a schedule is deterministic by running it twice, and locates the first event at which
  * the runs diverge. The cause can be in the user's code or in the simulator.
  */
+import { formatSeconds } from '@lisping/core';
 import { differsOnlyByDateClass, withOtherDateAndLocale } from '../../kernel/date-and-locale.ts';
 import { findFirstDifference } from '../../kernel/first-difference.ts';
 import type { SimulationOptions } from '../../run/options.ts';
@@ -90,7 +91,7 @@ function describeStep(step: RecordedStep | null): string {
   const details = Object.values(fields).filter(
     (value) => typeof value === 'string' && value !== '',
   );
-  return `${(at / 1_000_000).toFixed(6)}s ${node} ${event} ${details.join(' ')}`.trimEnd();
+  return `${formatSeconds(at, 6, 's')} ${node} ${event} ${details.join(' ')}`.trimEnd();
 }
 
 const EXCERPT_RADIUS = 24;

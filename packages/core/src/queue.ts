@@ -1,15 +1,20 @@
-/** An array-backed FIFO queue for the scheduler. */
+// An array-backed FIFO queue.
 
 /** Compact the array once this many items, and more than half of it, have been consumed. */
 const COMPACT_AT = 8;
 
-/** A FIFO queue with amortized constant-time `push` and `shift`. */
+/** A FIFO queue. Unlike `Array.shift`, its `shift` takes amortized constant time at any length. */
 export class Queue<T> {
   private items: (T | undefined)[] = [];
   private head = 0;
 
   get length(): number {
     return this.items.length - this.head;
+  }
+
+  /** Returns the item that is `offset` places behind the first. */
+  at(offset: number): T | undefined {
+    return this.items[this.head + offset];
   }
 
   push(item: T): void {
