@@ -18,12 +18,31 @@ import {
 import type { Node, Plan } from './logical/nodes.ts';
 import { mayShareInstance } from './logical/stateless.ts';
 import { nodesOf } from './logical/traverse.ts';
+import type { Headers } from './logical/written-columns.ts';
 
 export interface Analysis extends FunctionAnalyzer {
   /** As in `ProgramFacts`. */
   readonly mayShareInstance: boolean;
-  /** Serializes the answers so far, for `ProgramFacts.analysis`. */
-  readonly toText: () => string;
+  /** The answers so far. */
+  readonly recording: Recording;
+}
+
+/** What the client tells the tasks, as JSON in `ProgramFacts.analysis`. */
+export interface Findings {
+  readonly headers: Headers;
+  /** Absent if the optimizer is off. */
+  readonly recording?: Recording | undefined;
+}
+
+/** Returns the client's findings in a task, and undefined on the client. */
+export function readFindings({ analysis }: ProgramHost): Findings | undefined {
+  return analysis === undefined ? undefined : (JSON.parse(analysis) as Findings); // our own text
+}
+
+/** Returns null if the tasks need nothing. */
+export function writeFindings(findings: Findings): string | null {
+  const isEmpty = findings.recording === undefined && findings.headers.length === 0;
+  return isEmpty ? null : JSON.stringify(findings);
 }
 
 /** A projection (the part of a row that a function reads) as JSON. Null means the whole value. */
@@ -58,8 +77,12 @@ interface Recording {
  *
  * @throws `LISPING_E_JOB_SHAPE` in a task whose program differs from the one that was analyzed.
  */
-export function analysisOf(plan: Plan, host: ProgramHost): Analysis | null {
-  if (host.analysis !== undefined) return replay(plan, host.analysis, host);
+export function analysisOf(
+  plan: Plan,
+  host: ProgramHost,
+  given: Findings | undefined,
+): Analysis | null {
+  if (given !== undefined) return given.recording ? replay(plan, given.recording, host) : null;
   return host.analyzer === undefined || host.optimize === false
     ? null
     : record(plan, host.analyzer);
@@ -105,12 +128,11 @@ function record(plan: Plan, analyzer: SourceAnalyzer): Analysis {
       compared.push(answer);
       return answer;
     },
-    toText: () => JSON.stringify(recording),
+    recording,
   };
 }
 
-function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost): Analysis {
-  const recording = JSON.parse(json) as Recording; // written by `record`
+function replay(plan: Plan, recording: Recording, { isRebundled = false }: ProgramHost): Analysis {
   const { shape, functions, columns } = outlinePlan(plan);
   // If the task's code was bundled again, its source text differs: a bundler renames variables and
   // folds expressions. So check only that no function reads a column that it did not name on the
@@ -130,7 +152,7 @@ function replay(plan: Plan, json: string, { isRebundled = false }: ProgramHost):
     mayUseContext: answerInOrder(recording.usesContext),
     assignsOutside: answerInOrder(recording.assignments),
     comparedColumnsOf: answerInOrder(recording.compared),
-    toText: () => json,
+    recording,
   };
 }
 

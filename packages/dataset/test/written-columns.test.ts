@@ -11,11 +11,23 @@ const shops = fromRows([
   { shop: 'a', city: 'Rome' },
   { city: 'Oslo', shop: 'b' },
 ]);
+const opaque = sales.map((sale) => Object.assign({ big: true }, sale));
 const mapped = sales.map((sale) => ({ ...sale, big: true }));
 
 test.each<[string, Dataset<unknown>, columns: string]>([
   ['a schema', sales.sortBy('id').limit(5), 'shop,id,n'],
   ['no rows', sales.filter(() => false), 'shop,id,n'],
+  ['a map', mapped.distinct(), 'shop,id,n,big'],
+  [
+    'a map that moves a column',
+    sales.map((sale) => ({ twice: 2, ...{ id: 0 }, ...sale })),
+    'twice,id,shop,n',
+  ],
+  [
+    'a map of pairs',
+    sales.join(shops, 'shop', 'shop').map(([sale, { city }]) => ({ city, ...sale })),
+    'city,shop,id,n',
+  ],
   ['select', mapped.select('big', 'id'), 'big,id'],
   ['drop', sales.drop('id'), 'shop,n'],
   ['an aggregate', mapped.groupBy('shop').aggregate((a) => ({ k: a.count() })), 'shop,k'],
@@ -32,7 +44,10 @@ test.each<[string, Dataset<unknown>, columns: string]>([
     INPUTS,
   );
   for (const optimize of [false, true]) {
-    const found = await runInMemory(outputs({ a: rows.write(csv(options)) }), INPUTS, { optimize });
+    const found = await runInMemory(outputs({ a: rows.write(csv(options)) }), INPUTS, {
+      optimize,
+      hasAnalyzer: true,
+    });
     expect(found.parts).toEqual(listed.parts);
   }
 });
@@ -44,13 +59,24 @@ test('the header leaves out the columns of partitionBy', async () => {
 });
 
 test.each<[Dataset<unknown>, reason: string]>([
-  [mapped.distinct(), 'a function of map() decides them'],
-  [mapped.lookup(shops, 'shop', 'shop', ['city']), 'a function of map() decides them'],
+  [opaque.distinct(), 'a function of map() decides them'],
+  [opaque.lookup(shops, 'shop', 'shop', ['city']), 'a function of map() decides them'],
   [sales.groupBy(({ id }) => ({ id })).aggregate((a) => ({ k: a.count() })), 'a function of'],
   [read('sales', jsonLines()), 'read() of "sales" has no schema'],
+  [
+    read<object>('sales', jsonLines()).map((sale) => ({ ...sale })),
+    'read() of "sales" has no schema',
+  ],
   [sales.join(shops, 'shop', 'shop').distinct(), 'the rows of join() are pairs'],
   [(sales as Dataset<unknown>).union(shops), 'the datasets of union() have different columns'],
   [fromRows([{ a: 1 }, { a: 1, b: 2 }]), 'the rows of fromRows() are not objects with the same'],
-])('write() says why it cannot tell the columns: %#', (rows, reason) => {
-  expect(() => rows.write(csv({ header: true }))).toThrow(`for the CSV header, since ${reason}`);
+])('write() says why it cannot tell the columns: %#', async (rows, reason) => {
+  const run = runInMemory(rows.write(csv({ header: true })), INPUTS, { optimize: true });
+  await expect(run).rejects.toThrow(`for the CSV header, since ${reason}`);
+});
+
+test('a row that lacks a column of the header fails the run', async () => {
+  const rows = sales.map(({ id }) => ({ id, ...(id > 1 && { big: true }) }));
+  const run = runInMemory(rows.write(csv({ header: true })), INPUTS, { optimize: true });
+  await expect(run).rejects.toThrow('expected 2 fields, got 1');
 });

@@ -1,5 +1,5 @@
-// Finds the columns that the result of a user's function can have, so that a misspelled column is
-// also found after a `map`.
+// Finds the columns that the result of a user's function can have. After a `map`, they show a
+// misspelled column, and give a CSV output its header.
 //
 // For example, `([sale, shop]) => ({ ...sale, town: shop.town })` names `town`, and copies the
 // columns of the part ['0']. Only an object literal or a part of the row is certain.
@@ -19,8 +19,7 @@ export function resultColumnsOf(f: object): ResultColumns | undefined {
   const { params, body } = parsed.node;
   const parts = new RowParts(parsed.script);
   if (params[0] !== undefined) parts.bind(params[0], []);
-  const names: string[] = [];
-  const copied: (readonly string[])[] = [];
+  const columns: ResultColumns[number][] = [];
 
   /** Adds the columns of a value, and returns false if they are not known. */
   const add = (node: Node): boolean => {
@@ -35,13 +34,13 @@ export function resultColumnsOf(f: object): ResultColumns | undefined {
     if (node.type === 'Property') {
       const name = nameOf(node);
       if (name === undefined) return false;
-      names.push(name);
+      columns.push(name);
       return true;
     }
     const path = parts.pathOf(node);
-    if (path !== undefined) copied.push(path);
+    if (path !== undefined) columns.push(path);
     return path !== undefined;
   };
   const results = body.type === 'BlockStatement' ? bindAndListResults(body, parts) : [body];
-  return results.length > 0 && results.every(add) ? { names, copied } : undefined;
+  return results.length > 0 && results.every(add) ? columns : undefined;
 }

@@ -131,7 +131,7 @@ read('refunds', lines());
 export default ({ parameter }) => parameter('throws', 'yes') && orders
   .join(users, ({ user }) => user.length, ({ id }) => id.length)
   .map(([{ user, amount }, { city }]) => ({ user, amount, city }))
-  .write(csv({ columns: ['user', 'amount', 'city'] }));`,
+  .write(csv({ header: true }));`,
 
   // Odd values and varying shapes cross every kind of shuffle. `inspect` shows their types.
   'values.mjs': `import { inspect } from 'node:util';

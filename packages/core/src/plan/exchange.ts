@@ -32,8 +32,8 @@ export function isReservedName(name: string): boolean {
 /** What the driver tells the tasks of a pass. */
 export interface TaskInstructions {
   /**
-   * The serialized analysis of the user's functions, so that all tasks prune alike. Absent if the
-   * optimizer is off.
+   * The serialized analysis of the user's functions, so that all tasks compile the same plan.
+   * Absent if they need none.
    */
   readonly analysis?: string | undefined;
   /**

@@ -20,6 +20,8 @@ export interface ProgramOperator {
   readonly sides?: readonly string[];
   /** True if a `maxRejected` limits its rejected rows. */
   readonly hasLimit?: boolean;
+  /** That limit, if the counts can spare the pass that gives its verdict (ADR 87). */
+  readonly rejectionLimit?: { readonly fraction: number; readonly verdictPass: number } | undefined;
   /** True for a `tryRead` or `tryMap` of which the program uses only the rejected rows. */
   readonly usesOnlyRejected?: boolean;
 }

@@ -1,14 +1,20 @@
 // Finds the columns of the rows that a program writes, for the header of a CSV output.
 //
 // For example, `sales.groupBy('shop').aggregate((a) => ({ n: a.count() }))` has the columns `shop`
-// and `n`. Every task must find the same columns, also without the optimizer. So they follow from
-// the plan alone, and never from the source of a function.
-import { callError, type MethodCall } from './call.ts';
-import { shapeOf, type Shape } from './missing-columns.ts';
+// and `n`. After a `map`, the columns come from the source of its function. Only the client can
+// read that, so the tasks get its headers. A wrong header cannot lose data, because the writer
+// refuses a row with other columns.
+import { assert, type SourceAnalyzer } from '@lisping/core';
+import { isCsvWithoutColumns } from '@lisping/formats';
+import { callError } from './call.ts';
+import { shapeOf, shapeOfResult, type Shape } from './missing-columns.ts';
 import { hasName } from './names.ts';
-import type { Node } from './nodes.ts';
+import type { Node, Plan, WriteNode } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
 import { nodesOf } from './traverse.ts';
+
+/** The columns of each `csv({ header: true })` that names none, in the order of the outputs. */
+export type Headers = readonly (readonly string[])[];
 
 /** The shape of a node's rows. Unless it is a list of columns, `obstacle` says why. */
 interface Found {
@@ -21,30 +27,48 @@ const UNKNOWN: Shape = { kind: 'unknown' };
 const OF_REJECTED_RECORD = ['file', 'offset', 'text', 'reason'];
 const OF_REJECTED_ROW = ['file', 'offset', 'row', 'reason'];
 
-/**
- * Returns the columns of a node's rows, in order. `write` is the call that needs them.
- *
- * @throws `LISPING_E_FORMAT` if the plan does not decide them.
- */
-export function findWrittenColumns(write: MethodCall, rows: Node): readonly string[] {
+/** @throws `LISPING_E_FORMAT` if the program does not decide the columns of such an output. */
+export function findHeaders(plan: Plan, analyzer: SourceAnalyzer | undefined): Headers {
+  const writes = plan.filter(({ format }) => isCsvWithoutColumns(format));
   const found = new Map<Node, Found>();
-  for (const node of nodesOf([rows])) {
+  for (const node of nodesOf(writes.map(({ parent }) => parent))) {
     const parents = usesOf(node).flatMap(({ parent }) => found.get(parent) ?? []);
-    found.set(node, findShape(node, parents));
+    found.set(node, findShape(node, parents, analyzer));
   }
-  const { shape, obstacle } = found.get(rows) ?? { shape: UNKNOWN, obstacle: '' };
-  if (shape.kind === 'columns') return shape.names;
+  return writes.map((write) => listStoredColumns(write, found.get(write.parent)));
+}
+
+/** Gives the outputs the columns that `findHeaders` has returned for this plan. */
+export function withHeaders(plan: Plan, headers: Headers): Plan {
+  const remaining = headers.values();
+  return plan.map((write) => {
+    if (!isCsvWithoutColumns(write.format)) return write;
+    const header = remaining.next();
+    assert(header.done !== true, 'the client has found a header for each output');
+    return { ...write, format: write.format.withColumns(header.value) };
+  });
+}
+
+function listStoredColumns({ call, partitionBy }: WriteNode, rows: Found | undefined): string[] {
+  assert(rows !== undefined, 'the parents of the outputs have been visited');
+  const { shape, obstacle } = rows;
+  if (shape.kind === 'columns') return shape.names.filter((name) => !partitionBy.includes(name));
   const message = `write() cannot tell the columns for the CSV header, since ${obstacle}`;
   const hint =
     "Name them, as in `csv({ header: true, columns: ['word', 'count'] })`. If the rows are objects, you can also call select() before write().";
-  throw callError(write, 'LISPING_E_FORMAT', message, { hint });
+  throw callError(call, 'LISPING_E_FORMAT', message, { hint });
 }
 
-function findShape(node: Node, parents: readonly Found[]): Found {
+function findShape(
+  node: Node,
+  parents: readonly Found[],
+  analyzer: SourceAnalyzer | undefined,
+): Found {
   const own = ownColumnsOf(node);
   if (own !== undefined) return { shape: { kind: 'columns', names: own }, obstacle: '' };
   const shapes = parents.map(({ shape }) => shape);
-  const shape = shapeOf(node, shapes);
+  const built = node.kind === 'map' ? analyzer?.resultColumnsOf(node.f) : undefined;
+  const shape = built ? shapeOfResult(built, shapes[0] ?? UNKNOWN) : shapeOf(node, shapes);
   const method = `${node.call.method}()`;
   const mixesRows = node.kind === 'union' || (node.kind === 'join' && node.type === 'merge');
   if (shape.kind === 'columns') {
@@ -62,7 +86,8 @@ function findShape(node: Node, parents: readonly Found[]): Found {
   if (isPlainJoin && !['semi', 'anti', 'merge'].includes(node.type))
     return { shape, obstacle: `the rows of ${method} are pairs` };
   const inherited = parents.find((parent) => parent.shape.kind !== 'columns');
-  if (inherited !== undefined && !buildsRows(node)) return { shape, obstacle: inherited.obstacle };
+  if (inherited !== undefined && (built !== undefined || !buildsRows(node)))
+    return { shape, obstacle: inherited.obstacle };
   return { shape, obstacle: `a function of ${method} decides them while it runs` };
 }
 

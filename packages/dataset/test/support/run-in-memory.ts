@@ -49,6 +49,8 @@ interface EngineOptions {
   readonly isRemote?: boolean;
   /** [default: false] */
   readonly optimize?: boolean;
+  /** Gives the client an analyzer even without the optimizer, as the real hosts do. */
+  readonly hasAnalyzer?: boolean;
 }
 
 export const analyzer = createAnalyzer();
@@ -135,7 +137,8 @@ export async function runInMemory(
   };
   const planned = compileProgram(exported, {
     ...loader,
-    analyzer: options.optimize ? analyzer : undefined,
+    analyzer: options.optimize || options.hasAnalyzer ? analyzer : undefined,
+    optimize: options.optimize,
   });
   /** As on other engines, tasks load the program again, without an analyzer. */
   let loaded: typeof planned | undefined;

@@ -8,18 +8,13 @@
 import { failedRowsCounterOf, rowCountsIn, type ProgramOperator } from '@lisping/core';
 import type { FinishedPass } from '../summary/summary.ts';
 
-/** The compiler of datasets adds `rejectionLimit` to a `tryRead` or a `tryMap`. */
-interface LimitedOperator extends ProgramOperator {
-  readonly rejectionLimit?: { readonly fraction: number; readonly verdictPass: number };
-}
-
 /** The limits on the rejected rows of one run. */
 export class RejectionLimits {
-  readonly #operators: readonly LimitedOperator[];
+  readonly #operators: readonly ProgramOperator[];
   /** Whether the counts are within the limit, by the index of the verdict's pass. */
   readonly #isWithin = new Map<number, boolean>();
 
-  constructor(operators: readonly LimitedOperator[]) {
+  constructor(operators: readonly ProgramOperator[]) {
     this.#operators = operators;
   }
 

@@ -59,8 +59,8 @@ import { textFormat } from '../text/text-format.ts';
  * `escape`.
  *
  * In a dataset's `write()`, a `header` needs no `columns` if the program says which columns the
- * rows have: with a schema, `select`, or an `aggregate` by named columns. After a function that
- * builds rows, such as that of `map`, list them.
+ * rows have: with a schema, `select`, an `aggregate` by named columns, or a `map` that returns an
+ * object literal. Otherwise, list them.
  *
  * @throws `LISPING_E_FORMAT` for an unknown or invalid option.
  *
