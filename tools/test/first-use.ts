@@ -21,10 +21,9 @@ export function testFirstUse(project: string): void {
   }
 
   test("passes the README's simulation", () => {
-    expect(lisping('sim --replicas 50 --fail-rate 0.1')).toMatchObject({
-      status: 0,
-      stdout: expect.stringContaining('PASSED'),
-    });
+    const { status, stdout } = lisping('sim --replicas 50 --fail-rate 0.1');
+    expect(stdout).toContain('PASSED');
+    expect(status).toBe(0);
   });
 
   test("runs the README's program", () => {

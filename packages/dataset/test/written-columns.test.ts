@@ -20,7 +20,7 @@ test.each<[string, Dataset<unknown>, columns: string]>([
   ['a map', mapped.distinct(), 'shop,id,n,big'],
   [
     'a map that moves a column',
-    sales.map((sale) => ({ twice: 2, ...{ id: 0 }, ...sale })),
+    sales.map((sale) => ({ twice: 2, id: 0, ...(sale as object) })),
     'twice,id,shop,n',
   ],
   [

@@ -1,5 +1,5 @@
 // The response to one request, and the failures of getting one.
-import { HttpError, isTlsFailure, type HttpResponse as AnyResponse } from '@lisping/http';
+import { isTlsFailure, type HttpError, type HttpResponse as AnyResponse } from '@lisping/http';
 import { HdfsFailure, invalidResponse } from '../failure.ts';
 
 export const TLS_HINT =
