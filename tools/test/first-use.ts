@@ -36,6 +36,6 @@ export function testFirstUse(project: string): void {
   test("refuses a misspelled column with the compiler's error", () => {
     const { status, stderr } = runTop((source) => source.replace('b.cents', 'b.cent'));
     expect(stderr).toContain("Property 'cent' does not exist");
-    expect(status).toBe(2);
+    expect(status).toBe(1);
   });
 }

@@ -23,7 +23,7 @@ function run(directory: string, command: string) {
 
 /** Returns the commands that a message indents. npm starts each line of a script's output. */
 function listSuggestedCommands(message: string): string {
-  return Array.from(message.matchAll(/^(?:npm error )? {2}(npm .*)$/gm), ([, line]) => line).join(
+  return Array.from(message.matchAll(/^(?:npm error )* {2}(npm .*)$/gm), ([, line]) => line).join(
     '\n',
   );
 }
