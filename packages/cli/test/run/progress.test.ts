@@ -1,5 +1,5 @@
 // How `run()` relates the progress of each pass to the whole run.
-import { lines, read, run, type RunProgress } from 'lisping';
+import { lines, read, run, tryRead, type RunProgress } from 'lisping';
 import { expect, test } from 'vitest';
 
 test('a sort advances through its sample, its maps and its reduces', async () => {
@@ -26,4 +26,16 @@ test('a sort advances through its sample, its maps and its reduces', async () =>
     'map 0.70',
     'reduce 1.00 last',
   ]);
+});
+
+test('a run reaches its end without the verdict on a maxRejected, which it skips', async () => {
+  let last: RunProgress | undefined;
+  const result = await run(tryRead('words', lines(), { maxRejected: 0 }).rows, {
+    input: { lines: ['a'] },
+    onProgress(progress) {
+      last = progress;
+    },
+  });
+  result[Symbol.dispose]();
+  expect(last).toMatchObject({ pass: { index: 0 }, fraction: 1, isLastPhase: true });
 });

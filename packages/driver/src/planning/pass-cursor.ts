@@ -45,6 +45,7 @@ export class PassCursor {
   step = 0;
   readonly outputs: StoredOutputs = new StoredOutputs();
   readonly #passes: readonly PassOutline[];
+  readonly #unlikely: ReadonlySet<number>;
   #index = 0;
   /** The number of times that each main pass has been run or skipped, by its index. */
   readonly #runs = new Map<number, number>();
@@ -54,8 +55,10 @@ export class PassCursor {
   /** The side that each join broadcasts or filters by, if any, by the index of the join's pass. */
   readonly #choices = new Map<number, JoinBuild>();
 
-  constructor(passes: readonly PassOutline[]) {
+  /** @param unlikely - The indexes of the passes that will probably be skipped. */
+  constructor(passes: readonly PassOutline[], unlikely: ReadonlySet<number> = new Set()) {
     this.#passes = passes;
+    this.#unlikely = unlikely;
   }
 
   get isAtEnd(): boolean {
@@ -80,13 +83,14 @@ export class PassCursor {
 
   /**
    * Returns the completed fraction of the run, given that of the current pass. A loop counts with
-   * all its rounds.
+   * all its rounds, and a pass that will probably be skipped does not count.
    */
   fractionOfRun(ofPass: number): number {
-    let done = ofPass;
+    let done = this.#unlikely.has(this.#index) ? 0 : ofPass;
     let total = 0;
     const firstRemaining = this.#firstRemaining();
     for (const [at, { index }] of this.#passes.entries()) {
+      if (this.#unlikely.has(index)) continue;
       const runs = runsMax(this.#passes, at);
       done += at < firstRemaining ? runs : (this.#runs.get(index) ?? 0);
       total += runs;

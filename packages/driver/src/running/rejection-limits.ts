@@ -6,6 +6,7 @@
 // them. Without complete counts, as on a Hadoop cluster that reports no counters, the verdict runs
 // in its place at the end. The output is committed only after that.
 import { failedRowsCounterOf, rowCountsIn, type ProgramOperator } from '@lisping/core';
+import type { Program } from '../program.ts';
 import type { FinishedPass } from '../summary/summary.ts';
 
 /** The limits on the rejected rows of one run. */
@@ -47,6 +48,15 @@ export class RejectionLimits {
   isNeedless(index: number): boolean {
     return this.#isWithin.get(index) === true;
   }
+}
+
+/**
+ * Returns the indexes of the verdicts whose rows another pass counts. A successful run usually
+ * skips them, so its progress must reach 100% without them.
+ */
+export function findCountedVerdicts({ passes, facts }: Program): Set<number> {
+  const counted = passes.flatMap(({ operators }) => operators?.counted ?? []);
+  return new Set(counted.flatMap((at) => facts.operators[at]?.rejectionLimit?.verdictPass ?? []));
 }
 
 /** An abandoned trial may stop before the end of its input, and a sample reads only a part. */

@@ -40,7 +40,7 @@ import { PassCursor } from '../planning/pass-cursor.ts';
 import { storedOutput, type Stored } from '../planning/stored-outputs.ts';
 import type { Program } from '../program.ts';
 import { invalidInputWarnings } from './invalid-files.ts';
-import { RejectionLimits } from './rejection-limits.ts';
+import { findCountedVerdicts, RejectionLimits } from './rejection-limits.ts';
 import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
 import { summarize, type FinishedPass, type RunSummary } from '../summary/summary.ts';
@@ -151,7 +151,7 @@ class Run {
     this.#program = program;
     this.#request = request;
     this.#engine = engine;
-    this.#cursor = new PassCursor(program.passes);
+    this.#cursor = new PassCursor(program.passes, findCountedVerdicts(program));
     this.#sizer = new OutputSizer(request);
     this.#scans = new CsvScans(program);
     this.#limits = new RejectionLimits(program.facts.operators);
