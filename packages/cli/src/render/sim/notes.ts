@@ -20,10 +20,11 @@ const FATAL_FAULTS: Partial<Record<ErrorCode, string>> = {
 };
 
 export function simNotes(reply: SimReply, isReplay: boolean): string[] {
-  const { forcedRestarts, cancelled, passes, verdict, schedules, inputShare } = reply;
+  const { forcedRestarts, cancelled, verdict, schedules, inputShare } = reply;
   const inSchedules = (count: number): string =>
     schedules === 1 ? '' : ` in ${formatCount(count)} of ${formatCount(schedules)} schedules`;
-  const subject = passes.length === 1 ? 'The job' : 'A pass';
+  const isOnePass = reply.title.passes.length === 1;
+  const subject = isOnePass ? 'The job' : 'A pass';
   const hint = isReplay ? '' : ' For all of it, add --sample all.';
 
   const notes: string[] = [];
@@ -40,7 +41,7 @@ export function simNotes(reply: SimReply, isReplay: boolean): string[] {
   }
   for (const { pass: index, count, schedule, error } of reply.expectedFailures ?? []) {
     const name = escapeLine(reply.title.passes[index]?.job ?? '');
-    const failed = reply.title.passes.length === 1 ? 'The job' : `Pass ${index + 1} (${name})`;
+    const failed = isOnePass ? 'The job' : `Pass ${index + 1} (${name})`;
     const fault = FATAL_FAULTS[error.code] ?? `a fault that ends in "${escapeLine(error.message)}"`;
     const where = schedules === 1 ? '' : ` in schedule ${formatCount(schedule)}`;
     notes.push(`${failed} failed as expected${inSchedules(count)}. The fault${where}: ${fault}.`);
