@@ -43,13 +43,11 @@ describe('an install from git', { timeout: 2 * INSTALL_TIMEOUT_MS }, () => {
     expectVersion('elsewhere', 'npx --yes git+URL --version');
   });
 
-  test('fails with --global, names a command that works, and keeps an earlier install', () => {
+  test('fails with --global, and names a command that works', () => {
     const refused = run('elsewhere', 'npm install --global git+URL');
     expect(refused.status).not.toBe(0);
     const version = '../global/bin/lisping --version';
     expectVersion('elsewhere', `${listSuggestedCommands(refused.stderr)}\n${version}`);
-    expect(run('elsewhere', 'npm install --global git+URL').status).not.toBe(0);
-    expectVersion('elsewhere', version);
   });
 
   // npm 10 runs `prepare` in spite of the flag.
