@@ -11,6 +11,7 @@ updates:
     ignore:
       - { dependency-name: '@aws-sdk/*' }
       - { dependency-name: '@oclif/*', update-types: ['version-update:semver-major'] }
+      - { dependency-name: '@oclif/plugin-autocomplete', versions: ['>=3.3'] }
       - { dependency-name: '@smithy/*' }
       - { dependency-name: '@types/node', update-types: ['version-update:semver-major'] }
       - { dependency-name: dependency-cruiser, update-types: ['version-update:semver-major'] }
