@@ -395,8 +395,8 @@ describe('an unfinished run', () => {
   );
 
   test('is never removed while its client lives', async () => {
-    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-    onTestFinished(() => void vi.useRealTimers());
+    const intervals = vi.spyOn(globalThis, 'setInterval');
+    onTestFinished(() => intervals.mockRestore());
     const cluster = await StubCluster.start({ '/in/1': 'a\n' });
     const answer = cluster.answer.bind(cluster);
     // A week passes between the two passes, when the run has no application.
@@ -405,7 +405,8 @@ describe('an unfinished run', () => {
         return await answer(request);
       cluster.answer = answer;
       cluster.hdfs.advanceClock(8 * DAY_MS);
-      vi.advanceTimersByTime(3_600_000);
+      // Only the hourly timer fires. With fake timers, the pending request would time out too.
+      for (const [onTick, delay] of intervals.mock.calls) if (delay === 3_600_000) onTick();
       await vi.waitUntil(
         () => Object.keys(cluster.hdfs.texts(LOGS)).join().includes('heartbeat'),
         60_000,

@@ -67,7 +67,7 @@ export function fingerprintSources({ files, missing }: Sources, startedAt: numbe
   });
 }
 
-/** Lists the paths at which the compiler has looked in vain for the declarations of imports. */
+/** Lists the paths at which the compiler has found no declarations for an import. */
 export function listMissing(
   diagnostics: readonly Diagnostic[],
   { json }: CompilerConfig,
