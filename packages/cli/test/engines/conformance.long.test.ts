@@ -104,7 +104,8 @@ test('the local engine writes a small join without a shuffle, in the order of it
   expect(passes).toMatchObject([{ trial: 'collected' }, { trial: undefined }]);
   expect(passes[1]?.counters).not.toHaveProperty(['lisping.reduce_input_records']);
   const cities = ['oslo', 'bern', 'lima', 'rome', 'bern'];
-  const lines = Object.values(files).join('').split('\n');
+  const [header, ...lines] = Object.values(files).join('').split('\n');
+  expect(header).toBe('user,amount,city');
   expect(lines.slice(0, 5).sort()).toEqual(cities.map((city) => `ann,0,${city}`).sort());
 });
 

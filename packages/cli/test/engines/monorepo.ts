@@ -1,8 +1,8 @@
 // A small monorepo whose meaning depends on the tsconfig.json of each package, and on the names of
 // its functions.
 import { execFileSync } from 'node:child_process';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 
 function tsconfig(options: object): string {
   const compilerOptions = {
@@ -72,7 +72,7 @@ for (const row of JSON.parse(process.argv[1]).flatMap(require('./app/dist').meas
 export function measureWithTsc(root: string, orders: readonly object[]): string {
   const node = (...args: string[]): string =>
     execFileSync(process.execPath, args, { cwd: join(root, 'repo'), encoding: 'utf8' });
-  const tsc = createRequire(import.meta.url).resolve('typescript/bin/tsc');
+  const tsc = fileURLToPath(new URL('bin/tsc', import.meta.resolve('typescript/package.json')));
   for (const project of ['pricing', 'app']) node(tsc, '-p', project, '--noCheck', '--noResolve');
   return node('-e', CALL_COMPILED, JSON.stringify(orders));
 }
