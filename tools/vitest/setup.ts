@@ -1,5 +1,5 @@
 // Runs before each test file.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll } from 'vitest';
 import { SEED } from '@lisping/test-support/cases';
 import { stopWarmProcesses } from '../../packages/cli/test/support/warm-process.ts';

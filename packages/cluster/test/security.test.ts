@@ -126,14 +126,17 @@ describe('a peer with the secret', () => {
     ].map((message) => JSON.stringify({ epoch: 1, incarnation: 1, ...message }));
     for (const role of ['replica', 'client'] as const) {
       const { link } = await nodes.openLink(role);
-      for (const text of fc.sample(corrupted(...messages), { seed: SEED, numRuns: 10 * REQUESTS }))
+      for (const text of await fc.sample(corrupted(...messages), {
+        seed: SEED,
+        numRuns: 10 * REQUESTS,
+      }))
         link.send(text);
       link.ping();
       await Promise.race([once(link, 'pong'), nodes.primary.stopped]);
       link.terminate();
     }
 
-    for (const frame of fc.sample(fc.uint8Array({ minLength: 2, size: 'medium' }), {
+    for (const frame of await fc.sample(fc.uint8Array({ minLength: 2, size: 'medium' }), {
       seed: SEED,
       numRuns: Math.ceil(REQUESTS / 4),
     })) {
@@ -158,7 +161,7 @@ describe('a peer with the secret', () => {
       [nodes.primary, toPrimary],
       [replica, toReplica],
     ] as const) {
-      for (const data of fc.sample(requests, { seed: SEED, numRuns: REQUESTS })) {
+      for (const data of await fc.sample(requests, { seed: SEED, numRuns: REQUESTS })) {
         await exchange(await nodes.connect(address), data);
       }
     }

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Queue } from './queue.ts';
 
-test('a queue behaves like an array, also when it compacts itself', () => {
+test('a queue behaves like an array, also when it compacts itself', async () => {
   const bursts = fc.array(fc.tuple(fc.nat(30), fc.nat(30)));
-  fc.assert(
+  await fc.assert(
     fc.property(bursts, (steps) => {
       const queue = new Queue<number>();
       const model: number[] = [];

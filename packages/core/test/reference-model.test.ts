@@ -1,6 +1,6 @@
 // Compares the engine with an independent reference model (a Map and a sort) over generated jobs,
 // inputs and splits.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { runRecords } from './support/run-records.ts';
@@ -89,12 +89,12 @@ function naive({ inputs, reduces, hash }: Grammar): string[] {
   return parts;
 }
 
-test("the engine's output equals the reference model's", () => {
+test("the engine's output equals the reference model's", async () => {
   const wellFormed = grammar.filter(({ inputs }) =>
     // The job slices off the first code unit, which must not be half of a surrogate pair.
     inputs.flat().every((line) => !/\p{Surrogate}/u.test(line.slice(0, 1) + line)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(wellFormed, (g) => {
       const run = runRecords(jobOf(g), g.inputs, { reduces: g.reduces });
       expect(run.parts).toEqual(naive(g));
@@ -105,8 +105,8 @@ test("the engine's output equals the reference model's", () => {
   );
 });
 
-test('running a map task again produces the same bytes', () => {
-  fc.assert(
+test('running a map task again produces the same bytes', async () => {
+  await fc.assert(
     fc.property(grammar, (g) => {
       const inputs = g.inputs.map((lines) => lines.filter((line) => line.charCodeAt(0) < 0xd800));
       const [first, second] = [0, 1].map(() =>

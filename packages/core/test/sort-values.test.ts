@@ -1,5 +1,5 @@
 // Tests `sortValues`, which must partition and order like a two-field key on Hadoop.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { runMap, runRecords } from './support/run-records.ts';
@@ -69,7 +69,7 @@ test.each([
   ['sortableInt', sortableInt()],
   ['int', int()],
   ['json', json<number>()],
-])('sorts numbers by value with %s(), with or without a combiner', (_name, value) => {
+])('sorts numbers by value with %s(), with or without a combiner', async (_name, value) => {
   const definition = {
     sortValues: true,
     value,
@@ -89,7 +89,7 @@ test.each([
     },
   });
   const folded = job({ ...definition, combine: sum });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.array(fc.integer(), { maxLength: 9 }), { minLength: 1, maxLength: 4 }),
       (numbers) => {
@@ -156,9 +156,9 @@ test.each<[string, Codec<unknown>, unknown[]]>([
   expect(shuffled(codec, sorted.toReversed())).toEqual(sorted);
 });
 
-test('sorted JSON arrives as it does without sortValues', () => {
+test('sorted JSON arrives as it does without sortValues', async () => {
   const examples: [unknown][] = [[-0], [[-0]], [{ b: '#c022000000000000', a: ['\\', 1.5] }]];
-  fc.assert(
+  await fc.assert(
     fc.property<[unknown]>(fc.jsonValue(), (value) => {
       const [received] = shuffled(json(), [value]);
       expect(received).toEqual(JSON.parse(JSON.stringify(value)));

@@ -2,7 +2,7 @@
 import { decimal } from '@lisping/core';
 import { jsonLines } from '@lisping/formats';
 import { duckdb } from '@lisping/test-support/duckdb';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { fromRows, read } from '../src/index.ts';

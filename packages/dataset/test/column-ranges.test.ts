@@ -2,7 +2,7 @@
 // in them.
 import { compileProgram, type ColumnRange } from '@lisping/core';
 import { parquet } from '@lisping/formats';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { read } from '../src/index.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
@@ -59,31 +59,27 @@ function createJudge(f: Filter): (ranges: Map<string, ColumnRange>) => boolean {
 const run = fc
   .tuple(fc.nat(4), fc.nat(4))
   .map(([a, b]) => [0, 1, 2, 3, 4].slice(Math.min(a, b), Math.max(a, b) + 1));
-const files = fc
-  .sample(fc.record({ n: run, m: run, day: run, mayBeNull: fc.boolean() }), {
-    numRuns: 200,
-    seed: 1,
-  })
-  .map((file) => {
-    const days = file.day.map((at) => DAYS[at] ?? '');
-    const rangeOf = (values: readonly unknown[], mayBeNull = false): ColumnRange => ({
-      min: String(values[0]),
-      max: String(values.at(-1)),
-      mayBeNull,
-    });
-    return {
-      ranges: new Map(
-        Object.entries({
-          n: rangeOf(file.n, file.mayBeNull),
-          m: rangeOf(file.m),
-          day: rangeOf(days),
-        }),
-      ),
-      rows: [...file.n, ...(file.mayBeNull ? [null] : [])].flatMap((n) =>
-        file.m.flatMap((m) => days.map((day): Row => ({ n, m, day }))),
-      ),
-    };
+const anyFile = fc.record({ n: run, m: run, day: run, mayBeNull: fc.boolean() });
+const files = (await fc.sample(anyFile, { numRuns: 200, seed: 1 })).map((file) => {
+  const days = file.day.map((at) => DAYS[at] ?? '');
+  const rangeOf = (values: readonly unknown[], mayBeNull = false): ColumnRange => ({
+    min: String(values[0]),
+    max: String(values.at(-1)),
+    mayBeNull,
   });
+  return {
+    ranges: new Map(
+      Object.entries({
+        n: rangeOf(file.n, file.mayBeNull),
+        m: rangeOf(file.m),
+        day: rangeOf(days),
+      }),
+    ),
+    rows: [...file.n, ...(file.mayBeNull ? [null] : [])].flatMap((n) =>
+      file.m.flatMap((m) => days.map((day): Row => ({ n, m, day }))),
+    ),
+  };
+});
 
 test.each(COMPARING)('%s skips some files, and none with a row that it keeps', (f) => {
   const skips = createJudge(f);

@@ -3,7 +3,7 @@
 import { inspect } from 'node:util';
 import { compileProgram, type InputFormat, type OutputFormat } from '@lisping/core';
 import { csv, jsonLines, lines, type Schema } from '@lisping/formats';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { declareSideFile, outputs, read, type Dataset, type RowContext } from '../src/index.ts';

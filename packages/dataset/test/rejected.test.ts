@@ -2,7 +2,7 @@
 // operators.
 import { decimal, type InputFormat } from '@lisping/core';
 import { csv, jsonLines, lines } from '@lisping/formats';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';

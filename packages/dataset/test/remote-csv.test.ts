@@ -1,6 +1,6 @@
 // A remote CSV file is divided tentatively, and scanned if a split begins within quotes (ADR 84).
 import { csv } from '@lisping/formats';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { read, tryRead } from '../src/index.ts';

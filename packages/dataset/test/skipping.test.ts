@@ -5,7 +5,7 @@ import type { InputBytes, InputFormat, OutputFormat, TableFile } from '@lisping/
 import { csv, hive, jsonLines, orc, parquet } from '@lisping/formats';
 import { encodeDeletedRows } from '@lisping/formats/tables';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';

@@ -1,5 +1,5 @@
 // Tests the options `escape` and `quote: false` of CSV, for input and output.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import type { InputFormat, OutputFormat } from '@lisping/core';
@@ -85,11 +85,11 @@ test.each<CsvDialect & CsvTableOptions>([
   { ...TEXT, delimiter: ',', escape: '$' },
   { escape: '\\', nulls: ['\\N'] },
   { escape: '$', quote: "'" },
-])('reads back what it writes with %j', (options) => {
+])('reads back what it writes with %j', async (options) => {
   const unit = fc.constantFrom(...Array.from('\\Nn1x.$|,"\'\t\r\né𝒳\uFEFF'));
   const field = fc.option(fc.string({ unit, maxLength: 4 }));
   const rows = fc.array(fc.record({ a: field, b: field }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.constantFrom(1, 3, 1000), (written, chunkBytes) => {
       const format = table(options);
       expect(read(format, write(format, written), chunkBytes)).toEqual(written);

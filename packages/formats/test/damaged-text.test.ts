@@ -1,7 +1,7 @@
 // Damaged text gives records or a listed error, and never an error of a parser's own code.
 import { isLispingError, type InputFormat } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { csv, hive, json, jsonLines } from '../src/index.ts';
 import { createSource, previewSources } from './support/preview.ts';

@@ -1,5 +1,5 @@
 // Tests malformed records, relaxed CSV, big integers in JSON, and record delimiters.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { HEADER_BYTES_MAX, type InputFormat } from '@lisping/core';
 import { allRecords, readSplits } from './support/read-splits.ts';
@@ -296,9 +296,9 @@ describe('jsonLines', () => {
   });
 });
 
-test('lines cuts at a delimiter as String#split does, without an empty last record', () => {
+test('lines cuts at a delimiter as String#split does, without an empty last record', async () => {
   const texts = fc.string({ unit: fc.constantFrom('\n', '\r', 'a', 'é'), maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.constantFrom('\n\n', '\n', 'aéa'), (text, delimiter) => {
       const expected = text.split(delimiter);
       if (expected.at(-1) === '') expected.pop();

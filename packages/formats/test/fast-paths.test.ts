@@ -2,7 +2,7 @@
 // JSON shapes with JSON.parse alone. FC_RUNS sets the number of cases.
 import { type FormatContext, type InputFormat, LispingError } from '@lisping/core';
 import { Parser } from 'csv-parse';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { utf8Csv } from '../src/csv/csv.ts';
@@ -153,8 +153,8 @@ describe('CSV', () => {
     expect(read(utf8Csv(checked), file, sizes)).toEqual(expected);
   }
 
-  test('the scanner agrees with csv-parse', { timeout: TIMEOUT }, () => {
-    fc.assert(
+  test('the scanner agrees with csv-parse', { timeout: TIMEOUT }, async () => {
+    await fc.assert(
       fc.property(dialects, files, chunkSizes, (options, text, sizes) => {
         const local = text
           .replaceAll(',', options.delimiter!)
@@ -230,13 +230,13 @@ describe('CSV', () => {
       });
     });
 
-  test('with a schema, the scanner agrees with csv-parse', { timeout: TIMEOUT }, () => {
+  test('with a schema, the scanner agrees with csv-parse', { timeout: TIMEOUT }, async () => {
     const extras = fc.record({
       nulls: fc.constantFrom([''], ['NA', ''], ['0', '2000-01-01']),
       skipLines: rarely(fc.constant(1), fc.constant(0)),
     });
     const encodings = rarely(fc.constant('windows-1252'), fc.constant('utf-8'));
-    fc.assert(
+    await fc.assert(
       fc.property(
         dialects,
         extras,
@@ -295,8 +295,8 @@ describe('CSV', () => {
   test(
     'splits of lines get the same records and warnings with the scanner',
     { timeout: TIMEOUT },
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(tables, fc.integer({ min: 10, max: 200 }), ({ schema, text }, splitBytes) => {
           const checked = checkCsvOptions({
             schema,
@@ -411,14 +411,14 @@ describe('JSON Lines', () => {
     }),
   });
 
-  test('a compiled shape agrees with JSON.parse', { timeout: TIMEOUT }, () => {
+  test('a compiled shape agrees with JSON.parse', { timeout: TIMEOUT }, async () => {
     const options = fc.record({
       malformed: fc.constantFrom('skip', 'skip', 'fail'),
       bigints: fc.constantFrom('string', 'fail'),
     });
     const shapes = rarely(fc.constantFrom('§', '[§]'), template);
     const variants = fc.array(variant, { maxLength: 12, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(options, shapes, variants, chunkSizes, (options, shape, variants, sizes) => {
         const lines = variants.map(({ scalars, edit }) => {
           let i = 0;

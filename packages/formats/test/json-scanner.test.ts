@@ -1,6 +1,6 @@
 // Compares the scanner of JSON Lines with the general path. FC_RUNS sets the number of cases.
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { jsonLines, type Schema } from '../src/index.ts';
@@ -30,12 +30,12 @@ function linesOf(schema: Schema, rows: readonly object[]): string[] {
 /** Unlike `toEqual`, this also compares the order of properties. */
 const shown = (value: unknown): string => inspect(value, { depth: null });
 
-test('the scanner reads every line that Lisping writes', { timeout }, () => {
+test('the scanner reads every line that Lisping writes', { timeout }, async () => {
   const property = fc.property(nestedTables, ({ schema, rows }) => {
     const reader = readerOf(schema);
     expect(shown(linesOf(schema, rows).map((line) => reader.scan(line, 0)))).toBe(shown(rows));
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|[\w.+-]+|./g;
@@ -58,22 +58,26 @@ const edits = fc.oneof(
     }),
 );
 
-test('a line that the scanner accepts has the same row on the general path', { timeout }, () => {
-  const modes = fc.record({ rejects: fc.boolean(), isRewrite: fc.boolean() });
-  const seen = new Set<boolean>();
-  const property = fc.property(nestedTables, fc.array(edits), modes, (table, damage, mode) => {
-    const reader = readerOf(table.otherSchema, mode);
-    const lines = linesOf(table.schema, table.rows);
-    for (const line of [...lines, ...damage.flatMap((edit) => lines.map(edit))]) {
-      const row = reader.scan(line, Infinity);
-      seen.add(row === undefined);
-      if (row !== undefined)
-        expect(shown(row), line).toBe(shown(reader.read(JSON.parse(line), line, 0)));
-    }
-  });
-  fc.assert(property, { numRuns });
-  expect(seen.size).toBe(2);
-});
+test(
+  'a line that the scanner accepts has the same row on the general path',
+  { timeout },
+  async () => {
+    const modes = fc.record({ rejects: fc.boolean(), isRewrite: fc.boolean() });
+    const seen = new Set<boolean>();
+    const property = fc.property(nestedTables, fc.array(edits), modes, (table, damage, mode) => {
+      const reader = readerOf(table.otherSchema, mode);
+      const lines = linesOf(table.schema, table.rows);
+      for (const line of [...lines, ...damage.flatMap((edit) => lines.map(edit))]) {
+        const row = reader.scan(line, Infinity);
+        seen.add(row === undefined);
+        if (row !== undefined)
+          expect(shown(row), line).toBe(shown(reader.read(JSON.parse(line), line, 0)));
+      }
+    });
+    await fc.assert(property, { numRuns });
+    expect(seen.size).toBe(2);
+  },
+);
 
 test('the scanner skips any number of other properties, and declines one that is nested very deeply', () => {
   const reader = readerOf({ '': 'int' });

@@ -1,6 +1,6 @@
 // Tests json(): where its records start and end, and that damage never goes unnoticed.
 import { json as jsonCodec, parseJson, type InputFormat } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { json } from '../src/index.ts';
 import { allRecords, readSplits, type OffsetRecord } from './support/read-splits.ts';
@@ -63,9 +63,9 @@ const damaged = fc
     return text.slice(0, at) + inserted + text.slice(at + removed);
   });
 
-test('agrees with JSON.parse on intact and damaged documents, in chunks of any size', () => {
+test('agrees with JSON.parse on intact and damaged documents, in chunks of any size', async () => {
   const format = json({ malformed: 'skip' });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(documents, damaged),
       fc.integer({ min: 1, max: 40 }),

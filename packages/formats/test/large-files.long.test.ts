@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { withSettings } from '@lisping/driver';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { duckdb } from '@lisping/test-support/duckdb';
@@ -67,7 +67,7 @@ describe('Parquet', () => {
     ).toEqual([[1]]);
   });
 
-  test('the bytes of a file do not depend on the files before it', () => {
+  test('the bytes of a file do not depend on the files before it', async () => {
     const bytesOf = (s: string): string => {
       const part = parquet({ schema: { s: 'string' } }).openOutput();
       part.format({ s }, undefined);
@@ -75,8 +75,8 @@ describe('Parquet', () => {
       return Buffer.from(part.footer!()).toString('base64');
     };
     // A shared compressor changes only a few of these files.
-    const texts = Array.from({ length: 60 }, (_, at) =>
-      fc.sample(fc.noBias(fc.nat(9)), { seed: at + 1, numRuns: 3000 }).join(''),
+    const texts = await Array.fromAsync({ length: 60 }, async (_, at) =>
+      (await fc.sample(fc.noBias(fc.nat(9)), { seed: at + 1, numRuns: 3000 })).join(''),
     );
     expect(texts.map(bytesOf)).toEqual(texts.toReversed().map(bytesOf).toReversed());
   });

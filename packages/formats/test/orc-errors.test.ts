@@ -1,6 +1,6 @@
 // orc() tells a feature that it lacks from a corrupt file, and trusts no length or count.
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { orc } from '../src/index.ts';
 import { ENCODING, FOOTER, STRIPE_FOOTER, TYPE } from '../src/orc/message.ts';

@@ -10,7 +10,7 @@ import {
   type OutputFormat,
 } from '@lisping/core';
 import { parse } from 'csv-parse/sync';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { bytes, csv, json, inputFormatOf, jsonLines, keyValue, lines } from '../src/index.ts';
@@ -43,9 +43,9 @@ const emitting = (source: readonly Pair[], output?: OutputFormat): AnyJob =>
   });
 const field = fc.string({ unit: fc.constantFrom(...'\t\n\r\\tn",; é'.split('')), maxLength: 5 });
 
-test('csv() output is read back by csv-parse', () => {
+test('csv() output is read back by csv-parse', async () => {
   const rows = fc.array(fc.tuple(field, field, field), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, fc.constantFrom(',', '\t', ';;'), (table, delimiter) => {
       const columns = ['a', 'b,', 'c'];
       const pairs = table.map(([a, b, c]): Pair => [[a, b], c]);
@@ -86,8 +86,8 @@ test('warns about each field that the default format escapes', () => {
   ]);
 });
 
-test('text reaches the next pass unchanged, without a warning', () => {
-  fc.assert(
+test('text reaches the next pass unchanged, without a warning', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(field, fc.oneof(field, fc.array(field)))), (pairs) => {
       const texts = pairs.map(([k, v]) => [k, typeof v === 'string' ? v : JSON.stringify(v)]);
       const joined = texts.map((pair) => pair.join('\t'));
@@ -108,7 +108,7 @@ test('text reaches the next pass unchanged, without a warning', () => {
   );
 });
 
-test('a job without input receives the pairs with their types', () => {
+test('a job without input receives the pairs with their types', async () => {
   const value = fc.anything({
     withBigInt: true,
     withDate: true,
@@ -121,7 +121,7 @@ test('a job without input receives the pairs with their types', () => {
       fc.constantFrom('~', '~d1', '\ud800', '\ufeff'),
     ],
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(value, value)), (pairs) => {
       fc.pre(!/Invalid Date/.test(inspect(pairs, { depth: null })));
       const seen: unknown[] = [];

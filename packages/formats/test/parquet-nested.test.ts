@@ -2,7 +2,7 @@
 // sets the number of cases.
 import { inspect } from 'node:util';
 import { type InputFormat } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { tableInput } from '../src/binary/table-input.ts';
@@ -24,17 +24,17 @@ function withOnly(path: 'typed leaves' | 'single values', schema: Schema): Input
 /** Unlike `toEqual`, this also compares the order of properties. */
 const shown = (value: unknown): string => inspect(value, { depth: null });
 
-test('rows that were written are read from typed leaves', { timeout }, () => {
+test('rows that were written are read from typed leaves', { timeout }, async () => {
   const property = fc.property(nestedTables, ({ schema, rows }) => {
     expect(shown(read(withOnly('typed leaves', schema), write(schema, rows)))).toBe(shown(rows));
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });
 
 test(
   'with another schema or a flipped bit, typed leaves give what single values give',
   { timeout },
-  () => {
+  async () => {
     const flips = fc.option(fc.noBias(fc.nat()), { freq: 2 });
     const property = fc.property(nestedTables, flips, fc.boolean(), (table, flip, rejects) => {
       const bytes = write(table.schema, table.rows);
@@ -44,11 +44,11 @@ test(
       const expected = read(withOnly('single values', schema), bytes, { rejects });
       expect(shown(read(parquet({ schema }), bytes, { rejects }))).toBe(shown(expected));
     });
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
   },
 );
 
-test('only the rows that pass a column test are assembled', () => {
+test('only the rows that pass a column test are assembled', async () => {
   const property = fc.property(nestedTables, fc.uniqueArray(fc.nat(9)), (table, wanted) => {
     const schema = { n: 'int', nested: table.schema } as const;
     const rows = table.rows.map((nested, n) => ({ n, nested }));
@@ -66,7 +66,7 @@ test('only the rows that pass a column test are assembled', () => {
       shown(rows.filter(({ n }) => wanted.includes(n))),
     );
   });
-  fc.assert(property, { numRuns: caseCount(200, { quick: 10 }) });
+  await fc.assert(property, { numRuns: caseCount(200, { quick: 10 }) });
 });
 
 test('leaves that disagree about their lists are an error, not mixed rows', () => {

@@ -1,6 +1,6 @@
 // Compares the conversion of whole Parquet pages with that of single values, and the decoder of
 // runs with hyparquet's. `FC_RUNS=100000` runs more cases.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DecodedArray, SchemaElement } from 'hyparquet';
 import { ByteWriter } from 'hyparquet-writer';
 import { writeRleBitPackedHybrid } from 'hyparquet-writer/src/encoding.js';
@@ -82,7 +82,7 @@ function plainValue(leaf: SchemaElement, type: ScalarType, physical: unknown): u
   }
 }
 
-test('a page gives the rows of its single values, or declines if one does not fit', () => {
+test('a page gives the rows of its single values, or declines if one does not fit', async () => {
   const property = fc.property(pages, types, ({ element, values }, type) => {
     const leaf = { name: 'x', ...element };
     const expected = Array.from(values, (physical) => plainValue(leaf, type, physical));
@@ -96,10 +96,10 @@ test('a page gives the rows of its single values, or declines if one does not fi
     const rows = Array.from(indexes, (_, row) => rowAt?.(row));
     expect(rows).toEqual([...expected, null].map((x) => ({ x })));
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });
 
-test('runs decode to the values that hyparquet-writer encoded, and reject one beyond the limit', () => {
+test('runs decode to the values that hyparquet-writer encoded, and reject one beyond the limit', async () => {
   const cases = fc.integer({ min: 1, max: 24 }).chain((width) => {
     const run = fc.tuple(fc.nat(2 ** width - 1), fc.constantFrom(1, 1, 2, 9, 40));
     const values = fc
@@ -116,5 +116,5 @@ test('runs decode to the values that hyparquet-writer encoded, and reject one be
     expect([...out]).toEqual(values);
     expect(() => readRuns(writer.getBytes(), width, max, out)).toThrow('invalid');
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });

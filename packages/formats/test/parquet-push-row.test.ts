@@ -1,7 +1,7 @@
 // Compares the generated writer of Parquet rows with the plain path. FC_RUNS sets the number of
 // cases.
 import { decimal, InvalidValueError, isStruct } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { parquet, type Schema } from '../src/index.ts';
@@ -55,7 +55,7 @@ function expectSameOutcome(schema: Schema, rows: readonly unknown[]): void {
   expect(outcomeOf(schema, rows, 'generated')).toEqual(outcomeOf(schema, rows, 'plain'));
 }
 
-test('both paths give the same bytes, or the same error at the same row', () => {
+test('both paths give the same bytes, or the same error at the same row', async () => {
   const edits = fc.array(
     fc.tuple(fc.array(fc.nat(), { minLength: 1 }), fc.constantFrom(...ODD_VALUES)),
   );
@@ -64,7 +64,7 @@ test('both paths give the same bytes, or the same error at the same row', () => 
     for (const [choices, odd] of damage)
       expectSameOutcome(schema, [...rows, replacePart(rows[0], choices, odd)]);
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });
 
 test.each(['string', 'int', 'int32', 'day', 'timestamp', 'datetime?', 'decimal(9,2)'] as const)(

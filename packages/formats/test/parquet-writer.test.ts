@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { decimal, fromUnscaled, type Decimal } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { caseCount } from '@lisping/test-support/cases';
@@ -283,7 +283,7 @@ test('a dictionary may have indexes of more than a byte, but a sorted key gets n
   expect(await check(columns, [rows])).toEqual([dictionary, dictionary, 'PLAIN']);
 });
 
-test('Lisping reads decimals that are too long for DuckDB', () => {
+test('Lisping reads decimals that are too long for DuckDB', async () => {
   const columns = fc.integer({ min: 39, max: 76 }).chain((precision) => {
     const model = decimals(precision, precision - 39);
     const values = fc.array(model.values, { minLength: 1 });
@@ -292,7 +292,7 @@ test('Lisping reads decimals that are too long for DuckDB', () => {
   const property = fc.property(columns, (column) => {
     expectLispingReads(write([column], [column.values.length]), [column]);
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });
 
 test('the bytes depend neither on the form of a row nor on the bits of a NaN', () => {

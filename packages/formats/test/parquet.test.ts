@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { job, pipeline, type InputFormat } from '@lisping/core';
 import { withSettings } from '@lisping/driver';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { caseCount } from '@lisping/test-support/cases';
@@ -260,7 +260,7 @@ describe('input', () => {
       );
       expect(codeOf(whole.subarray(0, at + 1))).toBe('LISPING_E_INPUT_READ');
     });
-    fc.assert(property, { numRuns: caseCount(500, { quick: 15 }), seed: 1 });
+    await fc.assert(property, { numRuns: caseCount(500, { quick: 15 }), seed: 1 });
   });
 });
 

@@ -1,7 +1,7 @@
 // The limits on the bytes, the fields and the depth of a record of text.
 import { decodeUtf8, type InputFormat } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { bytes, csv, hive, json, jsonLines, keyValue, lines, wholeFiles } from '../src/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
@@ -61,7 +61,7 @@ describe('maxRecordBytes', () => {
     }
   });
 
-  test('fails some split exactly if a line is longer, for any splits and chunks', () => {
+  test('fails some split exactly if a line is longer, for any splits and chunks', async () => {
     const texts = fc.string({
       unit: fc.constantFrom('a', 'a', 'a', '\n', '\r'),
       maxLength: 60,
@@ -78,7 +78,7 @@ describe('maxRecordBytes', () => {
       const isTooLong = text.includes('a'.repeat(limit + 1));
       expect(records).toEqual(isTooLong ? 'LISPING_E_LIMIT' : read(lines(), text));
     });
-    fc.assert(property, { numRuns: caseCount(1000) });
+    await fc.assert(property, { numRuns: caseCount(1000) });
   });
 
   test('applies to the lines that Hadoop has numbered', () => {

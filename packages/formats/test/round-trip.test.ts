@@ -4,7 +4,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromUnscaled, isDecimal, type InputFormat, type OutputFormat } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { caseCount } from '@lisping/test-support/cases';
@@ -238,7 +238,7 @@ test.each<[string, depth: number, (schema: Schema) => Table]>([
   ['CSV that csv-parse reads', 0, (schema) => csv({ schema, header: true, delimiter: '||' })],
   ['JSON Lines', 3, (schema) => jsonLines({ schema })],
   ['Parquet', 3, (schema) => parquet({ schema })],
-])('%s gives back the rows that it accepts', { timeout }, (_, depth, create) => {
+])('%s gives back the rows that it accepts', { timeout }, async (_, depth, create) => {
   let accepted = 0;
   const property = fc.property(tables(depth), ({ fields, rows }) => {
     const format = create(schemaOf(fields));
@@ -246,7 +246,7 @@ test.each<[string, depth: number, (schema: Schema) => Table]>([
     if (files !== null) accepted++;
     for (const file of files ?? []) expectRows(format, file);
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
   expect(accepted).toBeGreaterThan((numRuns - 10) / 2);
 });
 

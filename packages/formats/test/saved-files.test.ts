@@ -1,7 +1,7 @@
 // Tests that CSV as people save it gives the rows of a clean file: with titles, other delimiters,
 // blank rows, repeated headers and footers.
 import { isLispingError, type InputFormat, type OutputFormat } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { csv, type CsvOptions } from '../src/index.ts';
 import { allRecords, readSplits, type ReadOptions } from './support/read-splits.ts';
@@ -313,11 +313,11 @@ describe('what the writer writes', () => {
     return part.header + rows.map((row) => String(part.format(row, undefined))).join('');
   };
 
-  test('reads back, whatever its rows look like', () => {
+  test('reads back, whatever its rows look like', async () => {
     const text = fc.constantFrom('', ' ', '\t', 'a', 'b', '\uFEFFa', 'x\ny\tz', 'x\n\ty\n', '"');
     const rows = fc.array(fc.record({ a: text, b: text }, { noNullPrototype: true }));
     const schema = { a: 'string', b: 'string' } as const;
-    fc.assert(
+    await fc.assert(
       fc.property(rows, fc.constantFrom(',', '\t'), fc.boolean(), (given, delimiter, isTyped) => {
         const options = { delimiter, schema: isTyped ? schema : undefined } as CsvOptions;
         const file = write(
@@ -365,8 +365,8 @@ const savedFiles = fc
     }),
   );
 
-test('random rows in random spellings are read from a saved file, in any splits', () => {
-  fc.assert(
+test('random rows in random spellings are read from a saved file, in any splits', async () => {
+  await fc.assert(
     fc.property(savedFiles, (saved) => {
       const { types, delimiter, lineBreak, quotedNewlines } = saved;
       const columns = [['note', 'string'], ...types.map((type, at) => [`c${at}`, type])] as const;

@@ -1,6 +1,6 @@
 // Tests typed rows: reading and writing them, and splitting a CSV file by its quotes.
 import { decimal, type InputFormat, type OutputFormat } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
@@ -162,7 +162,7 @@ describe('output', () => {
   });
 });
 
-test('the splits of a CSV file give the records of one reader, or else an error as it does', () => {
+test('the splits of a CSV file give the records of one reader, or else an error as it does', async () => {
   const quoted = fc.string({ unit: fc.constantFrom('a', '""', ',', '\n', '\r\n', 'é') });
   const field = fc.oneof(
     { arbitrary: quoted.map((content) => `"${content}"`), weight: 20 },
@@ -200,6 +200,6 @@ test('the splits of a CSV file give the records of one reader, or else an error 
     expect(outcome(size)).toEqual(outcome(1e6));
   });
   const numRuns = caseCount(1500, { quick: 60 });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
   expect(scanned).toBeGreaterThan((numRuns - 100) / 30);
 });

@@ -1,7 +1,7 @@
 // Checks which formats read the other spellings of values, and that nothing else does.
 import { decimal, type InputFormat } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { utf8Csv } from '../src/csv/csv.ts';
 import { checkCsvOptions } from '../src/csv/options.ts';
@@ -16,7 +16,7 @@ function read(format: InputFormat<unknown>, text: string, path = 'f'): unknown[]
   );
 }
 
-test('random values in random spellings are read from CSV and JSON', () => {
+test('random values in random spellings are read from CSV and JSON', async () => {
   const columns = fc
     .tuple(fc.constantFrom(...SPELLED_TYPES), spellingOptions)
     .chain(([type, options]) =>
@@ -25,7 +25,7 @@ test('random values in random spellings are read from CSV and JSON', () => {
         fields: fc.array(spelledValue(type, options), { minLength: 1 }),
       }),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(columns, fc.boolean(), ({ options, fields }, isDelimiterFound) => {
       const rows = fields.map(({ value }) => ({ v: value }));
       const checked = checkCsvOptions({ ...options, header: false, delimiter: ';' });

@@ -1,7 +1,7 @@
 // For any split size and chunk size, every format must produce the same records and offsets as a
 // naive reader of the whole file.
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { InputFormat } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
@@ -75,8 +75,8 @@ function isInvalid(line: Uint8Array): boolean {
   }
 }
 
-test('bytes() matches the naive reader', () => {
-  fc.assert(
+test('bytes() matches the naive reader', async () => {
+  await fc.assert(
     fc.property(file, cuts, (input, { splitBytes, chunkBytes }) => {
       expect(allRecords(readSplits(bytes(), input, splitBytes, chunkBytes))).toEqual(
         naiveLines(input),
@@ -86,8 +86,8 @@ test('bytes() matches the naive reader', () => {
   );
 });
 
-test('lines() matches the naive reader, and counts lines with invalid UTF-8', () => {
-  fc.assert(
+test('lines() matches the naive reader, and counts lines with invalid UTF-8', async () => {
+  await fc.assert(
     fc.property(file, cuts, (input, { splitBytes, chunkBytes }) => {
       const naive = naiveLines(input);
       const reads = readSplits(lines(), input, splitBytes, chunkBytes);
@@ -104,8 +104,8 @@ test('lines() matches the naive reader, and counts lines with invalid UTF-8', ()
   );
 });
 
-test('a split reads the lines that start in (start, end]', () => {
-  fc.assert(
+test('a split reads the lines that start in (start, end]', async () => {
+  await fc.assert(
     fc.property(file, cuts, (input, { splitBytes, chunkBytes }) => {
       const naive = naiveLines(input);
       for (const { split, records } of readSplits(bytes(), input, splitBytes, chunkBytes)) {
@@ -120,8 +120,8 @@ test('a split reads the lines that start in (start, end]', () => {
   );
 });
 
-test('keyValue() splits each line at the first TAB', () => {
-  fc.assert(
+test('keyValue() splits each line at the first TAB', async () => {
+  await fc.assert(
     fc.property(file, cuts, (input, { splitBytes, chunkBytes }) => {
       const expected = naiveLines(input).map(([line, offset]) => {
         const [key = '', ...rest] = decoder.decode(line).split('\t');
@@ -132,7 +132,7 @@ test('keyValue() splits each line at the first TAB', () => {
   );
 });
 
-test('jsonLines() parses every non-empty line', () => {
+test('jsonLines() parses every non-empty line', async () => {
   const jsonFile = fc.array(
     fc.tuple(
       fc.oneof(
@@ -142,7 +142,7 @@ test('jsonLines() parses every non-empty line', () => {
       fc.constantFrom('\n', '\r\n'),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(jsonFile, cuts, (entries, { splitBytes, chunkBytes }) => {
       const input = Buffer.from(entries.map(([line, end]) => line + end).join(''));
       const records = allRecords(readSplits(jsonLines(), input, splitBytes, chunkBytes));
@@ -164,8 +164,8 @@ describe('csv()', () => {
   const row = fc.array(fc.tuple(field, fc.boolean()), { minLength: 2, maxLength: 4 });
   const end = fc.constantFrom('\n', '\r\n');
 
-  test('returns the fields and offsets that were written, for any chunk size', () => {
-    fc.assert(
+  test('returns the fields and offsets that were written, for any chunk size', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(row, end, fc.boolean())), cuts, (rows, { chunkBytes }) => {
         let input = '';
         const expected = rows.map(([fields, ender, blankBefore]) => {
@@ -180,7 +180,7 @@ describe('csv()', () => {
     );
   });
 
-  test('a scan gives the splits of a tentative pass, unless that pass fails', () => {
+  test('a scan gives the splits of a tentative pass, unless that pass fails', async () => {
     const cell = fc.constantFrom('a', 'a long field', '"a""b"', '"\n"', '"a\r\n\nb"');
     const lineBreak = fc.constantFrom('\n', '\r\n', '\r', '\n\n');
     const files = fc.record({
@@ -208,7 +208,7 @@ describe('csv()', () => {
         expect(readTentatively()).toEqual(scanned);
       else expect(readTentatively).toThrow('Invalid CSV');
     });
-    fc.assert(property, { numRuns: caseCount(3000, { quick: 200 }) });
+    await fc.assert(property, { numRuns: caseCount(3000, { quick: 200 }) });
   });
 
   test('rejects an invalid header that follows the first split', () => {
@@ -217,7 +217,7 @@ describe('csv()', () => {
     expect(() => readSplits(format, file, 2, 7, { scans: true })).toThrow('Invalid CSV');
   });
 
-  test('can be split anywhere with quotedNewlines: false', () => {
+  test('can be split anywhere with quotedNewlines: false', async () => {
     const flat = fc.array(
       fc.tuple(
         field.map((text) => text.replace(/[\r\n]/g, '')),
@@ -225,7 +225,7 @@ describe('csv()', () => {
       ),
       { minLength: 2, maxLength: 4 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(flat, end)), cuts, (rows, { splitBytes, chunkBytes }) => {
         let input = '';
         const expected = rows.map(([fields, ender]) => {

@@ -2,7 +2,7 @@
 // them lie beside them.
 import { readFileSync } from 'node:fs';
 import { isLispingError, type InputFormat } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { avro, sequenceFile } from '../src/index.ts';
@@ -70,9 +70,12 @@ describe.each(CASES)('%s', (name, format, expected) => {
     expect(markers).toBeGreaterThan(3);
   });
 
-  test('has all its records, or is refused, after a byte has changed', () => {
+  test('has all its records, or is refused, after a byte has changed', async () => {
     const change = fc.tuple(fc.nat(bytes.length - 1), fc.nat(255));
-    for (const [at, byte] of fc.sample(change, { seed: 1, numRuns: caseCount(25, { quick: 3 }) })) {
+    for (const [at, byte] of await fc.sample(change, {
+      seed: 1,
+      numRuns: caseCount(25, { quick: 3 }),
+    })) {
       let outcome: unknown;
       try {
         outcome = read(format, new Uint8Array(bytes).fill(byte, at, at + 1), 150).length;

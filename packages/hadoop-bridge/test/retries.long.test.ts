@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isLispingError, job, pipeline, type LispingError } from '@lisping/core';
 import { toLocation } from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { readSettings } from '../src/streaming/program.ts';
 import type { SubmitResult } from '../src/submit/result.ts';

@@ -1,6 +1,6 @@
 // A fixed clock, and random numbers that a seed determines, in each form that `Math` and `crypto`
 // offer.
-import { createCipheriv, createHash, type Cipher } from 'node:crypto';
+import { createCipheriv, createHash, type Cipheriv } from 'node:crypto';
 
 /** The bytes of a random fraction. `readUIntBE` takes no more. */
 const FRACTION_BYTES = 6;
@@ -13,7 +13,7 @@ export class FixedSources {
   readonly uses: Error[] = [];
   readonly #timeMs: number;
   readonly #seed: string;
-  #stream: Cipher | undefined;
+  #stream: Cipheriv | undefined;
 
   constructor(timeMs: number, seed: string) {
     this.#timeMs = timeMs;

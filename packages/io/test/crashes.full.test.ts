@@ -1,5 +1,5 @@
 // The property in crashes.test.ts finds faults that are planted in the commit.
-import fc from 'fast-check';
+import { checkProperty } from '@lisping/test-support/properties';
 import { expect, test } from 'vitest';
 import { racingCommits, type PlantedFault } from './support/racing-commits.ts';
 
@@ -34,7 +34,7 @@ test.each<[string, PlantedFault]>([
     }),
   ],
 ])('finds the planted fault: %s', async (_name, planted) => {
-  const details = await fc.check(racingCommits(planted), {
+  const details = await checkProperty(racingCommits(planted), {
     seed: 1,
     numRuns: 5000,
     endOnFailure: true,

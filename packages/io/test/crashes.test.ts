@@ -1,6 +1,6 @@
 // Random races and crashes of commits to a directory. `FC_RUNS=20000` runs more cases.
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { racingCommits } from './support/racing-commits.ts';
 

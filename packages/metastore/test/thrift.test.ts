@@ -2,7 +2,7 @@
 // specifications and RFC 4752.
 import type { GssapiContext, GssapiRequest } from '@lisping/hdfs';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeMessage, readMessage } from '../src/thrift/binary.ts';
 import { ByteReader } from '../src/thrift/byte-reader.ts';

@@ -4,7 +4,7 @@
 import { errorCode } from '@lisping/core';
 import { directoryStaging, type FileSystem, type WriteMode, type TableCommit } from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { CatalogTable } from '../src/catalog/catalog.ts';
 import { TableOutput } from '../src/index.ts';

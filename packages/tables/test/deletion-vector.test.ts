@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import { isLispingError } from '@lisping/core';
 import { countDeletedRows, encodeDeletedRows } from '@lisping/formats/tables';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RoaringBitmap32 } from 'roaring-wasm';
 import { expect, test } from 'vitest';
 import { decodeDeletionVector, unframe } from '../src/metadata/deletion-vector.ts';
@@ -46,7 +46,7 @@ test.each([
   ['a run in the ninth container', [...series(0, 8, 2 ** 16), ...series(2 ** 32 - 9, 9)]],
 ])('decodes %s', (_, lows) => expectDecoded([[0, lows]]));
 
-test('decodes random vectors', () => {
+test('decodes random vectors', async () => {
   const stretch = fc
     .tuple(fc.nat(2 ** 19), fc.constantFrom(1, 2, 50, 5000), fc.constantFrom(1, 2, 7))
     .map(([first, length, step]) => series(first, length, step));
@@ -54,7 +54,7 @@ test('decodes random vectors', () => {
   const bitmaps = fc
     .array(lows, { maxLength: 3 })
     .map((all) => all.map((each, at): Bitmap => [3 * at, each]));
-  fc.assert(fc.property(bitmaps, fc.boolean(), expectDecoded), {
+  await fc.assert(fc.property(bitmaps, fc.boolean(), expectDecoded), {
     numRuns: caseCount(30, { quick: 4 }),
   });
 });
@@ -71,7 +71,7 @@ test.each<[string, Buffer]>([
   expect(() => decodeDeletionVector(vector, 2, 'v.bin')).toThrow(problem);
 });
 
-test('a damaged vector has its number of rows, or is refused', () => {
+test('a damaged vector has its number of rows, or is refused', async () => {
   const vector = encodeVector([[0, [1, 5, ...series(70_000, 98)]]]);
   const property = fc.property(fc.nat(vector.length - 1), fc.nat(255), (at, byte) => {
     try {
@@ -81,7 +81,7 @@ test('a damaged vector has its number of rows, or is refused', () => {
       return isLispingError(error) && error.code === 'LISPING_E_TABLE_FORMAT';
     }
   });
-  fc.assert(property, { numRuns: caseCount(1000, { quick: 50 }) });
+  await fc.assert(property, { numRuns: caseCount(1000, { quick: 50 }) });
 });
 
 test('a change to any byte of a framed vector is detected', () => {

@@ -1,5 +1,5 @@
 // Which files a compaction merges.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { groupByPartition } from '../src/upkeep/small-files.ts';
 
@@ -12,9 +12,9 @@ test('the small files of a partition are divided evenly, and a single one stays'
   expect(lengths).toEqual([[150, 150]]);
 });
 
-test('each file is in one group, and each group has several, so that a compaction ends', () => {
+test('each file is in one group, and each group has several, so that a compaction ends', async () => {
   const sizes = fc.array(fc.nat(49), { minLength: 2, size: 'medium' });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, (given) => {
       const files = given.map((size) => ({ size, partition: [] }));
       const groups = groupByPartition(files, 100).flat();

@@ -3,7 +3,7 @@
 // must still have its rows.
 import { directoryStaging, MemoryFileSystem, type FileSystem } from '@lisping/io';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { deltaStore } from '../src/delta/store.ts';
 import { icebergStore } from '../src/iceberg/store.ts';
@@ -258,7 +258,7 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
       },
     );
     const numRuns = caseCount(30, { quick: 2 });
-    await fc.assert(property, { numRuns, unbiased: true });
+    await fc.assert(property, { numRuns, plugins: [fc.unbiased()] });
     if (numRuns < 30) return; // fewer cases may all be too short for a checkpoint
     expect(checkpoints > 0).toBe(format === 'Delta Lake');
   },

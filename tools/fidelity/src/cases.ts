@@ -1,6 +1,6 @@
 // fast-check arbitraries for test cases: a job, adversarial input, a split size and a reduce count.
 import { deflateSync, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Case } from './case-runner.ts';
 
 const utf8 = (text: string): Uint8Array => Buffer.from(text);

@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import { inspect } from 'node:util';
+import * as fc from 'fast-check';
 import { CaseRunner, type Case } from './case-runner.ts';
 import { anyCase } from './cases.ts';
 import { difference } from './compare.ts';
@@ -39,20 +40,14 @@ export async function checkCases(runner: CaseRunner, options: CheckOptions): Pro
       if (found !== null) throw new Error(found);
       onCase?.(testCase);
     });
-    const result = await fc.check(property, {
+    const parameters = {
       numRuns: Math.min(CASES_PER_SEED, cases - done),
       seed: seed + done / CASES_PER_SEED,
       endOnFailure: process.env['NO_SHRINK'] !== undefined,
-    });
-    if (result.failed) onDifference(messageOf(result));
+    };
+    // The error has the shrunk case and how to replay it. Its cause has the difference.
+    await fc.assert(property, parameters).catch((error: unknown) => onDifference(inspect(error)));
   }
-}
-
-/** Describes the shrunk case, how to replay it, and the difference. */
-function messageOf(result: fc.RunDetails<[Case]>): string {
-  const { errorInstance: error } = result;
-  const why = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `${fc.defaultReportMessage(result) ?? 'failed'}\n${why}`;
 }
 
 /** Runs `action` with a temporary Hadoop and scratch directory. */

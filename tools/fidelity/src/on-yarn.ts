@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { webHdfs, type Hdfs } from '@lisping/hdfs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { startCluster, stopCluster, type HadoopCluster } from '@lisping/test-support/hadoop';
 import {
   filesIn,
@@ -99,7 +99,7 @@ function described({ job, files, splitBytes, reduces }: Case): string {
 
 /** Returns the number of cases that differ. */
 async function tryAll(site: Site, scratch: string): Promise<number> {
-  const drawn = fc.sample(anyCase, { numRuns: cases, seed }).entries();
+  const drawn = (await fc.sample(anyCase, { numRuns: cases, seed })).entries();
   let differences = 0;
   const work = async (): Promise<void> => {
     for (const [number, { combineBytes: _, ...given }] of drawn) {

@@ -1,7 +1,8 @@
 // Runs hostile functions on whole and projected rows, and compares their results, side effects and
 // errors. FC_RUNS sets the number of functions.
 import { NOTHING, projectionAt, WHOLE, type Projection } from '@lisping/core';
-import fc from 'fast-check';
+import { checkProperty } from '@lisping/test-support/properties';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { evaluateSource } from '../../test/support/evaluate-source.ts';
@@ -267,7 +268,7 @@ test('a function behaves the same on a projected row', async () => {
     }
   });
   // The message shows the one function that failed, so the batch is neither shrunk nor printed.
-  const { errorInstance, seed } = await fc.check(property, {
+  const { errorInstance, seed } = await checkProperty(property, {
     numRuns: Math.ceil(RUNS / BATCH),
     endOnFailure: true,
   });

@@ -33,9 +33,9 @@ function surplusOf(lines: readonly string[], others: readonly string[]): string[
   return rest.sort().slice(0, 8);
 }
 
-test('finds the first lines that only one output has, however few fit in memory', () => {
+test('finds the first lines that only one output has, however few fit in memory', async () => {
   const lines = fc.array(fc.stringMatching(/^[aé語]{0,3}$/), { maxLength: 30, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(lines, lines, lines, (common, ofLeft, ofRight) => {
       const left = [...common, ...ofLeft];
       const right = [...ofRight, ...common.toReversed()];

@@ -7,4 +7,4 @@ import { testChaos } from '../support/chaos.ts';
 // A run has four daemons, and mostly waits.
 vi.setConfig({ maxConcurrency: 3 });
 
-testChaos(Array.from({ length: caseCount(10) }, (_, run) => SEED + run));
+await testChaos(Array.from({ length: caseCount(10) }, (_, run) => SEED + run));

@@ -4,4 +4,4 @@ import { testChaos } from '../support/chaos.ts';
 
 // This seed wipes a replica, truncates fetches and cuts off the client, which no other test of this
 // tier does.
-testChaos([2]);
+await testChaos([2]);

@@ -2,7 +2,7 @@
 // need no change.
 import { readdirSync } from 'node:fs';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   DELETE,
   fromRows,
@@ -351,7 +351,7 @@ test('an accepted update loses exactly the rows that its program names', async (
     },
   );
   const numRuns = caseCount(120, { quick: 6 });
-  await fc.assert(property, { numRuns, unbiased: true });
+  await fc.assert(property, { numRuns, plugins: [fc.unbiased()] });
   if (numRuns < 120) return; // fewer cases may miss one of these
   expect(Math.min(...Object.values(seen))).toBeGreaterThan(0);
 });

@@ -1,6 +1,6 @@
 // The matcher `toSurviveFaults` with lists of faults, as a job's own property tests use it.
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { job, sum, type Emit } from 'lisping';
 import { faultsArbitrary, matchers } from 'lisping/testing';
 import { expect, test } from 'vitest';

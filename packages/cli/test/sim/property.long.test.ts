@@ -1,6 +1,7 @@
 // A whole property test, with its search and shrinking. property.test.ts tests what one of its
 // calls does.
-import fc from 'fast-check';
+import { checkProperty } from '@lisping/test-support/properties';
+import * as fc from 'fast-check';
 import { job, sum, type Emit } from 'lisping';
 import { matchers } from 'lisping/testing';
 import { expect, test } from 'vitest';
@@ -18,7 +19,7 @@ test("a property finds a job that is wrong only in a reduce's third attempt", as
   const property = fc.asyncProperty(inputs, fc.noShrink(fc.nat()), (lines, seed) =>
     expect(wrong).toSurviveFaults({ input: { lines }, seed, schedules: 1, shrink: false }),
   );
-  const { counterexample, errorInstance } = await fc.check(property, { seed: 1 });
+  const { counterexample, errorInstance } = await checkProperty(property, { seed: 1 });
   expect(counterexample?.[0]).toEqual(['a']);
   expect(String(errorInstance)).toMatch(/Replay id: \S+/);
 });

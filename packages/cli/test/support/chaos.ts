@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readStatus } from '@lisping/cluster';
 import type { ClusterStatus } from '@lisping/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { lispingBuild } from '../../src/version.ts';
 import { FaultyCluster, LEASE_SECONDS, REPLICAS, type Fault } from './faulty-cluster.ts';
@@ -60,14 +60,14 @@ interface PlannedFault {
   readonly durationMs: number;
 }
 
-function planFaults(seed: number): PlannedFault[] {
+async function planFaults(seed: number): Promise<PlannedFault[]> {
   const planned = fc.record({
     fault: fc.constantFrom(...FAULTS),
     replica: fc.nat(REPLICAS - 1),
     percent: fc.nat(90),
     durationMs: fc.integer({ min: 200, max: 2000 * LEASE_SECONDS }),
   });
-  return fc.sample(fc.noBias(planned), { seed, numRuns: 4 }).map((each, index) => {
+  return (await fc.sample(fc.noBias(planned), { seed, numRuns: 4 })).map((each, index) => {
     const fault = index < 3 ? FAULTS[(3 * seed + index) % FAULTS.length]! : each.fault;
     // A fault that hits only transfers or writes must start while the job still has them ahead.
     const isEarly = fault.target === 'shuffle' || fault.kind === 'disk-full';
@@ -234,7 +234,7 @@ async function survive(
 }
 
 /** Declares one test for each seed. Each has a cluster of its own, and they run concurrently. */
-export function testChaos(seeds: readonly number[]): void {
+export async function testChaos(seeds: readonly number[]): Promise<void> {
   const local = useSandbox(FILES);
   let expected: Expected;
   beforeAll(async () => {
@@ -242,7 +242,7 @@ export function testChaos(seeds: readonly number[]): void {
   });
 
   for (const seed of seeds) {
-    const faults = planFaults(seed);
+    const faults = await planFaults(seed);
     const fillsDisk = faults.some(({ fault }) => fault.kind === 'disk-full');
     test(
       `seed ${seed}: the output is that of a local run`,

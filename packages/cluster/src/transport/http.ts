@@ -29,7 +29,7 @@ export class HttpClient {
   constructor(secret: Secret) {
     const pool = { timeout: IDLE_TIMEOUT_MS, maxFreeSockets: 16, maxCachedSessions: 0 };
     this.#client = new http.HttpClient({
-      agent: { ...clientTlsOptions(secret), ...pool, noDelay: true },
+      agent: { ...clientTlsOptions(secret), ...pool },
     });
   }
 

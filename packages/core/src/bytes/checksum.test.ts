@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checksum } from './checksum.ts';
 
-test('detects a flipped bit, a dropped byte and an appended zero', () => {
-  fc.assert(
+test('detects a flipped bit, a dropped byte and an appended zero', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 1, maxLength: 40 }),
       fc.nat(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compareRanges } from './compare.ts';
 import { encodeUtf8 } from './utf8-encode.ts';
@@ -19,9 +19,9 @@ test('sorts keys in the order recorded on Hadoop', () => {
   expect(['\uFF61', '\u{10000}'].sort((a, b) => (a < b ? -1 : 1))).toEqual(['\u{10000}', '\uFF61']);
 });
 
-test('agrees with Buffer.compare', () => {
+test('agrees with Buffer.compare', async () => {
   const bytes = fc.uint8Array({ maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, (a, b) => {
       expect(Math.sign(compareBytes(a, b))).toBe(Buffer.compare(a, b));
     }),

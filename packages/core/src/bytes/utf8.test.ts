@@ -1,5 +1,5 @@
 // Tests the UTF-8 encoder and decoder against TextEncoder and TextDecoder.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { ESCAPES } from '../codec/escape.ts';
@@ -34,8 +34,8 @@ function isStrictlyValid(input: Uint8Array): boolean {
   }
 }
 
-test('decodes arbitrary bytes like TextDecoder', () => {
-  fc.assert(
+test('decodes arbitrary bytes like TextDecoder', async () => {
+  await fc.assert(
     fc.property(bytes, (input) => {
       expect(decodeUtf8(input)).toBe(reference.decode(input));
       expect(isValidUtf8(input, 0, input.length)).toBe(isStrictlyValid(input));
@@ -58,8 +58,8 @@ test('round-trips a long string', () => {
   expect(decodeUtf8(encodeUtf8(text))).toBe(text);
 });
 
-test('encodes well-formed text like TextEncoder, and rejects a lone surrogate', () => {
-  fc.assert(
+test('encodes well-formed text like TextEncoder, and rejects a lone surrogate', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: fc.integer({ min: 0, max: 0xffff }).map((u) => String.fromCharCode(u)) }),
       (text) => {

@@ -1,6 +1,6 @@
 // Every codec must either round-trip a value unchanged or reject it.
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
@@ -39,8 +39,8 @@ const anything = fc.anything({
 });
 
 describe('json', () => {
-  test('accepts exactly the values that survive a JSON round trip, apart from -0 and prototypes', () => {
-    fc.assert(
+  test('accepts exactly the values that survive a JSON round trip, apart from -0 and prototypes', async () => {
+    await fc.assert(
       fc.property(anything, (value) => {
         let back: unknown;
         try {
@@ -105,8 +105,8 @@ describe('json', () => {
 });
 
 describe('text', () => {
-  test('round-trips any well-formed string without emitting a separator', () => {
-    fc.assert(
+  test('round-trips any well-formed string without emitting a separator', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (value) => {
         expect(roundTrip(text(), value)).toBe(value);
         expect(roundTrip(text(), value, 'key')).toBe(value);
@@ -140,8 +140,8 @@ describe.each([
   ['int', int()],
   ['sortableInt', sortableInt()],
 ])('%s', (_name, codec) => {
-  test('round-trips safe integers and rejects anything else', () => {
-    fc.assert(
+  test('round-trips safe integers and rejects anything else', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (n) => {
         expect(roundTrip(codec, n)).toBe(n);
       }),
@@ -156,9 +156,9 @@ describe.each([
   });
 });
 
-test('int sorts as text, and sortableInt numerically', () => {
+test('int sorts as text, and sortableInt numerically', async () => {
   expect(Buffer.compare(encoded(int(), 10), encoded(int(), 9))).toBe(-1);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), fc.maxSafeInteger(), (a, b) => {
       const order = Buffer.compare(encoded(sortableInt(), a), encoded(sortableInt(), b));
       expect(order).toBe(Math.sign(a - b));
@@ -170,8 +170,8 @@ test('int sorts as text, and sortableInt numerically', () => {
 });
 
 describe('bytes', () => {
-  test('round-trips any value, and leaves keys unescaped unless they contain a separator', () => {
-    fc.assert(
+  test('round-trips any value, and leaves keys unescaped unless they contain a separator', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (value) => {
         expect(roundTrip(bytesCodec, value)).toStrictEqual(value);
         if (value.some((b) => b === 9 || b === 10 || b === 13)) {
@@ -191,10 +191,10 @@ describe('a custom codec', () => {
     decode: (bytes) => new Date(decodeUtf8(bytes)),
   };
 
-  test('round-trips values and escapes separators', () => {
+  test('round-trips values and escapes separators', async () => {
     expect(roundTrip(date, new Date(5))).toStrictEqual(new Date(5));
     const raw: Codec<Uint8Array> = { encode: (b) => b, decode: (b) => b };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array(), (value) => {
         expect(roundTrip(raw, value, 'key')).toStrictEqual(value);
         expect([...encoded(raw, value)].some((b) => b === 9 || b === 10 || b === 13)).toBe(false);

@@ -1,5 +1,5 @@
 // The fast paths for integers and plain strings must agree with the general code.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
@@ -48,9 +48,9 @@ test('does not let a native encoder replace a lone surrogate', () => {
   }
 });
 
-test('encodes and decodes integers as JSON does', () => {
+test('encodes and decodes integers as JSON does', async () => {
   const edges = fc.constantFrom(-0, 9, 10, -10, 2 ** 31 - 1, 2 ** 31, -(2 ** 31), 1e15, -1e14);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(edges, fc.integer(), fc.maxSafeInteger()), (value) => {
       expect(written(json(), value)).toBe(JSON.stringify(value));
       expect(json().decode(encodeUtf8(JSON.stringify(value)))).toBe(value + 0);

@@ -1,5 +1,5 @@
 // Tests how the codecs for composite and numeric keys sort and group.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { runRecords } from '../../test/support/run-records.ts';
 import { job } from '../job/job.ts';
@@ -23,8 +23,8 @@ function groups<K>(key: Codec<K>, keys: readonly unknown[]): K[] {
   return seen;
 }
 
-test('sortableNumber() sorts every double by value', () => {
-  fc.assert(
+test('sortableNumber() sorts every double by value', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.double({ noNaN: true })), (numbers) => {
       const expected = [...new Set(numbers)].sort((a, b) => a - b);
       expect(groups(sortableNumber(), numbers)).toEqual(expected);
@@ -33,9 +33,9 @@ test('sortableNumber() sorts every double by value', () => {
   );
 });
 
-test('tuple() sorts element by element, whatever the text contains', () => {
+test('tuple() sorts element by element, whatever the text contains', async () => {
   const word = fc.string({ unit: fc.constantFrom(...'\0\t\n\r !"\\aé'.split('')), maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.tuple(word, fc.integer()), { selector: String }), (keys) => {
       const expected = keys.toSorted(([a, m], [b, n]) => (a === b ? m - n : a < b ? -1 : 1));
       expect(groups(tuple(text(), sortableInt()), keys)).toEqual(expected);

@@ -1,7 +1,7 @@
 // The arithmetic of Decimals, and how rows, codecs and messages treat them.
 import { inspect } from 'node:util';
 import Big from 'big.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { deepEqual } from '../codec/deep-equal.ts';
@@ -36,7 +36,7 @@ test.each<[unknown, string]>([
   expect(String(result)).toBe(text);
 });
 
-test('arithmetic agrees with that of scaled integers, and equal results are deeply equal', () => {
+test('arithmetic agrees with that of scaled integers, and equal results are deeply equal', async () => {
   const cents = fc.oneof(fc.bigInt(-300n, 300n), fc.bigInt());
   const property = fc.property(cents, cents, (a, b) => {
     const [x, y] = [fromUnscaled(a, 2), fromUnscaled(b, 2)];
@@ -49,10 +49,10 @@ test('arithmetic agrees with that of scaled integers, and equal results are deep
     const quotient = x.dividedBy(y, 3);
     expect(quotient).toEqual(decimal(quotient.toString()));
   });
-  fc.assert(property, { numRuns: caseCount(500) });
+  await fc.assert(property, { numRuns: caseCount(500) });
 });
 
-test('every method agrees with big.js', () => {
+test('every method agrees with big.js', async () => {
   const Exact = Big();
   Exact.RM = Big.roundHalfUp;
   const nearLimit = fc.bigInt(-20n, 20n).map((offset) => 2n ** 53n + offset);
@@ -84,7 +84,7 @@ test('every method agrees with big.js', () => {
       Exact(fromDouble(x.toNumber()).toString()).cmp(a),
     );
   });
-  fc.assert(property, { numRuns: caseCount(500) });
+  await fc.assert(property, { numRuns: caseCount(500) });
 });
 
 test.each([0.1, 2 ** 53, NaN, '', ' 1', '1,5', '0x10', '1e1000', null])('rejects %o', (value) => {

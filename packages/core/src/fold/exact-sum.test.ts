@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { exactSum } from './exact-sum.ts';
@@ -41,14 +41,14 @@ function distance(a: bigint, b: bigint): bigint {
   return a > b ? a - b : b - a;
 }
 
-test('returns the double nearest to the exact total, ties to even', () => {
+test('returns the double nearest to the exact total, ties to even', async () => {
   const value = fc.oneof(
     fc.double({ noNaN: true, noDefaultInfinity: true }),
     fc.double({ noNaN: true, noDefaultInfinity: true, min: -2, max: 2 }),
     fc.constantFrom(1, 2 ** -53, -(2 ** -53), 2 ** -106, 2 ** 53, 1e16, Number.MIN_VALUE, 0.1),
     fc.constantFrom(1e308, -1e308, Number.MAX_VALUE, -Number.MAX_VALUE, 2 ** 1000, 2 ** -1022),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value, { maxLength: 12 }), (values) => {
       let result: number;
       try {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { count } from './count.ts';
 import { exactSum } from './exact-sum.ts';
@@ -17,8 +17,8 @@ const CASES: readonly [string, Fold<number, unknown>, fc.Arbitrary<number>][] = 
 ];
 
 describe.each(CASES)('%s', (_name, fold, value) => {
-  test('is independent of the order and grouping of values', () => {
-    fc.assert(
+  test('is independent of the order and grouping of values', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(value, fc.nat(), fc.nat(3)), { minLength: 1 }), (entries) => {
         const values = entries.map(([v]) => v);
         const groups = new Map<number, unknown>();

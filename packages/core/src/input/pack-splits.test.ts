@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { OPEN_COST_BYTES, packSplits, rangesOf } from './pack-splits.ts';
 import { planSplits, type InputFile } from './plan-splits.ts';
@@ -29,9 +29,9 @@ test('the longest tasks come first, unless the order matters', () => {
   expect(tasksOf([4, 5, 1, 7], false)).toEqual([[3], [1, 2], [0]]);
 });
 
-test('the tasks have every range in order, one input each, and a bounded cost', () => {
+test('the tasks have every range in order, one input each, and a bounded cost', async () => {
   const file = fc.record({ path: fc.constant('a'), size: fc.nat(6 * MIB), input: fc.nat(1) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(file), fc.integer({ min: MIB, max: 16 * MIB }), (files, taskBytes) => {
       const tasks = pack(files, taskBytes);
       const ranges = planSplits(files, taskBytes, () => true);

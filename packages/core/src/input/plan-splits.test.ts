@@ -1,5 +1,5 @@
 // Tests the division of files into splits. The splits of plain files were recorded on Hadoop 3.4.2.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { planSplits } from './plan-splits.ts';
 
@@ -96,8 +96,8 @@ test('takes the ranges of a format as they are', () => {
   ]);
 });
 
-test('covers every byte once, with no split over 1.1 times the split size', () => {
-  fc.assert(
+test('covers every byte once, with no split over 1.1 times the split size', async () => {
+  await fc.assert(
     fc.property(fc.nat(5000), fc.integer({ min: 1, max: 600 }), (size, splitBytes) => {
       const splits = splitRanges(size, splitBytes).sort((a, b) => a[0] - b[0]);
       let at = 0;

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
@@ -77,7 +77,7 @@ const nearDouble = fc
 
 const TAB = Buffer.from('\t');
 
-test('keys round-trip, and their lines sort in the order of the values', () => {
+test('keys round-trip, and their lines sort in the order of the values', async () => {
   const lineOf = (text: string | Uint8Array): Buffer => Buffer.concat([Buffer.from(text), TAB]);
   const inArrays = fc.oneof(neighbors, nearDouble).map((pair) => pair.map((each) => [each, 1n]));
   const property = fc.property(
@@ -94,7 +94,7 @@ test('keys round-trip, and their lines sort in the order of the values', () => {
         expect(Buffer.compare(lineOf(typed), lineOf(otherTyped))).toBe(compare(a, b));
     },
   );
-  fc.assert(property, { numRuns: caseCount(5000, { quick: 200 }) });
+  await fc.assert(property, { numRuns: caseCount(5000, { quick: 200 }) });
 });
 
 test.each([[NaN], [undefined], [new Map()], [{ a: undefined }], [new Date(NaN)], [[1, undefined]]])(

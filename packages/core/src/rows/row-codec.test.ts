@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
@@ -80,7 +80,7 @@ function outcomeOf(convert: () => unknown): { row?: unknown; error?: string } {
   }
 }
 
-test('a row survives the codec, and its bytes do not depend on the rows before it', () => {
+test('a row survives the codec, and its bytes do not depend on the rows before it', async () => {
   const used = new RowCodec(COLUMNS, NATIVE);
   const property = fc.property(rows, (row) => {
     const text = used.toText(row);
@@ -93,7 +93,7 @@ test('a row survives the codec, and its bytes do not depend on the rows before i
       expect(inspect(decoded, { depth: null })).toBe(inspect(copyRow(row, WHOLE), { depth: null }));
     }
   });
-  fc.assert(property, { numRuns: caseCount(500) });
+  await fc.assert(property, { numRuns: caseCount(500) });
 });
 
 test('an error does not name a property that the projection drops', () => {
@@ -104,14 +104,14 @@ test('an error does not name a property that the projection drops', () => {
   expect(() => copyRow(row, projection)).toThrow('at kept[1]');
 });
 
-test('the codec, a copy and the validation accept the same rows, with the same errors', () => {
+test('the codec, a copy and the validation accept the same rows, with the same errors', async () => {
   const codec = new RowCodec();
   const law = (value: unknown): void => {
     const copied = outcomeOf(() => copyRow(value, WHOLE));
     expect(outcomeOf(() => codec.fromText(codec.toText(value)))).toStrictEqual(copied);
     expect(outcomeOf(() => validateRow(value)).error).toBe(copied.error);
   };
-  fc.assert(fc.property(values, law), { numRuns: caseCount(1000) });
+  await fc.assert(fc.property(values, law), { numRuns: caseCount(1000) });
 });
 
 test('objects that are used as maps survive beyond the bound on shapes', () => {

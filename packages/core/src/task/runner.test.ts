@@ -1,6 +1,6 @@
 // Tests the task runner, and that bounded attempts give the same bytes for any memory budget.
 import { crc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import {
@@ -71,8 +71,8 @@ describe('any memory budget', () => {
 
   test.each(Object.entries({ ...UNCOMBINED, ...COMBINED }))(
     'gives the same parts with %s',
-    (name, one) => {
-      fc.assert(
+    async (name, one) => {
+      await fc.assert(
         fc.property(inputs, budget, fc.nat(3), (records, memoryBytes, reduces) => {
           const expected = runRecords(one, records, { reduces });
           const actual = runBounded(one, records, { memoryBytes, reduces });

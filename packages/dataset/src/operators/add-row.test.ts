@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { createAddRow, interpretedAddRow } from './add-row.ts';
@@ -17,10 +17,10 @@ function addAll(create: typeof createAddRow, values: readonly unknown[]): object
   return { numbers, refused };
 }
 
-test('the generated sums equal those of tryAdd', () => {
+test('the generated sums equal those of tryAdd', async () => {
   const value = fc.oneof(fc.double(), fc.maxSafeInteger(), fc.constantFrom(0.1, null, 1n, 'text'));
   const property = fc.property(fc.array(value), (values) => {
     expect(addAll(createAddRow, values)).toEqual(addAll(interpretedAddRow, values));
   });
-  fc.assert(property, { numRuns: caseCount(1000) });
+  await fc.assert(property, { numRuns: caseCount(1000) });
 });

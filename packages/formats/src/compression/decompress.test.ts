@@ -2,7 +2,7 @@
 import { deflateSync, gzipSync } from 'node:zlib';
 import { isLispingError, type Compression } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decompressBlock } from './block.ts';
 import { ByteQueue, OutputTooLong } from './decoder.ts';
@@ -27,19 +27,22 @@ test.each(FILES)('%s tells a result that is too long from corrupt data', (codec,
   expect(() => decompressBlock(codec, bytes, 8)).toThrow(OutputTooLong);
 });
 
-test.each(FILES)('damaged %s gives bytes, or an error that names the file', (codec, bytes) => {
-  const changes = fc.array(fc.tuple(fc.nat(bytes.length - 1), fc.nat(255)), { maxLength: 3 });
-  const property = fc.property(changes, (list) => {
-    const damaged = Buffer.from(bytes);
-    for (const [at, byte] of list) damaged[at] = byte;
-    try {
-      return decompressAll('f', codec, damaged).length < 1e6;
-    } catch (error) {
-      return isLispingError(error) && error.message.includes(' f: ');
-    }
-  });
-  fc.assert(property, { numRuns: caseCount(200, { quick: 10 }) });
-});
+test.each(FILES)(
+  'damaged %s gives bytes, or an error that names the file',
+  async (codec, bytes) => {
+    const changes = fc.array(fc.tuple(fc.nat(bytes.length - 1), fc.nat(255)), { maxLength: 3 });
+    const property = fc.property(changes, (list) => {
+      const damaged = Buffer.from(bytes);
+      for (const [at, byte] of list) damaged[at] = byte;
+      try {
+        return decompressAll('f', codec, damaged).length < 1e6;
+      } catch (error) {
+        return isLispingError(error) && error.message.includes(' f: ');
+      }
+    });
+    await fc.assert(property, { numRuns: caseCount(200, { quick: 10 }) });
+  },
+);
 
 test.each([
   ['zstd window exceeds the limit of 128 MiB', 'zstd', parseHex('28b52ffd 00a0 010000')],

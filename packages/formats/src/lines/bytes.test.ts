@@ -1,6 +1,6 @@
 // A job may retain a byte line. It must survive later reads into the same chunk buffer, and writes
 // to other lines.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { decodeUtf8 } from '@lisping/core';
@@ -19,8 +19,8 @@ const lines = fc.array(line, { minLength: 1, maxLength: 20 });
 const offsets = fc.constantFrom(0, 950, 99_800, 999_999, 2_147_483_000, 9_999_999_700, 2 ** 52);
 const chunks = fc.constantFrom(1000, 16_384, 65_536, 262_144);
 
-test('lines read from a split can be retained', () => {
-  fc.assert(
+test('lines read from a split can be retained', async () => {
+  await fc.assert(
     fc.property(lines, chunks, fc.integer({ min: 20_000, max: 200_000 }), (drawn, chunk, split) => {
       const file = Buffer.from(drawn.map(({ text, end }) => text + end).join(''));
       const kept = allRecords(readSplits(bytes(), new Uint8Array(file), split, chunk));
@@ -38,8 +38,8 @@ test('lines read from a split can be retained', () => {
   );
 });
 
-test('numbered lines can be retained', () => {
-  fc.assert(
+test('numbered lines can be retained', async () => {
+  await fc.assert(
     fc.property(lines, chunks, offsets, (drawn, chunk, first) => {
       const offsetOf = (i: number): number => first + i * 70;
       const numbered = Buffer.from(

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeUtf8, type InputFormat } from '@lisping/core';
 import { bytes, lines } from '../index.ts';
@@ -21,8 +21,8 @@ const FORMATS = [lines(), bytes()] as const;
 const offset = fc.oneof(fc.nat(20_000), fc.maxSafeNat());
 const line = fc.string({ unit: fc.constantFrom('a', '1', '\t', 'é'), maxLength: 12 });
 
-test('parses any offsets in any order, before lines that contain TABs', () => {
-  fc.assert(
+test('parses any offsets in any order, before lines that contain TABs', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(line, offset), { minLength: 1 }), (drawn) => {
       const numbered = drawn.map(([text, at]) => `${at}\t${text}\n`).join('');
       expect(read(lines(), numbered)).toEqual(drawn);

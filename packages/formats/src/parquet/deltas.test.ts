@@ -1,5 +1,5 @@
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteWriter } from 'hyparquet-writer';
 import { deltaBinaryPack, deltaByteArray } from 'hyparquet-writer/src/delta.js';
 import { expect, test } from 'vitest';
@@ -14,7 +14,7 @@ function encode<T>(write: (writer: ByteWriter, values: T) => void, values: T): U
   return writer.getBytes();
 }
 
-test('integers of any width decode to those that hyparquet-writer encoded', () => {
+test('integers of any width decode to those that hyparquet-writer encoded', async () => {
   const integers = fc.bigInt(0n, 63n).chain((bits) => {
     return fc.array(fc.bigInt(-(1n << bits), (1n << bits) - 1n), lengths);
   });
@@ -36,7 +36,7 @@ test('integers of any width decode to those that hyparquet-writer encoded', () =
       ),
     ).toEqual(ints);
   });
-  fc.assert(property, options);
+  await fc.assert(property, options);
 });
 
 test('byte arrays with shared prefixes decode, after their size is reserved', () => {

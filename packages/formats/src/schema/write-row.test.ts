@@ -1,5 +1,5 @@
 // Compares the generated code for one object with the general path.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { parseScalar } from '../types/declaration.ts';
@@ -35,7 +35,7 @@ function outcomeOf(run: () => unknown): unknown {
   }
 }
 
-test('an object gives the same values and errors in both paths', { timeout: 300_000 }, () => {
+test('an object gives the same values and errors in both paths', { timeout: 300_000 }, async () => {
   const fields = fc.uniqueArray(field, { selector: ({ name }) => name, maxLength: 4 });
   const property = fc.property(fields, fc.boolean(), (columns, hasPrototype) => {
     const objectOf = (...wanted: string[]): object =>
@@ -56,5 +56,5 @@ test('an object gives the same values and errors in both paths', { timeout: 300_
     // An empty array adds no field, but a pair takes the general path.
     expect(outcomeOf(() => valuesOf(row, undefined))).toEqual(outcomeOf(() => valuesOf(row, [])));
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });

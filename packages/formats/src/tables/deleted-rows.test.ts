@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DeletedRows, encodeDeletedRows, mergeDeletedRows } from './deleted-rows.ts';
 
 const offsets = fc.array(fc.nat(200), { size: 'medium' });
 
-test('a mask marks exactly the deleted rows of its range, for ranges in any order', () => {
+test('a mask marks exactly the deleted rows of its range, for ranges in any order', async () => {
   const ranges = fc.array(fc.tuple(fc.nat(200), fc.nat(50)));
   const property = fc.property(
     fc.constantFrom(0, 2 ** 40),
@@ -20,13 +20,13 @@ test('a mask marks exactly the deleted rows of its range, for ranges in any orde
       }
     },
   );
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test('a merge deletes the rows of both texts', () => {
+test('a merge deletes the rows of both texts', async () => {
   const property = fc.property(offsets, offsets, (first, second) => {
     const merged = mergeDeletedRows(encodeDeletedRows(first), encodeDeletedRows(second));
     expect(merged).toBe(encodeDeletedRows([...first, ...second]));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

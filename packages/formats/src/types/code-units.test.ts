@@ -1,5 +1,5 @@
 // Compares the shortcuts of times and decimals with the plain conversions of their types.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import type { ScalarType } from './column-type.ts';
@@ -35,25 +35,28 @@ test.each<{ type: ScalarType; texts: fc.Arbitrary<string> }>([
   { type: DATETIME, texts: times },
   { type: decimalType(6, 2), texts: decimals },
   { type: decimalType(30, 4), texts: decimals },
-])('the code units of a $type.name give the value of its text, or nothing', ({ type, texts }) => {
-  let accepted = 0;
-  const property = fc.property(damaged(texts), (text) => {
-    const padded = `7${text}7`;
-    for (const units of [Buffer.from(padded), Uint16Array.from(padded, (c) => c.charCodeAt(0))]) {
-      const value = type.fromCodeUnits?.(units, 1, units.length - 1);
-      if (value === undefined) continue;
-      accepted++;
-      expect(JSON.stringify(value)).toBe(JSON.stringify(type.fromText(text)));
-      expect(value).toEqual(type.fromText(text));
-    }
-  });
-  fc.assert(property, { numRuns });
-  expect(accepted).toBeGreaterThan(0);
-});
+])(
+  'the code units of a $type.name give the value of its text, or nothing',
+  async ({ type, texts }) => {
+    let accepted = 0;
+    const property = fc.property(damaged(texts), (text) => {
+      const padded = `7${text}7`;
+      for (const units of [Buffer.from(padded), Uint16Array.from(padded, (c) => c.charCodeAt(0))]) {
+        const value = type.fromCodeUnits?.(units, 1, units.length - 1);
+        if (value === undefined) continue;
+        accepted++;
+        expect(JSON.stringify(value)).toBe(JSON.stringify(type.fromText(text)));
+        expect(value).toEqual(type.fromText(text));
+      }
+    });
+    await fc.assert(property, { numRuns });
+    expect(accepted).toBeGreaterThan(0);
+  },
+);
 
 test.each([TIMESTAMP, DATETIME])(
   'a $name is stored alike, whether or not it was just read',
-  (type) => {
+  async (type) => {
     let accepted = 0;
     const property = fc.property(fc.array(times), fc.boolean(), (texts, isRemembered) => {
       const read = (text: string) =>
@@ -69,7 +72,7 @@ test.each([TIMESTAMP, DATETIME])(
         expect(day(value)).toBe(value.slice(0, 10));
       }
     });
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
     expect(accepted).toBeGreaterThan(0);
   },
 );

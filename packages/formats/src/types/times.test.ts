@@ -1,5 +1,5 @@
 // Compares the parsers of days and timestamps with Date.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { DAY_MS } from './time-text.ts';
@@ -24,20 +24,20 @@ function damaged(texts: fc.Arbitrary<string>): fc.Arbitrary<string> {
     .map(([text, at, character]) => text.slice(0, at) + character + text.slice(at + 1));
 }
 
-test('a day fits if a Date prints it, and is stored as the days of that Date', () => {
+test('a day fits if a Date prints it, and is stored as the days of that Date', async () => {
   const property = fc.property(fc.oneof(days, damaged(days)), (text) => {
     const date = new Date(`${text}T00:00Z`);
     const isValid = !Number.isNaN(date.getTime()) && date.toISOString().slice(0, 10) === text;
     expect(DAY.fits(text)).toBe(isValid);
     if (isValid) expect(DAY.parquet.store(text, 'day')).toBe(date.getTime() / DAY_MS);
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });
 
 test.each([
   { type: DATETIME, zone: '' },
   { type: TIMESTAMP, zone: 'Z' },
-])('a $type.name fits if reading it gives the same text', ({ type, zone }) => {
+])('a $type.name fits if reading it gives the same text', async ({ type, zone }) => {
   const texts = datetimes.map((text) => text + zone);
   const property = fc.property(fc.oneof(texts, damaged(texts)), (text) => {
     expect(type.fits(text)).toBe(type.fromText(text) === text);
@@ -46,7 +46,7 @@ test.each([
       BigInt(Date.parse(`${text.slice(0, 23)}Z`)) * 1000n + BigInt(text.slice(23, 26));
     expect(String(type.parquet.store(text, 'time'))).toBe(String(expected));
   });
-  fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns });
 });
 
 test.each([

@@ -6,7 +6,7 @@ import {
   type FormatContext,
   type InputFormat,
 } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { mapOf, parquet, timestamp, type Schema } from '../../src/index.ts';
 import { orNull, type Declaration, type ScalarName } from '../../src/types/declaration.ts';
 

@@ -1,6 +1,6 @@
 // Generates random values together with one of the ways in which a spreadsheet may spell them.
 import { decimal } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { SpellingOptions } from '../../src/types/spellings.ts';
 
 /** The text of a field, and the value that it must be read as. */

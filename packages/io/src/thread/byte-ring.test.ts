@@ -1,6 +1,6 @@
 // The ring buffer through which a thread receives the bytes of a file.
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createRingMemory, ringReader, ringWriter } from './byte-ring.ts';
 
@@ -10,8 +10,8 @@ const SIZES = fc.array(fc.integer({ min: 1, max: 3 * 1024 * 1024 }), {
 });
 const INT32_MAX = 2 ** 31 - 1;
 
-test('preserves bytes across wraparound and counter overflow, and wakes a blocked writer', () => {
-  fc.assert(
+test('preserves bytes across wraparound and counter overflow, and wakes a blocked writer', async () => {
+  await fc.assert(
     fc.property(
       SIZES,
       SIZES,

@@ -2,7 +2,7 @@
 // and lose responses, while a third reads the table. fast-check's scheduler chooses the order of
 // their file operations.
 import { isLispingError } from '@lisping/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Processes } from '../../src/commit/lock.ts';
 import {
@@ -226,6 +226,6 @@ async function runScenario(scenario: Scenario, planted: PlantedFault): Promise<v
   for (const seen of readable) expect(results.map((result) => result.table)).toContainEqual(seen);
 }
 
-export function racingCommits(planted: PlantedFault = () => ({})): fc.IAsyncProperty<[Scenario]> {
+export function racingCommits(planted: PlantedFault = () => ({})): fc.Property<[Scenario]> {
   return fc.asyncProperty(scenarios, (scenario) => runScenario(scenario, planted));
 }

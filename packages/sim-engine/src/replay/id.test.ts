@@ -1,7 +1,7 @@
 // Tests the decoder of replay ids on damaged ids and records.
 import { isLispingError } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeReplayId, encodeReplayId } from './id.ts';
 import type { ReplayRecord } from './record.ts';
@@ -18,7 +18,7 @@ const RECORD: ReplayRecord = {
   traceHash: HASH,
 };
 
-test('a damaged id gives a record, or is refused', () => {
+test('a damaged id gives a record, or is refused', async () => {
   const id = encodeReplayId(RECORD);
   expect(decodeReplayId(id)).toEqual(RECORD);
   const edited = fc
@@ -32,5 +32,5 @@ test('a damaged id gives a record, or is refused', () => {
       return isLispingError(error) && error.code === 'LISPING_E_REPLAY_FORMAT';
     }
   });
-  fc.assert(property, { numRuns: caseCount(500, { quick: 20 }) });
+  await fc.assert(property, { numRuns: caseCount(500, { quick: 20 }) });
 });

@@ -1,15 +1,15 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EventQueue } from './event-queue.ts';
 
 describe('EventQueue', () => {
-  test('orders events by time, then by insertion', () => {
+  test('orders events by time, then by insertion', async () => {
     // Each step either adds an event with some delay or, if null, takes the next event.
     const wait = fc.oneof(fc.nat(6), fc.constantFrom(4_999, 5_000, 5_001, 9_000));
     const item = fc.record({ wait, useLane: fc.boolean() });
     const steps = fc.array(fc.option(item), { maxLength: 1200 });
     const lanes = fc.uniqueArray(wait, { maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, lanes, fc.nat(2), (script, durations, spareLanes) => {
         const queue = new EventQueue(spareLanes);
         queue.reserveLanes(durations);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import {
@@ -95,7 +95,7 @@ function hasOrder(calls: readonly Operation[], state: number): boolean {
   });
 }
 
-test('names the first response after which the history has no order', () => {
+test('names the first response after which the history has no order', async () => {
   const anyCall = fc
     .tuple(fc.constantFrom('read', 'write', 'lost'), fc.nat(2), fc.nat(20), fc.nat(8))
     .map(([kind, value, began, time]) => {
@@ -111,7 +111,7 @@ test('names the first response after which the history has no order', () => {
     const ends = history.flatMap(({ ended }) => ended ?? []).sort((a, b) => a - b);
     expect(namedCall(history)?.ended).toBe(ends.find((time) => !hasOrder(asOf(time), 0)));
   });
-  fc.assert(property, { numRuns: caseCount(2000) });
+  await fc.assert(property, { numRuns: caseCount(2000) });
 });
 
 test('handles a long history, and many calls without a response', () => {

@@ -13,7 +13,7 @@ import {
   type Emit,
 } from '@lisping/core';
 import { csv, lines } from '@lisping/formats';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { expectedOutput } from './oracle.ts';
@@ -310,8 +310,8 @@ const line = fc.array(character, { maxLength: 5 }).map((letters) => letters.join
 const file = fc.tuple(fc.array(line, { maxLength: 12 }), fc.constantFrom('\n', '\r\n', '\r'));
 const contents = file.map(([lines, end]) => lines.join(end));
 
-test('agrees with the engine on any input, split and number of reduces', () => {
-  fc.assert(
+test('agrees with the engine on any input, split and number of reduces', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(...JOBS),
       fc.array(contents, { maxLength: 3 }),

@@ -1,5 +1,6 @@
 // The fast-check arbitrary of fault schedules generates valid schedules, and shrinks them.
-import fc from 'fast-check';
+import { checkProperty } from '@lisping/test-support/properties';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { faultsArbitrary } from '../../src/arbitraries.ts';
@@ -11,10 +12,10 @@ const REPLICAS = 3;
 const setting = { replicas: REPLICAS, makespan: 20_000_000, maps: 6, reduces: 2 };
 const reference = referenceWorkload();
 
-test('generated schedules are valid, pass all checks, and mostly let the job succeed', () => {
+test('generated schedules are valid, pass all checks, and mostly let the job succeed', async () => {
   const numRuns = caseCount(200, { quick: 6 });
   let succeeded = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(faultsArbitrary(setting), (faults) => {
       expect(parseFaults(JSON.parse(JSON.stringify(faults)), REPLICAS)).toEqual(faults);
       const result = simulate({
@@ -45,9 +46,9 @@ test('generated schedules are valid, pass all checks, and mostly let the job suc
   expect(numRuns - succeeded).toBeLessThanOrEqual(0.1 * numRuns + 4);
 });
 
-test('fast-check shrinks a counterexample to the one relevant fault', () => {
+test('fast-check shrinks a counterexample to the one relevant fault', async () => {
   const isAboutPrimary = (target: string): boolean => target === 'primary';
-  const found = fc.check(
+  const found = await checkProperty(
     fc.property(
       faultsArbitrary(setting),
       (faults) => !faults.some(({ kind, target }) => kind === 'pause' && isAboutPrimary(target)),

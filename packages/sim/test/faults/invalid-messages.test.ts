@@ -7,7 +7,7 @@ import {
   type Client,
   type Message,
 } from '@lisping/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { ROUND_TRIP, routeOf } from '../../src/cluster/codec.ts';
@@ -119,7 +119,7 @@ function replacements(value: unknown, others: readonly unknown[]): readonly unkn
   return [[], items.slice(1), [...items, ...items], ...others];
 }
 
-test.each(['default', 'map-only'])('no state machine throws in a %s job', (cluster) => {
+test.each(['default', 'map-only'])('no state machine throws in a %s job', async (cluster) => {
   const run = runnerOf(cluster);
   const seen = new Map<string, unknown[]>();
   run((fields) => {
@@ -154,7 +154,7 @@ test.each(['default', 'map-only'])('no state machine throws in a %s job', (clust
   // One case covers many paths. A run takes only a few, or the job would never get to its reduces.
   const count = Math.min(paths.length, caseCount(paths.length, { quick: PATHS_PER_RUN }));
   const order = fc.noBias(fc.shuffledSubarray(paths, { minLength: count, maxLength: count }));
-  fc.assert(
+  await fc.assert(
     fc.property(order, fc.nat(100_000), (shuffled, offset) => {
       for (let i = 0; i < shuffled.length; i += PATHS_PER_RUN) {
         corrupt(shuffled.slice(i, i + PATHS_PER_RUN), offset + i);

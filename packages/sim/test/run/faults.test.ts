@@ -1,6 +1,6 @@
 // Whole simulations of a word count under faults.
 import type { Microseconds, NodeId, StoreOperation } from '@lisping/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { PRIMARY, SUCCESSOR } from '../../src/cluster/nodes.ts';
@@ -37,13 +37,13 @@ function options({ replicas, maps, reduces }: Shape, seed: string): SimulationOp
   };
 }
 
-test('random faults never change the output', () => {
+test('random faults never change the output', async () => {
   const shapes = fc.record({
     replicas: fc.integer({ min: 1, max: 8 }),
     maps: fc.integer({ min: 0, max: 12 }),
     reduces: fc.integer({ min: 0, max: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(shapes, fc.string(), (shape, seed) => {
       const baseline = simulate(options(shape, seed));
       expect(baseline.verdict).toBe('passed');

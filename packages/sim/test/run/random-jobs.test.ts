@@ -2,7 +2,7 @@
  * A property test: any job from a small grammar, over any input and under any faults, produces the
  * output of the sequential run. fast-check generates and shrinks all three together.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { bytes, keyValue, lines } from '@lisping/formats';
@@ -215,7 +215,7 @@ const faults: fc.Arbitrary<Fault[]> = fc.array(
 );
 
 describe('a random job', () => {
-  test("produces the oracle's output for any input and faults", () => {
+  test("produces the oracle's output for any input and faults", async () => {
     const property = fc.property(
       jobChoices,
       files,
@@ -247,6 +247,6 @@ describe('a random job', () => {
         ]);
       },
     );
-    fc.assert(property, { numRuns: caseCount(150, { quick: 10 }) });
+    await fc.assert(property, { numRuns: caseCount(150, { quick: 10 }) });
   });
 });

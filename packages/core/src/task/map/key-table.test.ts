@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
@@ -23,12 +23,12 @@ function countAll(keys: readonly string[], find: (table: KeyTable, key: string) 
   return counts;
 }
 
-test('counts strings as a Map does, whether or not they are encoded first', () => {
+test('counts strings as a Map does, whether or not they are encoded first', async () => {
   // 'Ã©' has the code units of the bytes of 'é', and a backslash and a 't' are an encoded TAB.
   const unit = fc.constantFrom('\0', 'a', 't', '\\', '\t', 'é', 'Ã©', '12345678');
   const keys = fc.array(fc.string({ unit, maxLength: 4 }), { maxLength: 200, size: 'max' });
   const batch = new KeyBatch(1);
-  fc.assert(
+  await fc.assert(
     fc.property(keys, (list) => {
       let calls = 0;
       const counts = countAll(list, (table, key) =>

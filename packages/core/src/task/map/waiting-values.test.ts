@@ -1,5 +1,5 @@
 // Values that wait for a large accumulator give the results and errors of a plain fold.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { boundedMap, inputOf, runBounded } from '../../../test/support/run-bounded.ts';
@@ -129,7 +129,7 @@ describe.each([
   ['sorting', sorting],
   ['streaming', streaming],
 ])('the %s collector', (_name, collect) => {
-  test('gives the result of a plain fold', () => {
+  test('gives the result of a plain fold', async () => {
     // `map` reuses both objects. The plain one is copied and can wait, and the instance cannot.
     const plain = { n: 0 };
     const visit = new Visit();
@@ -161,7 +161,7 @@ describe.each([
       });
     const key = fc.oneof(fc.constant(0), fc.nat(10), fc.nat(60));
     const line = fc.tuple(key, fc.nat(5000)).map(([k, n]) => `k${k} ${n}`);
-    fc.assert(
+    await fc.assert(
       fc.property(
         arbitraryParts,
         fc.array(line, { maxLength: 400, size: 'max' }),

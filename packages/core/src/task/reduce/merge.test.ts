@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { runRecords } from '../../../test/support/run-records.ts';
@@ -18,9 +18,9 @@ const counting = job({
   },
 });
 
-test('merges any number of segments of any length into sorted, distinct groups', () => {
+test('merges any number of segments of any length into sorted, distinct groups', async () => {
   const segment = fc.array(fc.nat(60), { maxLength: 12, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(segment, { maxLength: 30, size: 'max' }), (inputs) => {
       const counts = new Map<number, number>();
       for (const n of inputs.flat()) counts.set(n, (counts.get(n) ?? 0) + 1);
@@ -36,7 +36,7 @@ test('merges any number of segments of any length into sorted, distinct groups',
 
 test.each([false, true])(
   'groups keys around the length of a prefix, with sortValues %s',
-  (sortValues) => {
+  async (sortValues) => {
     const grouping = job({
       sortValues,
       map: (line: string, emit: Emit<string, string>) => emit(line.slice(1), line.slice(0, 1)),
@@ -49,7 +49,7 @@ test.each([false, true])(
         fc.stringMatching(/^[ka]{0,2}$/),
       )
       .map(([value, length, tail]) => value + 'k'.repeat(length) + tail);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.array(line, { maxLength: 40, size: 'max' }), { maxLength: 4 }),
         (inputs) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { runMap, taskConfigOf } from '../../../test/support/run-records.ts';
@@ -38,7 +38,7 @@ test.each([
   ['sorted text', text(), true],
 ])(
   'reading and printing %s strings gives the same output as the codecs',
-  (_name, codec, sortValues) => {
+  async (_name, codec, sortValues) => {
     const one = job({
       key: codec,
       value: codec,
@@ -59,7 +59,7 @@ test.each([
       calls++;
       return Buffer.from(bytes.subarray(start, end)).toString('latin1');
     };
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, (pairs) => {
         expect(reduceWith(one, pairs, decodeLatin1)).toEqual(reduceWith(one, pairs));
       }),

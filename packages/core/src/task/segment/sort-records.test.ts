@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { RecordStore } from './record-store.ts';
@@ -36,8 +36,8 @@ function stored(list: readonly Pair[]): RecordStore {
   return store;
 }
 
-test('matches a stable sort by partition and key, including keys with long shared prefixes', () => {
-  fc.assert(
+test('matches a stable sort by partition and key, including keys with long shared prefixes', async () => {
+  await fc.assert(
     fc.property(pairs, (list) => {
       const expected = list
         .map((pair, index) => ({ ...pair, index }))

@@ -1,6 +1,6 @@
 import { isLispingError } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseFaults } from './parse.ts';
 import { swarmFaults } from '../../search/swarm/swarm.ts';
@@ -77,7 +77,7 @@ describe('parseFaults', () => {
     }
   });
 
-  test('accepts or rejects a fault with any value in a field', () => {
+  test('accepts or rejects a fault with any value in a field', async () => {
     const faults = fc.constantFrom<object>(link, loss, cancel, atWrite, tie, task);
     const property = fc.property(faults, fc.nat(), fc.jsonValue(), (fault, field, value) => {
       const names = Object.keys(fault);
@@ -87,7 +87,7 @@ describe('parseFaults', () => {
         return isLispingError(error) && error.code === 'LISPING_E_FAULTS_FILE';
       }
     });
-    fc.assert(property, { numRuns: caseCount(1000, { quick: 50 }) });
+    await fc.assert(property, { numRuns: caseCount(1000, { quick: 50 }) });
   });
 
   test('shows neither a deep value nor all of a long one', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ddmin } from './ddmin.ts';
 
@@ -9,7 +9,7 @@ const causes = fc.array(fc.uniqueArray(fc.nat(59), { maxLength: 5 }), {
   maxLength: 4,
 });
 
-test('the result fails and is 1-minimal', () => {
+test('the result fails and is 1-minimal', async () => {
   const property = fc.property(list, causes, (items, groups) => {
     const needed = groups.map((group) => group.flatMap((place) => items.slice(place, place + 1)));
     const fails = (some: readonly number[]): boolean =>
@@ -19,7 +19,7 @@ test('the result fails and is 1-minimal', () => {
     for (const item of kept) expect(fails(kept.filter((other) => other !== item))).toBe(false);
     expect(items.filter((item) => kept.includes(item))).toEqual(kept);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('finds one item among 1,000 in fewer than 40 runs', () => {
