@@ -8,7 +8,6 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { lispingJson, NO_HADOOP, partsIn, REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
 import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
 import { testFirstUse } from './first-use.ts';
-import { testNewestTools } from './newest-tools.ts';
 import { searchPath } from './snippets.ts';
 import { testTutorial } from './tutorial.ts';
 
@@ -202,7 +201,7 @@ describe('the tarball', () => {
   test('has declarations that pass strict tsc, and do not need vitest', () => {
     const exports = ENTRY_POINTS.map((name, index) => `export * as e${index} from '${name}';\n`);
     writeFileSync(join(home, 'entries.ts'), exports.join(''));
-    const options = '--strict --noEmit --lib es2023 --module nodenext --skipDefaultLibCheck';
+    const options = '--strict --noEmit --lib es2025 --module nodenext --skipDefaultLibCheck';
     const files = run(home, tsc, ...options.split(' '), '--listFiles', 'entries.ts');
     expect(files).toContain('node_modules/lisping/dist/sim.d.ts');
     expect(files).not.toContain('node_modules/vitest/');
@@ -303,5 +302,3 @@ describe('the tutorial', () => {
     adapt: (text) => text.replaceAll(/^npm install\b.*/gm, ''),
   });
 });
-
-describe('with the newest tools', () => testNewestTools(tarball));

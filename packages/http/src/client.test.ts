@@ -141,7 +141,7 @@ test('reuses the tunnel through a proxy', async () => {
     tls: {
       ciphers,
       pskCallback: () => ({ psk, identity: 'me' }),
-      checkServerIdentity: () => undefined,
+      rejectUnauthorized: false,
     },
   };
   for (let count = 0; count < 3; count++) expect(await text((await send(request)).body)).toBe('a');
