@@ -8,7 +8,7 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { webHdfs } from '@lisping/hdfs';
-import { streamingJar } from '@lisping/test-support/hadoop';
+import { javaHome, streamingJar } from '@lisping/test-support/hadoop';
 import { writeText } from '../compare/workloads.ts';
 import { median } from '../median.ts';
 
@@ -122,7 +122,7 @@ async function takeOutput(): Promise<string> {
 }
 
 try {
-  execFileSync('javac', [
+  execFileSync(`${javaHome()}/bin/javac`, [
     '-proc:none',
     '-cp',
     classPath,
@@ -130,7 +130,9 @@ try {
     scratch,
     join(SOURCES, 'WordCount.java'),
   ]);
-  execFileSync('jar', ['cf', 'word-count.jar', 'WordCount.class'], { cwd: scratch });
+  execFileSync(`${javaHome()}/bin/jar`, ['cf', 'word-count.jar', 'WordCount.class'], {
+    cwd: scratch,
+  });
   await hdfs.create(input, readFileSync(writeText(join(scratch, 'text'), megabytes * 1e6)));
 
   const selected = Object.entries(commands).filter(

@@ -37,9 +37,9 @@ test('status fails and down succeeds when no cluster is running', () => {
 });
 
 test('up reports missing Java in one line', () => {
-  const { exit, stderr } = hadoop(['up'], { PATH: '/nowhere', JAVA_HOME: '' });
+  const { exit, stderr } = hadoop(['up'], { JAVA17_HOME: '/nowhere' });
   expect(exit).toBe(1);
-  expect(stderr).toMatch(/^Cannot start Hadoop: not installed: java.*\n$/);
+  expect(stderr).toMatch(/^Cannot start Hadoop: not installed: JDK 17 .*JAVA17_HOME.*\n$/);
 });
 
 test('rejects an unknown command', () => {

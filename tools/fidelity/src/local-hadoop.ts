@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { hadoopLibrary, streamingJar } from '@lisping/test-support/hadoop';
+import { hadoopLibrary, javaHome, streamingJar } from '@lisping/test-support/hadoop';
 import { writeSettings } from './local-settings.ts';
 
 /** The exit code and counters of a job. */
@@ -40,7 +40,8 @@ export async function startLocalHadoop(scratch: string): Promise<LocalHadoop> {
   const flags = ['-Xms256m', '-Xmx384m', '-XX:+UseSerialGC', QUICK_START];
   const logFile = join(scratch, 'log');
   const logFd = openSync(logFile, 'a');
-  const java = spawn('java', [...flags, '-cp', classPath, join(TOOL, 'Runner.java')], {
+  const runner = join(TOOL, 'Runner.java');
+  const java = spawn(`${javaHome()}/bin/java`, [...flags, '-cp', classPath, runner], {
     cwd: directory,
     env: { ...process.env, LC_ALL: 'C.UTF-8' },
     stdio: ['pipe', 'pipe', logFd], // a pipe could fill up while this process is busy with a task

@@ -18,8 +18,9 @@ import {
 } from './configuration.ts';
 import { bringUp, daemonCommands } from './daemons.ts';
 import { MASTER, workerName } from './hosts.ts';
+import { javaHome } from './jdk.ts';
 import { createRealm, logIn, USERS } from './kerberos.ts';
-import { hadoopLibrary, javaHome, missingPrerequisite } from './library.ts';
+import { hadoopLibrary, missingPrerequisite } from './library.ts';
 import { withLock } from './lock.ts';
 import { DEFAULT_OPTIONS, type ClusterOptions } from './options.ts';
 import { bindLoopbackSource, secureIoSource, stateDirectory } from './paths.ts';
@@ -135,9 +136,9 @@ export async function compileBindLoopback(directory: string): Promise<string> {
 export async function installSoftware(
   options: ClusterOptions = DEFAULT_OPTIONS,
 ): Promise<Pick<Installation, 'library' | 'javaHome' | 'classArchive'>> {
-  const java = javaHome(options.version);
   const missing = missingPrerequisite(options);
-  if (java === null || missing !== null) throw new Error(`Cannot start Hadoop: ${missing}`);
+  if (missing !== null) throw new Error(`Cannot start Hadoop: ${missing}`);
+  const java = javaHome(options.version);
   const library = await hadoopLibrary(options.version);
   // A secure cluster replaces one of Hadoop's classes, so the archived jars cannot come first on
   // its class path. Other versions may need Java 8, which cannot archive them.

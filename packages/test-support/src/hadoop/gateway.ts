@@ -4,7 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { environmentOf, javaFlags } from './configuration.ts';
-import { javaHome } from './library.ts';
+import { javaHome } from './jdk.ts';
 import { stateDirectory } from './paths.ts';
 import { freePorts } from './ports.ts';
 import { isAlive, startDetached, stopAll } from './processes.ts';
@@ -31,7 +31,7 @@ export async function startGateway({
   writeFileSync(join(home, 'httpfs-signature.secret'), 'no secret at all');
   writeFileSync(join(home, 'httpfs-site.xml'), siteOf(port, user));
   const url = `http://127.0.0.1:${port}`;
-  const java = javaHome() ?? '';
+  const java = javaHome();
   const directories = ['home', 'config', 'log', 'temp'].map(
     (name) => `-Dhttpfs.${name}.dir=${name === 'temp' ? join(home, name) : home}`,
   );

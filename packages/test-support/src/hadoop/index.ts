@@ -25,6 +25,7 @@ export { clear, installSoftware, startCluster, stopCluster } from './cluster.ts'
 export { containerFlags, NAMESERVICE } from './configuration.ts';
 export { startGateway, type HadoopGateway } from './gateway.ts';
 export { onMaster } from './hosts.ts';
+export { javaHome } from './jdk.ts';
 export { hadoopLibrary, streamingJar } from './library.ts';
 export { installLocalRunner } from './local-runner.ts';
 export { publishMetastore, startMetastore } from './metastore.ts';

@@ -7,12 +7,12 @@ import {
   existsSync,
   mkdirSync,
   readdirSync,
-  realpathSync,
   renameSync,
   rmSync,
 } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { describeJdk, findJdk } from './jdk.ts';
 import { SYSTEM_PATH } from './kerberos.ts';
 import { withLock } from './lock.ts';
 import { DEFAULT_OPTIONS, type ClusterOptions } from './options.ts';
@@ -31,7 +31,8 @@ const SECURE_PROGRAMS = {
  * home. The first call on a machine downloads about 93 MB.
  *
  * @example
- * spawnSync('java', ['-cp', `${await hadoopLibrary()}/*`, 'org.apache.hadoop.util.VersionInfo']);
+ * const classPath = `${await hadoopLibrary()}/*`;
+ * spawnSync(`${javaHome()}/bin/java`, ['-cp', classPath, 'org.apache.hadoop.util.VersionInfo']);
  */
 export function hadoopLibrary(version: string = DEFAULT_OPTIONS.version): Promise<string> {
   return fillOnce(cacheDirectory(version), (directory) => downloadHadoop(directory, version));
@@ -61,8 +62,7 @@ export function missingPrerequisite(
   const { secure, version, metastore = false } = { ...DEFAULT_OPTIONS, ...options };
   if (process.platform !== 'linux') return 'the test cluster requires Linux';
   const missing: string[] = [];
-  if (javaHome(version) === null)
-    missing.push(needsJava8(version) ? 'a JDK 8 in JAVA8_HOME' : 'java (a JDK, 17)');
+  if (findJdk(version) === null) missing.push(describeJdk(version));
   if (onPath('cc') === null) missing.push('cc (gcc and libc6-dev)');
   const caches = [cacheDirectory(version), ...(metastore ? [metastoreCacheDirectory()] : [])];
   if (!caches.every(existsSync) && onPath('mvn') === null) missing.push('mvn (Maven)');
@@ -70,19 +70,6 @@ export function missingPrerequisite(
     if (onPath(program, SYSTEM_PATH) === null) missing.push(`${program} (${debian})`);
   }
   return missing.length === 0 ? null : `not installed: ${missing.join(', ')}`;
-}
-
-function needsJava8(version: string): boolean {
-  return /^(2|3\.[0-3])\./.test(version);
-}
-
-/** Returns the directory of the JDK for a version of Hadoop, or null if there is none. */
-export function javaHome(version: string = DEFAULT_OPTIONS.version): string | null {
-  if (needsJava8(version)) return process.env['JAVA8_HOME'] ?? process.env['JAVA_HOME'] ?? null;
-  const given = process.env['JAVA_HOME'];
-  if (given !== undefined && existsSync(join(given, 'bin/java'))) return given;
-  const java = onPath('java');
-  return java === null ? null : dirname(dirname(realpathSync(java)));
 }
 
 type MavenError = Error & { readonly stdout?: string };

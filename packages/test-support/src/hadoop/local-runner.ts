@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LOG4J } from './configuration.ts';
-import { javaHome } from './library.ts';
+import { javaHome } from './jdk.ts';
 import { inputFormatSource } from './paths.ts';
 import type { HadoopCluster } from './state.ts';
 

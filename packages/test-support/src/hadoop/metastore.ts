@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { adminOf } from './admin.ts';
 import { compileBindLoopback, exclusively, logOf, runningCluster, waitFor } from './cluster.ts';
 import { environmentOf, javaFlags, xml, type Properties } from './configuration.ts';
-import { javaHome, metastoreLibrary } from './library.ts';
+import { javaHome } from './jdk.ts';
+import { metastoreLibrary } from './library.ts';
 import { stateDirectory } from './paths.ts';
 import { freePorts } from './ports.ts';
 import { startDetached, stopAll, type ProcessRef } from './processes.ts';
@@ -134,7 +135,6 @@ async function launch(
 ): Promise<ProcessRef> {
   const { kerberos, library, logs } = cluster;
   const java = javaHome();
-  if (java === null) throw new Error('Cannot start the metastore: Java is not installed');
   const command = [
     `${java}/bin/java`,
     '-Xmx512m',
