@@ -3,7 +3,7 @@
 //!     heartbeats FOLLOWERS SCHEDULES
 //!
 //! Build it with `RUSTFLAGS="--cfg madsim"`, which makes madsim simulate the network and the clock.
-use madsim::{net::Endpoint, runtime::Runtime, time, Config};
+use madsim::{Config, net::Endpoint, runtime::Runtime, time};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
