@@ -46,5 +46,5 @@ function patternOfLine(line: string): string {
   const isCut = line.endsWith('…');
   const text = isCut ? line.slice(0, -1) : line;
   // The first line of a text has lost its indentation, so no line is held to it.
-  return ` ?${text.trimStart().replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&')}${isCut ? '.*' : ''}\\n`;
+  return ` ?${RegExp.escape(text.trimStart())}${isCut ? '.*' : ''}\\n`;
 }

@@ -43,8 +43,7 @@ export async function runToExit(command: (io: CommandIO) => Promise<Outcome>): P
     useJsonLines: () => void (indent = 0),
   };
 
-  let finish: (outcome: Outcome) => void;
-  const finished = new Promise<Outcome>((resolve) => (finish = resolve));
+  const { promise: finished, resolve: finish } = Promise.withResolvers<Outcome>();
   const settle = (work: Promise<Outcome>): void => void work.catch(toFailure).then(finish);
   const signals = watchSignals((reason) => settle(onInterrupt(reason)));
   settle(command(io));

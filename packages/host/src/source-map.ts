@@ -136,7 +136,7 @@ export function decodeSourceName(source: string): string {
 
 /** The 1-based positions in the module at `url` that a stack trace mentions, innermost first. */
 function stackPositions(stack: string, url: string): [line: number, column: number][] {
-  const escaped = url.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const escaped = RegExp.escape(url);
   // For a link error Node prints the offending line with a caret under it instead of a frame.
   const [, line, indent = ''] = new RegExp(`^${escaped}:(\\d+)\n.*\n( *)\\^`).exec(stack) ?? [];
   if (line !== undefined) return [[Number(line), indent.length + 1]];

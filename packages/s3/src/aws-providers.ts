@@ -34,9 +34,6 @@ interface SdkRequest {
 export async function askProviders(
   chooseRegion: (ofProfile: string | undefined) => string,
 ): Promise<Settings> {
-  // The SDK is pinned to a release that runs on Node 20, so its notice about later releases does
-  // not apply.
-  process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true';
   const profiles = await parseKnownFiles(FILES);
   const name = getProfileName({});
   const region = chooseRegion(profiles[name]?.['region']);

@@ -37,11 +37,8 @@ export function parseScript(source: string, isModule: boolean): Script | undefin
   for (const { identifier, resolved } of scopes.scopes.flatMap((scope) => scope.references)) {
     if (resolved !== null) variables.set(identifier, resolved);
   }
-  const functionsByEnd = new Map<number | undefined, FunctionNode[]>();
-  for (const node of scopes.scopes.map(({ block }): Node => block).filter(isFunction)) {
-    const end = node.range?.[1];
-    functionsByEnd.set(end, [...(functionsByEnd.get(end) ?? []), node]);
-  }
+  const functions = scopes.scopes.map(({ block }): Node => block).filter(isFunction);
+  const functionsByEnd = Map.groupBy(functions, (node) => node.range?.[1]);
   return { scopes, variables, functionsByEnd };
 }
 

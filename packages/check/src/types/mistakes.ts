@@ -108,7 +108,7 @@ function hasLostSpread(text: string, names: readonly string[]): boolean {
  * `Object.assign(row, { total })`.
  */
 function addsProperty(text: string, name: string): boolean {
-  const escaped = escapeRegExp(name);
+  const escaped = RegExp.escape(name);
   const assignment = String.raw`(\.${escaped}|\[['"]${escaped}['"]\])\s*(\?\?|\|\|)?=(?![=>])`;
   const destructuring = String.raw`\.${escaped}\b[\w$.,\s]*\]\s*=(?![=>])`;
   const merge = String.raw`Object\.(assign|defineProperty)\([^;]*\b${escaped}\b`;
@@ -200,14 +200,14 @@ function namesMissingColumn(wanted: string, { before, after }: Site): boolean {
   if (type !== undefined && hasLostSpread(text, listProperties(type))) return false;
   // The message does not list all columns of a named or a long type.
   const declarations = type === undefined || /\.\.\. \d+ more/.test(type) ? text : type;
-  return !new RegExp(String.raw`(?<![\w$])${escapeRegExp(name)}['"]?\??:`).test(declarations);
+  return !new RegExp(String.raw`(?<![\w$])${RegExp.escape(name)}['"]?\??:`).test(declarations);
 }
 
 /**
  * Whether a type is that of groups which lack a key, because the compiler has rejected its name.
  */
 function isLostKey(before: string, name: string, type: string): boolean {
-  const grouping = new RegExp(String.raw`groupBy\([^()]*['"]${escapeRegExp(name)}['"]`);
+  const grouping = new RegExp(String.raw`groupBy\([^()]*['"]${RegExp.escape(name)}['"]`);
   return /Results<|"key"/.test(type) && grouping.test(before);
 }
 
@@ -219,8 +219,4 @@ function readsUndeclaredVariable({ message, before, after }: Site): boolean {
   if (name === undefined) return false;
   const text = before + after;
   return !addsProperty(text, name) && !text.includes(`typeof ${name}`);
-}
-
-function escapeRegExp(text: string): string {
-  return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
 }

@@ -6,7 +6,6 @@ import { pathToFileURL } from 'node:url';
 import type * as Lisping from 'lisping';
 import type { Emit, RunProgress } from 'lisping';
 import { expect, expectTypeOf, test } from 'vitest';
-import { collect } from '../support/collect.ts';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { useSandbox } from '../support/lisping.ts';
 
@@ -115,7 +114,7 @@ test('a job file reads a generator of rows and a stream of bytes, and reports th
     input: { visits: visits(), names: createReadStream(sandbox.file('names.csv')) },
     onProgress: ({ fraction }) => fractions.push(fraction),
   });
-  const rows = await collect(result);
+  const rows = await Array.fromAsync(result);
   expectTypeOf(rows).toEqualTypeOf<{ name: string; n: number }[]>();
   expect(rows).toEqual([
     { name: 'Ada', n: 15_000 },

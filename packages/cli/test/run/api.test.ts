@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs';
 import { job, pipeline, run, sum, type Emit } from 'lisping';
 import { expect, test } from 'vitest';
-import { collect } from '../support/collect.ts';
 import { useSandbox } from '../support/lisping.ts';
 
 const sandbox = useSandbox({ 'in/a.txt': 'b a\n', 'in/b.txt': 'b\n' });
@@ -17,11 +16,11 @@ const wordCount = job({
 
 test('yields its results once if there is no output', async () => {
   const results = await run(wordCount, { input });
-  expect(await collect(results)).toEqual([
+  expect(await Array.fromAsync(results)).toEqual([
     ['a', 1],
     ['b', 2],
   ]);
-  await expect(collect(results)).rejects.toMatchObject({ code: 'LISPING_E_USAGE' });
+  await expect(Array.fromAsync(results)).rejects.toMatchObject({ code: 'LISPING_E_USAGE' });
 });
 
 test('a signal stops the run and removes its files', async () => {

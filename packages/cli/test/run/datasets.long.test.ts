@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
 import { expect, test } from 'vitest';
-import { collect } from '../support/collect.ts';
 import { BIN, parseJson, useSandbox } from '../support/lisping.ts';
 import { SHOP_FILES, TABLES } from '../support/shop-tables.ts';
 
@@ -112,7 +111,9 @@ test('writes more partitions than it can have open files', () => {
 test('run() yields the rows of a job file with their types', async () => {
   const file = program(`(c) => items.map((r) => [BigInt(r.id), new Date(r.n), c.parameter('p')])`);
   const options = { input: { items: sandbox.file('shop/items') }, parameters: { p: '~m1' } };
-  expect(await collect(await run(sandbox.file(file), options))).toEqual([[1n, new Date(7), '~m1']]);
+  expect(await Array.fromAsync(await run(sandbox.file(file), options))).toEqual([
+    [1n, new Date(7), '~m1'],
+  ]);
 });
 
 test('the rows of a hot join key spill, and leave no file', async () => {

@@ -14,7 +14,6 @@ import {
   type JobContext,
 } from 'lisping';
 import { expect, test } from 'vitest';
-import { collect } from '../support/collect.ts';
 import { useSandbox } from '../support/lisping.ts';
 import { SHOP_FILES, TABLES } from '../support/shop-tables.ts';
 
@@ -82,7 +81,7 @@ test('run() calls a function with the parameters, and yields its rows with their
   const dated = ({ parameter }: JobContext) =>
     read('items', table).map(({ id, n }) => [id, new Date(n), parameter('p')]);
   const options = { input: { items: sandbox.file('shop/items') }, parameters: { p: '~m1' } };
-  expect(await collect(await run(dated, options))).toEqual([[1n, new Date(7), '~m1']]);
+  expect(await Array.fromAsync(await run(dated, options))).toEqual([[1n, new Date(7), '~m1']]);
 });
 
 test('run() yields the values that neither JSON nor a structured clone holds', async () => {

@@ -3,7 +3,6 @@ import { readdirSync, statSync } from 'node:fs';
 import { scratch } from '@lisping/test-support/cli';
 import { fromRows, outputs, run } from 'lisping';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { collect } from '../support/collect.ts';
 
 const rows = fromRows([1, 2]);
 
@@ -28,7 +27,7 @@ test('descriptors do not grow with the number of runs', { tags: ['needs-proc'] }
   });
   const first = await run(rows);
   const before = countDescriptors();
-  await collect(await run(rows));
+  await Array.fromAsync(await run(rows));
   await run(outputs({ rows }));
   const unread = await run(rows);
   const abandoned = await run(rows);
@@ -42,6 +41,6 @@ test('large results outlast those of an earlier run', async () => {
   const texts = [200_000, 100_000, 300_000, 1].map((length) => 'x'.repeat(length));
   const earlier = await run(rows);
   const later = await run(fromRows(texts));
-  expect(await collect(earlier)).toEqual([1, 2]);
-  expect(await collect(later)).toEqual(texts);
+  expect(await Array.fromAsync(earlier)).toEqual([1, 2]);
+  expect(await Array.fromAsync(later)).toEqual(texts);
 });

@@ -2,14 +2,13 @@
 import { Readable } from 'node:stream';
 import { csv, read, run } from 'lisping';
 import { expect, test } from 'vitest';
-import { collect } from '../support/collect.ts';
 
 const ids = read('ids', csv({ header: true, schema: { id: 'int' } }));
 
 test('any iterable is an input, even an empty one or the result of another run', async () => {
-  expect(await collect(await run(ids, { input: new Set<object>() }))).toEqual([]);
+  expect(await Array.fromAsync(await run(ids, { input: new Set<object>() }))).toEqual([]);
   const first = await run(ids, { input: [{ id: 1 }].values() });
-  expect(await collect(await run(ids, { input: { ids: first } }))).toEqual([{ id: 1 }]);
+  expect(await Array.fromAsync(await run(ids, { input: { ids: first } }))).toEqual([{ id: 1 }]);
 });
 
 test('a stream that fails, or that has strings or an invalid row, fails the run', async () => {

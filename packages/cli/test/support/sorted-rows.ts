@@ -3,7 +3,6 @@
 export async function sortById<R extends { id: number }>(
   running: Promise<AsyncIterable<R>>,
 ): Promise<R[]> {
-  const rows: R[] = [];
-  for await (const row of await running) rows.push(row);
+  const rows = await Array.fromAsync(await running);
   return rows.sort((a, b) => a.id - b.id);
 }

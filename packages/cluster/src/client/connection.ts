@@ -211,16 +211,14 @@ export class Connection {
     signal: AbortSignal | undefined,
     action: (aborted: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    // `AbortSignal.any` leaks, and loses timeouts to the garbage collector, on Node 20.
-    const aborted = new AbortController();
-    for (const source of [signal, this.#failure.signal]) {
-      source?.throwIfAborted();
-      source?.addEventListener('abort', () => aborted.abort(source.reason), aborted);
-    }
+    const ended = new AbortController();
+    const sources = [signal, this.#failure.signal, ended.signal];
+    const aborted = AbortSignal.any(sources.filter((source) => source !== undefined));
+    aborted.throwIfAborted();
     try {
-      return await action(aborted.signal);
+      return await action(aborted);
     } finally {
-      aborted.abort();
+      ended.abort();
     }
   }
 }

@@ -31,8 +31,7 @@ export function addLocalReplicas(
     }),
   );
   const ended = starting.map(async (replica) => await (await replica).stopped);
-  let stop: () => void;
-  const stopping = new Promise<void>((resolve) => (stop = resolve));
+  const { promise: stopping, resolve: stop } = Promise.withResolvers<void>();
   const shutDown = async (): Promise<void> => {
     await Promise.allSettled(starting.map(async (replica) => (await replica).stop()));
     await Promise.allSettled(ended);

@@ -119,10 +119,8 @@ async function serve(
   const credentials = new CredentialStore(folder('credentials'));
   const runStores = { credentials, versions: new VersionStore(folder('table-versions')) };
 
-  let finish: (error?: unknown) => void;
-  const finished = new Promise<unknown>((resolve) => (finish = resolve));
-  let onOpened: () => void;
-  const opened = new Promise<void>((resolve) => (onOpened = resolve));
+  const { promise: finished, resolve: finish } = Promise.withResolvers<unknown>();
+  const { promise: opened, resolve: onOpened } = Promise.withResolvers<void>();
   /** The disk work that must end before the lock is released. */
   const working = new Set<Promise<unknown>>();
   const track = <T>(work: Promise<T>): Promise<T> => {
@@ -210,7 +208,7 @@ async function serve(
   const { address } = server;
   logListening(log, address, secret, { cluster, epoch: machine.epoch, version });
   logHowToJoin(options, address, isNewSecret);
-  return { address, stopped, stop: () => finish() };
+  return { address, stopped, stop: () => finish(undefined) };
 }
 
 function timingOf({ leaseMs, shuffleTimeoutMs }: PrimaryOptions): Timing {

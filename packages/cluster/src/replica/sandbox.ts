@@ -3,18 +3,6 @@ import { spawn, type ChildProcess, type ChildProcessByStdio } from 'node:child_p
 import { dirname } from 'node:path';
 import type { Writable } from 'node:stream';
 
-const PERMISSION_FLAG = process.allowedNodeEnvironmentFlags.has('--permission')
-  ? '--permission'
-  : '--experimental-permission';
-
-/**
- * In some releases of Node, `node:sqlite` opens files without asking the permission model. Node 20
- * lacks the module.
- */
-const SQLITE_FLAGS = ['--no-experimental-sqlite'].filter((flag) =>
-  process.allowedNodeEnvironmentFlags.has(flag),
-);
-
 /**
  * A task in an endless loop cannot notice that its replica has been killed. So a shell reads the
  * list of running tasks whenever it changes, and kills them when the pipe closes. Windows has no
@@ -35,15 +23,16 @@ export class Sandbox {
 
   /**
    * Runs the module `program`, which can read only the directory that it is in, and write only
-   * `directory`. Neither path may contain a symbolic link. Descriptors 1 to 4 are pipes, and 5 is
-   * `fd`.
+   * `directory`. It cannot use the network. Neither path may contain a symbolic link. Descriptors 1
+   * to 4 are pipes, and 5 is `fd`.
    */
   start(program: string, directory: string, fd: number | undefined): ChildProcess {
     const flags = [
-      PERMISSION_FLAG,
+      '--permission',
       `--allow-fs-read=${dirname(program)}`,
       `--allow-fs-write=${directory}`,
-      ...SQLITE_FLAGS,
+      // In some releases of Node, `node:sqlite` opens files without asking the permission model.
+      '--no-experimental-sqlite',
       `--max-old-space-size=${this.heapMiB}`,
       '--no-warnings',
     ];

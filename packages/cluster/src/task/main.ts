@@ -140,7 +140,7 @@ function denySignal(): never {
  */
 function explainSandbox(error: LispingError): LispingError {
   const hint =
-    'On a cluster, a task can use only files in its own working directory, which starts without your files, and cannot start processes or threads, or send signals. Ship a data file with --file NAME=PATH, and read it at context.file(NAME).';
+    'On a cluster, a task can use only files in its own working directory, which starts without your files, and cannot start processes or threads, send signals or use the network. Ship a data file with --file NAME=PATH, and read it at context.file(NAME).';
   const causes: (NodeJS.ErrnoException & { resource?: unknown })[] = causesOf(error);
   for (const cause of causes) {
     const { resource, path } = cause;

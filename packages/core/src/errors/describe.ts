@@ -101,10 +101,8 @@ function withTypes(this: Record<string, unknown>, key: string, value: unknown): 
 /** Returns the length and the first bytes, as in `3 bytes: 01ff00`. */
 function describeBytes(bytes: Uint8Array): string {
   if (bytes.length === 0) return '0 bytes';
-  const shown = Array.from(bytes.subarray(0, SHOWN_BYTES_MAX), (byte) =>
-    byte.toString(16).padStart(2, '0'),
-  );
-  return `${bytes.length} bytes: ${shown.join('')}${bytes.length > SHOWN_BYTES_MAX ? '…' : ''}`;
+  const shown = bytes.subarray(0, SHOWN_BYTES_MAX).toHex();
+  return `${bytes.length} bytes: ${shown}${bytes.length > SHOWN_BYTES_MAX ? '…' : ''}`;
 }
 
 /**

@@ -77,7 +77,6 @@ export class TaskFactory {
       reportKeyType: (type, isFound) => this.#rows.reportKeyType(context, call, type, isFound),
       totalsSink: () => (this.#options.registry ? undefined : context.totalsSink?.()),
       createSpillFile: () => this.#options.host.createSpillFile(context),
-      warmUpSpread: this.#options.host.warmUpSpread,
       instructions: instructionsOf(context),
       atEnd: this.#atEnd,
       report: (statistic, n) => report(context, statistic, n),

@@ -114,8 +114,7 @@ function runningSum(operator: Operator, get: Getter, resultOf: (sum: Sum) => unk
 }
 
 function copyOf(operator: Operator, row: unknown): Record<string, unknown> {
-  // Without `__proto__`, Node 20 would give each of these objects its own hidden class.
-  if (isStruct(row)) return { __proto__: Object.prototype, ...row };
+  if (isStruct(row)) return { ...row };
   const message = `window() adds columns to an object, but the row is ${describeValue(row)}`;
   throw operator.error(
     'LISPING_E_ROW',

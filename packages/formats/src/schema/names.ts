@@ -38,15 +38,8 @@ export function groupUnmatched(
   names: readonly string[],
   others: readonly string[],
 ): Map<string, string[]> {
-  const groups = new Map<string, string[]>();
-  for (const name of names) {
-    if (includesName(others, name)) continue;
-    const folded = foldName(name);
-    const group = groups.get(folded);
-    if (group === undefined) groups.set(folded, [name]);
-    else group.push(name);
-  }
-  return groups;
+  const unmatched = names.filter((name) => !includesName(others, name));
+  return Map.groupBy(unmatched, (name) => foldName(name));
 }
 
 const groupUnmatchedOnce = oncePerList((names: readonly string[]) =>

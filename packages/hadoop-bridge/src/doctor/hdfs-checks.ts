@@ -88,9 +88,7 @@ export async function checkDataNode(hdfs: Hdfs, directory: string): Promise<stri
 
 /** Reads a small file into memory. */
 export async function readSmallFile(hdfs: Hdfs, path: string): Promise<Buffer> {
-  const chunks: Uint8Array[] = [];
-  for await (const chunk of hdfs.open(path)) chunks.push(chunk);
-  return Buffer.concat(chunks);
+  return Buffer.concat(await Array.fromAsync(hdfs.open(path)));
 }
 
 /** Reads one byte of the first non-empty file, because listing does not prove read permission. */

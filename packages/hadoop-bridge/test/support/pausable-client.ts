@@ -40,8 +40,8 @@ export async function runUntil(
   { program, options }: Command,
   position: Position,
 ): Promise<PausableClient> {
-  const paused = createSignal();
-  const released = createSignal();
+  const paused = Promise.withResolvers<void>();
+  const released = Promise.withResolvers<void>();
   let isPaused = false;
   let writes = 0;
   const url = await serveStub(async (request) => {
@@ -51,8 +51,8 @@ export async function runUntil(
       writes++;
     }
     if (isPaused) {
-      paused.send();
-      await released.received;
+      paused.resolve();
+      await released.promise;
     }
     return await cluster.answer(request);
   });
@@ -72,9 +72,9 @@ export async function runUntil(
       if (!isLispingError(error)) throw error;
       return error;
     });
-  await Promise.race([paused.received, outcome]);
+  await Promise.race([paused.promise, outcome]);
   const release = () => {
-    released.send();
+    released.resolve();
     return outcome;
   };
   onTestFinished(async () => {
@@ -97,12 +97,4 @@ export async function runToEnd(cluster: StubCluster, command: Command): Promise<
 /** A file is created by two requests, of which the first only gets the address of a DataNode. */
 function isWrite({ method, query }: StubRequest): boolean {
   return method !== 'GET' && (query.get('op') !== 'CREATE' || query.has('datanode'));
-}
-
-function createSignal(): { readonly received: Promise<void>; readonly send: () => void } {
-  let send = (): void => {};
-  const received = new Promise<void>((resolve) => {
-    send = resolve;
-  });
-  return { received, send };
 }

@@ -156,7 +156,5 @@ export function pseudorandomBytes(length: number, seed: string): Buffer {
 
 /** Concatenates all chunks. */
 export async function collect(chunks: AsyncIterable<Uint8Array>): Promise<Buffer> {
-  const all: Uint8Array[] = [];
-  for await (const chunk of chunks) all.push(chunk);
-  return Buffer.concat(all);
+  return Buffer.concat(await Array.fromAsync(chunks));
 }

@@ -13,7 +13,6 @@
  */
 import { formatSeconds, LispingError } from '@lisping/core';
 import type { Microseconds } from '@lisping/protocol';
-import { groupBy } from './group-by.ts';
 import { canonicalText } from './plain-data.ts';
 import { formatValue } from './timeline/values.ts';
 
@@ -106,9 +105,9 @@ export function linearizable<State, Input, Output>(
       'The model has no "after" function. Pass one such as keyValueModel(), with the parentheses',
     );
   const sorted = history.toSorted((a, b) => a.began - b.began);
-  const byObject = groupBy(sorted, ({ input }) => canonicalText(model.keyOf?.(input)));
+  const byObject = Map.groupBy(sorted, ({ input }) => canonicalText(model.keyOf?.(input)));
   let first: NotLinearizableError | null = null;
-  for (const calls of byObject) {
+  for (const calls of byObject.values()) {
     const call = new OrderSearch(calls, model).findUnorderable();
     if (call === null || (first !== null && first.call.ended <= call.ended)) continue;
     first = new NotLinearizableError(call, calls);

@@ -215,12 +215,7 @@ function groupAll(run: OracleInput, tasks: readonly (readonly Pair[])[]): Map<st
 
 /** Applies the combine function to one task's pairs. */
 function combineTask(run: OracleInput, task: number, pairs: readonly Pair[]): Pair[] {
-  const groups = new Map<string, Pair[]>();
-  for (const pair of pairs) {
-    const group = groups.get(pair.key.wire);
-    if (group === undefined) groups.set(pair.key.wire, [pair]);
-    else group.push(pair);
-  }
+  const groups = Map.groupBy(pairs, ({ key }) => key.wire);
   const context = createContext(run, 'map', task, { file: '', offset: 0 });
   return [...groups.values()].flatMap((group) => combineGroup(run, context, group));
 }

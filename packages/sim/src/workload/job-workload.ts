@@ -136,14 +136,6 @@ function plannedSplits(
   }));
 }
 
-/**
- * Adds the splits to a job. `{ ...spec, splits }` would give every plan its own hidden class in V8,
- * which deoptimizes the code that reads it.
- */
-export function planOf(spec: JobSpec, splits: readonly PlannedSplit[]): JobPlan {
-  return Object.assign({}, spec, { splits });
-}
-
 export class JobWorkload {
   /** What each map task reads. */
   readonly inputSplits: readonly Split[];
@@ -169,7 +161,7 @@ export class JobWorkload {
   plan(spec: JobSpec): JobPlan {
     // Cached, because thousands of schedules submit the same job.
     if (this.planned?.spec !== spec) {
-      this.planned = { spec, plan: planOf(spec, this.splits) };
+      this.planned = { spec, plan: { ...spec, splits: this.splits } };
     }
     return this.planned.plan;
   }

@@ -88,7 +88,7 @@ async function tryVacuum(table: KeptTable, rules: VacuumRules): Promise<VacuumRe
   const neededAfter = mayChange ? await expiry.commit() : expiry.needed;
   if (neededAfter === null) return null;
 
-  const isNeededAgain = createMatcher([...neededAfter].filter((each) => !expiry.needed.has(each)));
+  const isNeededAgain = createMatcher([...neededAfter.difference(expiry.needed)]);
   const deletable = plan.deletable.filter(({ location }) => !isNeededAgain(location));
   const locations = deletable.map(({ location }) => location).sort(compareStrings);
   if (mayChange) {

@@ -3,7 +3,6 @@
  * on a link. Two events are the same step if they have the same nodes, and the same strings in
  * those top-level fields that name a type.
  */
-import { groupBy } from '../group-by.ts';
 import { isPlainObject, type PlainObject } from '../plain-data.ts';
 import { kindOf } from '../protocol.ts';
 import type { Trigger } from './triggers.ts';
@@ -16,21 +15,26 @@ const TYPES_MAX = 16;
 
 /** Returns the repetitions of each step, in the order of time. */
 export function groupBySteps(triggers: readonly Trigger[]): Trigger[][] {
-  return groupBy(triggers, ({ kind }) => kind)
-    .flatMap((group) => groupBy(group, ({ node }) => node))
-    .flatMap((group) => groupBy(group, ({ peer }) => peer))
-    .flatMap(splitByType);
+  const ofKinds = splitBy([triggers], ({ kind }) => kind);
+  const ofNodes = splitBy(ofKinds, ({ node }) => node);
+  return splitBy(ofNodes, ({ peer }) => peer).flatMap(splitByType);
+}
+
+/** Divides each group into smaller ones, whose triggers have equal keys. */
+function splitBy(
+  groups: readonly (readonly Trigger[])[],
+  keyOf: (trigger: Trigger) => unknown,
+): Trigger[][] {
+  return groups.flatMap((group) => [...Map.groupBy(group, keyOf).values()]);
 }
 
 function splitByType(link: Trigger[]): Trigger[][] {
   let steps = [link];
   for (const field of typeFields(link)) {
-    steps = steps.flatMap((step) =>
-      groupBy(step, ({ content }) => {
-        const value = fieldsOf(content)[field];
-        return typeof value === 'string' ? value : null;
-      }),
-    );
+    steps = splitBy(steps, ({ content }) => {
+      const value = fieldsOf(content)[field];
+      return typeof value === 'string' ? value : null;
+    });
   }
   return steps;
 }

@@ -11,7 +11,6 @@ import type { Fate } from '../../kernel/observer.ts';
 import type { TimelineLine } from '../../kernel/timeline.ts';
 import { formatError } from '../format-error.ts';
 import type { MachineEffectResult } from '../machine.ts';
-import { groupBy } from '../group-by.ts';
 import { isPlainObject } from '../plain-data.ts';
 import {
   kindOf,
@@ -93,9 +92,8 @@ export class MachineTimeline {
     const missing = [...this.transits.values()].filter(
       ({ sentAt, arrivedAt }) => sentAt < at && arrivedAt > at,
     );
-    const distinct = groupBy(missing, ({ to, text }) => `${to} ${text}`).flatMap((same) =>
-      same.slice(0, 1),
-    );
+    const alike = Map.groupBy(missing, ({ to, text }) => `${to} ${text}`);
+    const distinct = [...alike.values()].flatMap((same) => same.slice(0, 1));
     const shown = new Set([
       ...distinct.slice(0, MAX_MISSING / 2),
       ...distinct.slice(-MAX_MISSING / 2),

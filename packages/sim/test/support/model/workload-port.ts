@@ -18,7 +18,6 @@ import {
   type TaskError,
 } from '@lisping/protocol';
 import type { RemainingWork } from '../../../src/cluster/deadline.ts';
-import { planOf } from '../../../src/workload/job-workload.ts';
 import type {
   ClusterSnapshot,
   SubmittedJob,
@@ -65,7 +64,7 @@ export class ModelWorkloadPort implements WorkloadPort {
   plan(spec: JobSpec): JobPlan {
     const { maps } = this.job(spec.job).model;
     const split: PlannedSplit = { file: 0, start: 0, length: spec.splitBytes, identity: 0 };
-    return planOf(spec, new Array<PlannedSplit>(maps.count).fill(split));
+    return { ...spec, splits: new Array<PlannedSplit>(maps.count).fill(split) };
   }
 
   durationOf({ job, kind, task }: AttemptId): Microseconds {
