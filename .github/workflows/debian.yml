@@ -12,10 +12,6 @@ on:
         description: The time limit
         type: number
         required: true
-      newest:
-        description: Use the recommended Node, and let the versions of a user's tools float
-        type: boolean
-        default: false
 
 permissions:
   contents: read
@@ -26,7 +22,7 @@ jobs:
     timeout-minutes: ${{ inputs.minutes }}
     # The script installs Debian packages as root; on the runner's Ubuntu, `chromium` is a snap.
     container:
-      image: node:${{ inputs.newest && 24 || 20 }}-bookworm
+      image: node:26-bookworm
       # The tests kill process trees, whose orphans need an init, and mount a small tmpfs to fill it.
       # The soak on three Hadoop workers creates network namespaces.
       options: --init --cap-add SYS_ADMIN --cap-add NET_ADMIN --security-opt apparmor=unconfined
@@ -51,4 +47,4 @@ jobs:
           init-shell: none
       - name: Fail rather than skip the tests on S3
         run: micromamba --version
-      - run: ${{ inputs.newest && 'env LISPING_NEWEST_TOOLS=' || '' }} .ci/run ${{ inputs.stage }}
+      - run: .ci/run ${{ inputs.stage }}

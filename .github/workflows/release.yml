@@ -30,7 +30,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: '20'
+          node-version: 26
       - name: Check that the tag, the package and the changelog have one version
         run: |
           version=$(node -p "require('./packages/cli/package.json').version")

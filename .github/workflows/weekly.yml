@@ -19,7 +19,6 @@ jobs:
     with:
       stage: ${{ matrix.tier }}
       minutes: 120
-      newest: true
 
   soak:
     strategy:
@@ -31,7 +30,6 @@ jobs:
     with:
       stage: soak ${{ matrix.suite }}
       minutes: 300
-      newest: true
 
   audit:
     runs-on: ubuntu-latest
@@ -42,5 +40,5 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: lts/*
+          node-version: 26
       - run: npm audit --omit=dev
