@@ -9,6 +9,7 @@ import {
   type PortableBundle,
   type PortableBundleOptions,
 } from '@lisping/bundle';
+import { NODE_CHECK } from './node-check.ts';
 
 // Tests run this module from src/, everything else from dist/.
 const EXTENSION = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
@@ -33,9 +34,9 @@ export * from 'lisping';
 await runChild(${JOB_CODE}, api);`;
   const host = await buildHostBundle({ ...options, file, entry });
   const job = await buildJobBundle(options.file, host);
-  // The declaration shares the first line with esbuild's banner, so the source map stays right.
+  // These statements share the first line with esbuild's banner, so the source map stays right.
   const declaration = `const ${JOB_CODE} = ${JSON.stringify(Buffer.from(job.code).toString())};`;
-  const code = Buffer.concat([Buffer.from(declaration), host.code]);
+  const code = Buffer.concat([Buffer.from(NODE_CHECK + declaration), host.code]);
   return {
     code,
     hash: sha256Of(code),

@@ -2,6 +2,7 @@
 import { job, warningKindOf, warningsIn, withInstructions } from '@lisping/core';
 import { jobEnvironment, NODE_MAJOR } from '@lisping/host';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { findSymptom } from '../../src/submit/diagnose/symptoms.ts';
 import { jobCounters } from '../../src/submit/output/counters.ts';
 import { prepareJob, type PreparedJob } from '../support/children.ts';
 
@@ -58,6 +59,19 @@ test('a task on another major version of Node and another architecture than its 
   expect(log.join('\n')).toContain(
     `LISPING_W_ARCHITECTURE: Tasks ran on mips, but this command runs on ${process.arch}.`,
   );
+});
+
+test('a task on a Node that is too old fails, and its exit code tells the client why', () => {
+  const preload = "Object.defineProperty(process.versions, 'node', { value: '25.9.0' })";
+  const { code, out, log } = prepared.map('0\ta\n', {
+    NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}`,
+  });
+  expect(out).toBe('');
+  expect(log).toEqual([expect.stringMatching(/needs Node 26 or later, .* runs on Node 25\.9\.0/)]);
+  expect(findSymptom([`subprocess failed with code ${code}`])?.symptom).toMatchObject({
+    cause: 'A cluster node has a Node older than 26',
+    hint: expect.stringMatching(/--ship-node.*install Node 26/),
+  });
 });
 
 test('reports a file and a module that the bundle lacks, although the job catches the errors', async () => {

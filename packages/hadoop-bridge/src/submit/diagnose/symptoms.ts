@@ -1,6 +1,7 @@
 // Known patterns in Hadoop's diagnostics and logs, each with its cause and fix. The first matching
 // pattern wins, so specific patterns must come before general ones.
 import type { ErrorCode } from '@lisping/core';
+import { NODE_MAJOR_MIN, OLD_NODE_EXIT_CODE } from '../../streaming/node-check.ts';
 
 interface Symptom {
   readonly code: ErrorCode;
@@ -16,7 +17,7 @@ interface Symptom {
 
 type Row = readonly [RegExp, Symptom];
 
-const SHIP_NODE = 'Pass --ship-node from a Linux machine, or install Node on every cluster node.';
+const SHIP_NODE = `Pass --ship-node from a Linux machine, or install Node ${NODE_MAJOR_MIN} on every cluster node.`;
 const USE_LESS_MEMORY =
   'Use less memory: smaller splits (--split-bytes), a fold as the combiner, and no array of all values. Or request more: MORE_MEMORY.';
 
@@ -26,7 +27,7 @@ const ROWS: readonly Row[] = [
     {
       code: 'LISPING_E_HADOOP_JOB',
       cause: 'Node needs a newer glibc or libstdc++ than a cluster node has',
-      hint: "Node's official builds need glibc 2.28, as in RHEL 8. For RHEL 7 or CentOS 7, install conda-forge's nodejs=20 on every cluster node. Or run Lisping with the build linux-x64-glibc-217 of Node's unofficial-builds project, and pass --ship-node.",
+      hint: "Node's official builds need glibc 2.28, as in RHEL 8. For RHEL 7 or CentOS 7, run Lisping with the build linux-x64-glibc-217 of Node's unofficial-builds project, and pass --ship-node.",
     },
   ],
   [
@@ -43,6 +44,17 @@ const ROWS: readonly Row[] = [
     {
       code: 'LISPING_E_HADOOP_JOB',
       cause: 'Node is not installed on a cluster node',
+      hint: SHIP_NODE,
+    },
+  ],
+  [
+    // Node 14 cannot parse the task's bundle. Only so old a Node lacks `node:` in that stack frame.
+    new RegExp(
+      String.raw`subprocess failed with code ${OLD_NODE_EXIT_CODE}\b|\(internal/modules/esm/translators\.js`,
+    ),
+    {
+      code: 'LISPING_E_HADOOP_JOB',
+      cause: `A cluster node has a Node older than ${NODE_MAJOR_MIN}`,
       hint: SHIP_NODE,
     },
   ],
