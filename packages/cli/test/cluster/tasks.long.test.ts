@@ -60,7 +60,7 @@ describe('a task process', () => {
       'signal',
     ];
     expect(readFileSync(sandbox.file(`${String(output)}/part-00000`), 'utf8')).toBe(
-      `${denied.map((name) => `${name}\tERR_ACCESS_DENIED\n`).join('')}scratch\tworks\nenvironment\tTZ\n`,
+      `${denied.map((name) => `${name}\tERR_ACCESS_DENIED\n`).join('')}network\tfalse\nscratch\tworks\nenvironment\tTZ\n`,
     );
   });
 
@@ -214,7 +214,7 @@ describe('the reuse of a process', () => {
   test.each([
     'timer',
     'interval',
-    'server',
+    'watcher',
     'file',
     'prototype',
     'console',

@@ -36,6 +36,7 @@ export default job({
       spawn: () => spawnSync('true'),
       worker: () => new Worker('', { eval: true }),
       signal: () => process.kill(process.ppid, 0),
+      network: () => process.permission.has('net'),
       scratch: () => (fs.writeFileSync('mine', 'works'), fs.readFileSync('mine', 'utf8')),
       // macOS adds a variable to every process.
       environment: () => Object.keys(process.env).filter((name) => !name.startsWith('__CF')).join(),
@@ -88,7 +89,6 @@ export const REUSE_FILES = {
   // Each map reports the state in which it finds its process. The first one then changes it.
   'job.ts': `import { pbkdf2 } from 'node:crypto';
 import * as fs from 'node:fs';
-import { createServer } from 'node:net';
 import { next } from 'counter';
 import { job } from 'lisping';
 let count = 0;
@@ -99,7 +99,7 @@ const actions = {
   throws(context) { if (context.attempt === 0) { console.log(process.pid); throw new Error('once'); } },
   timer() { setTimeout(() => {}, 600_000).unref(); },
   interval() { Promise.resolve().then(() => setInterval(() => {}, 600_000)); },
-  server() { Promise.resolve().then(() => createServer().listen(0, '127.0.0.1').unref()); },
+  watcher() { Promise.resolve().then(() => fs.watch('.', { persistent: false })); },
   file() { fs.writeFileSync('left', ''); },
   prototype() { Object.defineProperty(Array.prototype, 'left', { value: 1 }); },
   console() { console.log = console.error; },
