@@ -17,6 +17,11 @@ test.each(['win32', 'darwin'] as const)('finds a locale that no variable names o
   expect(hasStandardLocale({})).toBe(true);
 });
 
+test('Temporal formats in the replaced default locale', () => {
+  onTestFinished(replaceDefaultLocale(() => 'de'));
+  expect(Temporal.PlainDate.from('2026-03-01').toLocaleString()).toBe('1.3.2026');
+});
+
 test('a locale that Node lacks falls back to the replaced default', () => {
   onTestFinished(replaceDefaultLocale(() => 'de'));
   expect(['und', ['xx'], 'en'].map((locale) => (1.5).toLocaleString(locale))).toEqual([

@@ -59,12 +59,21 @@ export const RESULT_REPLACERS: Readonly<Record<string, ReplaceResult>> = {
     const min = second === undefined ? 0 : Number(first);
     return min + Math.floor(sources.fraction() * (Number(second ?? first) - min));
   },
-  randomUUID(sources) {
-    const hex = sources.bytes(16).toString('hex');
-    const variant = '89ab'.charAt(Number.parseInt(hex.charAt(16), 16) % 4);
-    return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
+  randomUUID: (sources) => formatUuid(sources.bytes(16), 4),
+  randomUUIDv7(sources) {
+    const bytes = sources.bytes(16);
+    // The first six bytes are the time in milliseconds (RFC 9562).
+    bytes.writeUIntBE(Math.floor(sources.now()), 0, 6);
+    return formatUuid(bytes, 7);
   },
 };
+
+/** Formats 16 bytes as a UUID, in which the version and the variant replace six of their bits. */
+function formatUuid(bytes: Buffer, version: number): string {
+  const hex = bytes.toString('hex');
+  const variant = '89ab'.charAt(Number.parseInt(hex.charAt(16), 16) % 4);
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${version}${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`;
+}
 
 /** Overwrites `size` elements of an array from `offset` on, and returns the array. */
 function refill<A extends ArrayBufferView | ArrayBuffer>(

@@ -22,6 +22,7 @@ test.each([
   () => date.toLocaleDateString('sv'),
   () => new Intl.DateTimeFormat('en').format(date),
   () => Intl.DateTimeFormat('en').formatToParts(date),
+  () => Temporal.Instant.fromEpochMilliseconds(0).toLocaleString('sv'),
 ])('%s is a stop', (task) => {
   expect(severitiesOf(task)).toEqual(['stop']);
 });
@@ -34,6 +35,7 @@ test.each([
   () => new Intl.DateTimeFormat('en', { timeZone: 'UTC' }).format(date),
   () => new Intl.DateTimeFormat().resolvedOptions().locale,
   () => ofCallerInLima.format(date),
+  () => Temporal.Instant.fromEpochMilliseconds(0).toLocaleString('sv', { timeZone: 'UTC' }),
 ])('%s passes', (task) => {
   expect(severitiesOf(task)).toEqual([]);
 });

@@ -100,12 +100,18 @@ function recordUse(call: string, isCertain: boolean = true): void {
 }
 
 function interceptLocalTime({ ofProcess }: ZoneMismatch): Restore[] {
-  // With Temporal, every function that defaults to the process's zone calls `timeZoneId`.
-  const temporal = Reflect.get(globalThis, 'Temporal') as { readonly Now: object } | undefined;
+  return [...interceptDates(), ...interceptFormatters(ofProcess), ...interceptTemporal()];
+}
+
+function interceptTemporal(): Restore[] {
+  // Node can be built without Temporal.
+  if (typeof Temporal === 'undefined') return [];
   return [
-    ...interceptDates(),
-    ...interceptFormatters(ofProcess),
-    intercept(temporal?.Now ?? {}, 'timeZoneId', () => recordUse('Temporal.Now')),
+    // Every function of `Temporal.Now` that defaults to the process's zone calls `timeZoneId`.
+    intercept(Temporal.Now, 'timeZoneId', () => recordUse('Temporal.Now')),
+    intercept(Temporal.Instant.prototype, 'toLocaleString', ([, options]) => {
+      if (!namesZone(options)) recordUse('toLocaleString()');
+    }),
   ];
 }
 

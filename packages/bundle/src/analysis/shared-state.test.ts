@@ -34,6 +34,8 @@ test.each([
   'const R = /a/; return (a) => R.test(a)',
   'const k = 2; class S { n = 0; add() { this.n += k; } } return () => new S()',
   'return () => ({ n: 1, get twice() { return 2 * this.n; } })',
+  'return (a) => Temporal.PlainDate.from(a).year',
+  'return (a) => { using own = { [Symbol.dispose]() {} }; return a; }',
 ])('shares no state: %s', (body) => {
   expect(mayShareState(body)).toBe(false);
 });
@@ -71,6 +73,9 @@ test.each([
   'const { random } = Math; return () => random()',
   'return () => Date.now()',
   'return () => new Date()',
+  'return () => Temporal.Now.instant()',
+  'const { Now } = Temporal; return () => Now.instant()',
+  'const s = { h: 0, [Symbol.dispose]() { this.h++; } }; return () => { using t = s; return s.h; }',
   'return () => globalThis.hour',
   'return () => process.env.HOUR',
 ])('may share state: %s', (body) => {

@@ -11,7 +11,13 @@ const STATELESS_GLOBALS = new Set(
   decodeURIComponent encodeURIComponent Array BigInt Boolean JSON Map Math Number Object Set String
   Symbol URL Error RangeError TypeError ArrayBuffer Buffer DataView TextDecoder TextEncoder
   BigInt64Array BigUint64Array Float32Array Float64Array Int8Array Int16Array Int32Array Uint8Array
-  Uint8ClampedArray Uint16Array Uint32Array`.split(/\s+/),
+  Uint8ClampedArray Uint16Array Uint32Array Float16Array Iterator`.split(/\s+/),
+);
+
+/** The members of `Temporal`, apart from the clock `Temporal.Now`. */
+const TEMPORAL_CLASSES = new Set(
+  `Duration Instant PlainDate PlainDateTime PlainMonthDay PlainTime PlainYearMonth
+  ZonedDateTime`.split(/\s+/),
 );
 
 const HASH_FUNCTIONS = ['createHash', 'createHmac', 'hash'];
@@ -23,6 +29,7 @@ export function isStatelessGlobal(name: string, use: Use): boolean {
     const member = nameOf(use.outer.node);
     if (member === undefined || isWritten(use.outer)) return false;
     if (name === 'Date') return member === 'UTC' || member === 'parse';
+    if (name === 'Temporal') return TEMPORAL_CLASSES.has(member);
     if (!STATELESS_GLOBALS.has(name) || member === 'random') return false;
     // A property that is not there yet is the program's own.
     return member in Object(Reflect.get(globalThis, name));

@@ -36,6 +36,7 @@ export type Source = 'random' | 'now' | 'locale' | 'crypto' | 'timer' | 'host';
 
 const CRYPTO_FUNCTIONS = [
   'randomUUID',
+  'randomUUIDv7',
   'randomBytes',
   'randomInt',
   'randomFillSync',

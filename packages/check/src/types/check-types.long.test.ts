@@ -48,3 +48,17 @@ test.each([
   write(changed, contents);
   expect(await statusWithin()).toBe('failed');
 });
+
+test("without a tsconfig.json, a program can use Node 26's built-ins", async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'lisping-types-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const job = join(directory, 'job.ts');
+  writeFileSync(
+    job,
+    `using stack = new DisposableStack();
+    export default Object.groupBy([Temporal.PlainDate.from('2026-03-01')], ({ year }) => year);`,
+  );
+  expect(await checkTypes(job, { running, timeoutMs: 300_000 })).toMatchObject({
+    status: 'passed',
+  });
+});

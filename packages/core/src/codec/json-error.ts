@@ -36,6 +36,8 @@ function hintFor(value: unknown): string {
   if (typeof value === 'number') return 'Use null or a string for NaN and Infinity.';
   const kind = Object.prototype.toString.call(value);
   if (kind === '[object Date]') return 'Convert it with `value.toISOString()`.';
+  // A Temporal value has no properties of its own, so spreading it would give `{}`.
+  if (kind.startsWith('[object Temporal.')) return 'Convert it with `value.toString()`.';
   if (kind === '[object Promise]') {
     return 'Job functions must be synchronous. Compute the value before you emit it.';
   }

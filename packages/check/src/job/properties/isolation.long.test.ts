@@ -1,6 +1,6 @@
 // The properties that instrument the job, on job objects, which run on the calling thread.
 import { execSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
+import { randomUUID, randomUUIDv7 } from 'node:crypto';
 import fs, { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { get } from 'node:http';
 import os, { tmpdir } from 'node:os';
@@ -62,6 +62,8 @@ test.each<[string, RegExp, (line: string) => unknown]>([
   ['Date()', /^retry: .*clock/, () => Date().slice(0, 15)],
   ['a rare random branch', /^retry: .*Math.random/, () => Math.random() < 1e-6],
   ['a UUID', /^retry: .*crypto/, () => randomUUID()],
+  ['a UUID of version 7', /^retry: .*crypto/, () => randomUUIDv7()],
+  ['Temporal.Now', /^retry: .*clock/, () => Temporal.Now.plainDateISO().year],
   ['toLocaleString()', /^retry: .*locale/, () => (1234.5).toLocaleString()],
   ['Intl.Collator', /^retry: .*locale/, () => new Intl.Collator().compare('ä', 'z')],
   ['the user', /^retry: .*host/, () => os.userInfo().username],
