@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable, Transform, Writable } from 'node:stream';
 import { expect, onTestFinished, test } from 'vitest';
-import { watchCallbacks, watchTask } from './pending-work.ts';
+import { watchCallbacks, watchPendingWork, watchTask } from './pending-work.ts';
 
 test("a file request that starts while a module is loaded is not the job's", () => {
   const directory = mkdtempSync(join(tmpdir(), 'lisping-pending-'));
@@ -15,6 +15,23 @@ test("a file request that starts while a module is loaded is not the job's", () 
   createRequire(library)(library);
   stat('.', () => {});
   expect(finish()?.message).toBe('The job finished with 1 pending timer or callback');
+});
+
+test.each<[string, (path: string) => Promise<unknown>]>([
+  ['readFile', (path) => fs.promises.readFile(path)],
+  ['appendFile', (path) => fs.promises.appendFile(path, 'a')],
+  ['stat', (path) => fs.promises.stat(path)],
+])('a call of %s is pending until it has finished', async (_, start) => {
+  const directory = mkdtempSync(join(tmpdir(), 'lisping-pending-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, 'file');
+  writeFileSync(path, 'a');
+  const finishEarly = watchPendingWork();
+  const finishLate = watchPendingWork();
+  const work = start(path);
+  expect(finishEarly()?.code).toBe('LISPING_E_ASYNC');
+  await work;
+  expect(finishLate()).toBeNull();
 });
 
 /** A destination like winston's, which announces each message in an immediate. */

@@ -7,23 +7,36 @@ import { printSynchronously } from './printing.ts';
 import { captureStack } from './stack.ts';
 
 /**
- * The resources that a job can start. Message ports are excluded, since printing activates them. So
+ * The resources that a job can start, apart from file requests. Message ports are excluded, since printing activates them. So
  * are immediates, since garbage collection schedules one for a native addon's objects. A job's own
  * immediates run before the task ends, so their calls of `emit` are still reported.
  */
-const USER_RESOURCE = /^(Timeout|FSReq|GetAddrInfo|TCP|ProcessWrap)/;
-const FILE_REQUEST = /^FSReq/;
+const USER_RESOURCE = /^(Timeout|GetAddrInfo|TCP|ProcessWrap)/;
 const POLL_MS = 20;
 const DRAIN_TIMEOUT_MS = 10_000;
 const SHORT_DRAIN_TIMEOUT_MS = 500;
 
 /**
  * Call before a job runs. The result returns a `LISPING_E_ASYNC` error if the job has left work
- * pending.
+ * pending. A file request does not count if `isExempt` returns true as it starts.
  */
-export function watchPendingWork(): () => LispingError | null {
-  const before = countResources(USER_RESOURCE);
-  return () => pendingWorkError(countResources(USER_RESOURCE) - before);
+export function watchPendingWork(isExempt?: () => boolean): () => LispingError | null {
+  const before = countResources();
+  // `readFile` and `writeFile` are not among Node's active resources, but a hook sees them.
+  const fileRequests = new Set<number>();
+  const hook = createHook({
+    init(id, type) {
+      if (type.startsWith('FSREQ') && isExempt?.() !== true) fileRequests.add(id);
+    },
+    before(id) {
+      fileRequests.delete(id);
+    },
+    trackPromises: false,
+  }).enable();
+  return () => {
+    hook.disable();
+    return pendingWorkError(Math.max(countResources() - before, 0) + fileRequests.size);
+  };
 }
 
 /**
@@ -36,28 +49,31 @@ export function watchTask(): () => LispingError | null {
   // In vitest's `vm` pools, an import of `node:module` gives an imitation, whose `require` cannot
   // be replaced.
   const { prototype } = process.getBuiltinModule('node:module');
-  let expected = countResources(USER_RESOURCE);
+  let loading = 0;
+  const stopWatching = watchPendingWork(() => loading > 0);
   // oxlint-disable-next-line typescript/unbound-method -- it is called with its module below
   const { require: load } = prototype;
   prototype.require = function (this: Module, name: string): unknown {
-    const withoutRequests = expected - countResources(FILE_REQUEST);
-    const exported: unknown = load.call(this, name);
-    expected = withoutRequests + countResources(FILE_REQUEST);
-    return exported;
+    loading++;
+    try {
+      return load.call(this, name);
+    } finally {
+      loading--;
+    }
   };
   return () => {
     prototype.require = load;
     restorePrinting();
-    return pendingWorkError(countResources(USER_RESOURCE) - expected);
+    return stopWatching();
   };
 }
 
-function countResources(kind: RegExp): number {
-  return process.getActiveResourcesInfo().filter((name) => kind.test(name)).length;
+function countResources(): number {
+  return process.getActiveResourcesInfo().filter((name) => USER_RESOURCE.test(name)).length;
 }
 
 function pendingWorkError(pending: number): LispingError | null {
-  if (pending <= 0) return null;
+  if (pending === 0) return null;
   const noun = pending === 1 ? 'timer or callback' : 'timers or callbacks';
   return new LispingError('LISPING_E_ASYNC', `The job finished with ${pending} pending ${noun}`);
 }
