@@ -7,9 +7,10 @@ import { printSynchronously } from './printing.ts';
 import { captureStack } from './stack.ts';
 
 /**
- * The resources that a job can start, apart from file requests. Message ports are excluded, since printing activates them. So
- * are immediates, since garbage collection schedules one for a native addon's objects. A job's own
- * immediates run before the task ends, so their calls of `emit` are still reported.
+ * The resources that a job can start, apart from file requests. Message ports are excluded, since
+ * printing activates them. So are immediates, since garbage collection schedules one for a native
+ * addon's objects. A job's own immediates run before the task ends, so their calls of `emit` are
+ * still reported.
  */
 const USER_RESOURCE = /^(Timeout|GetAddrInfo|TCP|ProcessWrap)/;
 const POLL_MS = 20;
