@@ -9,7 +9,7 @@ import { TIERS } from '../../packages/test-support/src/tiers.ts';
 test('loading the files of all tiers leaves nothing in the temporary directory', () => {
   const temporary = scratch();
   const env = { ...process.env, TMPDIR: temporary, LISPING_TIERS: TIERS.join(',') };
-  const listed = execFileSync('npx', ['vitest', 'list', '--mode=built'], {
+  const listed = execFileSync('npx', ['vitest', 'list', '--mode=built', '--no-staticParse'], {
     cwd: ROOT,
     env,
     encoding: 'utf8',

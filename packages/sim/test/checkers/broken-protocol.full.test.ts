@@ -24,12 +24,12 @@ test.each([
 });
 
 test('a job that keeps moving its maps and reduces is reported within minutes', async () => {
-  const neverFails = {
-    file: 'protocol/src/primary/shuffle-stall.ts',
-    anchor: 'stall.duration >= shuffleTimeout',
-    replacement: 'false',
-  };
-  const mutated = await buildMutant({ edits: [neverFails] });
+  const file = 'protocol/src/primary/shuffle-stall.ts';
+  const neverFails = [
+    { file, anchor: '!mayRestart(job.restarts, task)', replacement: 'false' },
+    { file, anchor: 'now - retryingSince >= timing.shuffleTimeout', replacement: 'false' },
+  ];
+  const mutated = await buildMutant({ edits: neverFails });
   const { verdict, checks, simulatedMicroseconds } = mutated.simulate({
     ...clusterOptions('default'),
     knobs: { permanentPartition: 1_000 },

@@ -1,6 +1,7 @@
 // The swarm must hit every coverage mark. A passing check says nothing about a situation that
 // never arose.
 import { job, sum } from '@lisping/core';
+import { timingForLease } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import { Marks, MARKS, noMarks } from '@lisping/test-support/marks';
 import { SCENARIOS } from '../../src/search/swarm/scenarios/index.ts';
@@ -51,8 +52,11 @@ test('every scenario occurs, and has a unique name', () => {
   simulate({
     ...clusterOptions('default'),
     faults: (_seed, options) => {
+      // Some scenarios need a live cluster's timing, and snapshots of several pages.
+      const live = { ...options, timing: { ...timingForLease(10_000_000), pageSize: 1 } };
       for (let i = 0; i < 1000; i++) {
-        swarmFaults(`seed ${i}`, { ...options, onScenario: (name) => seen.add(name) });
+        const setting = i % 4 === 0 ? live : options;
+        swarmFaults(`seed ${i}`, { ...setting, onScenario: (name) => seen.add(name) });
       }
       return [];
     },

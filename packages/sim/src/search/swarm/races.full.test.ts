@@ -6,7 +6,8 @@ import { simulate } from '../../run/simulate.ts';
 import { swarmKnobs } from './swarm-knobs.ts';
 import { swarmFaults } from './swarm.ts';
 
-const SCHEDULES = 300;
+/** The rarest race has a rate of about 4.5%, which a few hundred schedules can miss by chance. */
+const SCHEDULES = 1500;
 
 const RACES = [
   'two attempts of a task finished together',
