@@ -50,8 +50,8 @@ export function shellQuote(text: string): string {
 
 /**
  * Formats a command, or some of its flags, for a message or a hint. Every value is quoted as one
- * word for the shell, and an array as several. Users paste such commands, and whoever delivers a
- * file chooses its name.
+ * word for the shell, and an array as several. Users paste such commands, and a file's name comes
+ * from its sender.
  *
  * @example
  * shellCommand`lisping head ${'my file.csv'}`; // "`lisping head 'my file.csv'`"

@@ -22,7 +22,7 @@ const SHORT_DRAIN_TIMEOUT_MS = 500;
  * pending. A file request does not count if `isExempt` returns true as it starts.
  */
 export function watchPendingWork(isExempt?: () => boolean): () => LispingError | null {
-  const before = countResources();
+  const resourcesAtStart = countResources();
   // `readFile` and `writeFile` are not among Node's active resources, but a hook sees them.
   const fileRequests = new Set<number>();
   const hook = createHook({
@@ -36,7 +36,8 @@ export function watchPendingWork(isExempt?: () => boolean): () => LispingError |
   }).enable();
   return () => {
     hook.disable();
-    return pendingWorkError(Math.max(countResources() - before, 0) + fileRequests.size);
+    const newResources = Math.max(countResources() - resourcesAtStart, 0);
+    return pendingWorkError(newResources + fileRequests.size);
   };
 }
 

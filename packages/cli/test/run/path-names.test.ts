@@ -44,7 +44,7 @@ describe('a partition that Windows has written', () => {
   });
 
   test.each([['written' as const], [['city=<A.']]])(
-    'is replaced together with its twin by %s',
+    'is replaced together with its other spelling by %s',
     async (overwritePartitions) => {
       const table = await createTable();
       cpSync(`${table}/city=%3CA%2E`, `${table}/city=<A.`, { recursive: true });

@@ -68,7 +68,7 @@ export interface TaskInstructions {
   readonly allowedStops?: readonly string[] | undefined;
   /** The codes of the run's option `allow`, in every kind of run. See `FormatContext.allows`. */
   readonly allowedWarnings?: readonly string[] | undefined;
-  /** True if the caller of `run()` gets the pairs of the pass, and nobody reads its parts. */
+  /** True if the caller of `run()` gets the pairs of the pass, and its parts are never read. */
   readonly returnsPairs?: boolean | undefined;
   /** True if a map task may fold a value long after it was emitted. See `waiting-folds.ts`. */
   readonly mayValuesWait?: boolean | undefined;

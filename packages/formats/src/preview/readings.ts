@@ -40,7 +40,7 @@ export const DATE_ORDER: Choice<DateOrder> = {
   values: DATE_ORDERS,
   pattern: /^\d\d?[-/.]\d\d?[-/.]\d{4}/,
   read(text, order) {
-    // Nobody puts the month first with points, so `7.13.2000` is a version.
+    // Dates with points never start with the month, so `7.13.2000` is a version.
     if (order === 'mdy' && /^\d\d?\.(?:1[3-9]|[23]\d)\./.test(text)) return undefined;
     const parts = toIsoParts(text, order);
     return parts && parts.day + parts.time;

@@ -69,7 +69,7 @@ test('a task on a Node that is too old fails, and its exit code tells the client
   expect(out).toBe('');
   expect(log).toEqual([expect.stringMatching(/needs Node 26 or later, .* runs on Node 25\.9\.0/)]);
   expect(findSymptom([`subprocess failed with code ${code}`])?.symptom).toMatchObject({
-    cause: 'A cluster node has a Node older than 26',
+    cause: 'Node.js on a cluster node is older than version 26',
     hint: expect.stringMatching(/--ship-node.*install Node 26/),
   });
 });

@@ -274,7 +274,7 @@ class MachineAdapter implements StateMachine<UserProtocol> {
   }
 
   receive(now: Microseconds, from: NodeId, envelope: UserProtocol['message']): void {
-    // The envelope holds a copy, which the receiver may change unless somebody else needs it too.
+    // The envelope holds a copy, which the receiver may change unless the copy is needed again.
     const message = this.sharesMessages ? deepCopy(envelope.message) : envelope.message;
     const returned = this.machine.receive?.(now, this.names.nameOf(from), message);
     this.collectEffects(returned, 'receive');

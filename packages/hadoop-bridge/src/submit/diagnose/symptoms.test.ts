@@ -17,7 +17,10 @@ const LOG_LINES: readonly [line: string, cause: RegExp][] = [
     'Error: java.io.IOException: org.apache.hadoop.security.authentication.client.AuthenticationException: Error while authenticating with endpoint: http://kms:9600/kms/v1/keyversion',
     /encryption zone/,
   ],
-  ['    at Loader.moduleStrategy (internal/modules/esm/translators.js:149:18)', /older than 26/],
+  [
+    '    at Loader.moduleStrategy (internal/modules/esm/translators.js:149:18)',
+    /older than version 26/,
+  ],
   ['Error: Java heap space', /JVM ran out of memory/],
   ['/data/nm/./lisping-node/bin/node: 1: Syntax error: ")" unexpected', /architecture/],
   [

@@ -48,13 +48,14 @@ const ROWS: readonly Row[] = [
     },
   ],
   [
-    // Node 14 cannot parse the task's bundle. Only so old a Node lacks `node:` in that stack frame.
+    // Node 14 fails to parse the bundle, so it never reaches the version check. Its stack trace
+    // identifies it, since later versions write `node:internal` in place of `internal`.
     new RegExp(
       String.raw`subprocess failed with code ${OLD_NODE_EXIT_CODE}\b|\(internal/modules/esm/translators\.js`,
     ),
     {
       code: 'LISPING_E_HADOOP_JOB',
-      cause: `A cluster node has a Node older than ${NODE_MAJOR_MIN}`,
+      cause: `Node.js on a cluster node is older than version ${NODE_MAJOR_MIN}`,
       hint: SHIP_NODE,
     },
   ],
