@@ -42,6 +42,8 @@ export class ClientChecker extends BaseChecker implements JournalReader {
   /** The latest epoch that the client has seen. */
   private epoch = 0;
   private shown: JobProgress | null = null;
+  /** The client has ended the job as expired, and rightly ignores a status that was overtaken. */
+  private hasExpired = false;
   private cancelledAt: Microseconds | null = null;
   private isDecided = false;
   private readonly activeFaults = new FaultSet<Fault>();
@@ -59,6 +61,7 @@ export class ClientChecker extends BaseChecker implements JournalReader {
     this.noteDisruption(now);
     if (node !== CLIENT) return;
     this.shown = null;
+    this.hasExpired = false;
     this.isSubmitted = false;
     this.epoch = 0;
     this.cancelledAt = null;
@@ -76,7 +79,7 @@ export class ClientChecker extends BaseChecker implements JournalReader {
     // The client ignores stale epochs.
     if (message.epoch < this.epoch) return;
     this.epoch = message.epoch;
-    if (message.job !== this.context.job) return;
+    if (message.job !== this.context.job || this.hasExpired) return;
     const progress = this.world?.progress(message.job);
     if (progress === undefined) return;
     const { shown } = this;
@@ -87,6 +90,7 @@ export class ClientChecker extends BaseChecker implements JournalReader {
       return this.violation.report(now, `the client's ${field} regressed ${regression}`);
     }
     this.shown = progress;
+    this.hasExpired = message.status === 'expired';
   }
 
   reset(): void {
