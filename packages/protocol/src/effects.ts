@@ -285,7 +285,12 @@ export type Effect =
   | JobCompleted
   | StatusReceived;
 
-/** The result for one segment of a {@link Fetch}, in the order of its `locations`. */
+/**
+ * The result for one segment of a {@link Fetch}, in the order of its `locations`.
+ *
+ * `missing` and `corrupt` describe the source's own copy. If that is intact but arrives damaged,
+ * the transfer has failed, and the result of the whole fetch is `unreachable`.
+ */
 export type FetchStatus = 'ok' | 'missing' | 'corrupt';
 
 /**

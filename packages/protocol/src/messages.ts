@@ -155,10 +155,6 @@ export interface FetchFailure extends Envelope {
   readonly problem: 'unreachable' | 'corrupt' | 'missing';
   /** The number of consecutive failed requests to this source, including this one. */
   readonly failures: number;
-  /**
-   * True if the reporter has fetched an intact remote segment since it last reported corruption.
-   */
-  readonly fetchedIntactSinceLastFailure: boolean;
   /** The map attempts whose segments could not be fetched. */
   readonly outputs: readonly AttemptId[];
 }

@@ -7,8 +7,10 @@ import {
   truncateSync,
   writeFileSync,
 } from 'node:fs';
+import type { IncomingMessage } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 import {
   effectId,
@@ -21,7 +23,7 @@ import {
   type LocalMapOutput,
   type MapOutputLocation,
 } from '@lisping/protocol';
-import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { HttpClient } from '../transport/http.ts';
 import { createLogger } from '../transport/log.ts';
 import { createSecretIfMissing, readSecret } from '../transport/secret.ts';
@@ -171,6 +173,21 @@ describe.each([
       ),
     ).toEqual([['x'.repeat(350_000), 'x'.repeat(350_000)], ['ne', 'o'], []]);
   });
+});
+
+test('an intact segment that arrives damaged is a failed transfer, and not corrupt', async () => {
+  const maps = [await commit(0, ['zero', 'intact'])];
+  const encode = (...numbers: number[]) => Buffer.from(new Float64Array(numbers).buffer);
+  const response = Readable.from([
+    encode(1, 6),
+    Buffer.from('antact'),
+    encode(maps[0]!.checksums[1]!),
+  ]);
+  const spy = vi.spyOn(HttpClient.prototype, 'request');
+  spy.mockResolvedValue(response as IncomingMessage);
+  onTestFinished(() => spy.mockRestore());
+  const fetching = fetchFrom(SOURCE, READER, maps, new FetchedSegments(join(root, 'fetched')));
+  await expect(fetching).rejects.toThrow('a segment was damaged in the transfer');
 });
 
 test("a replica that has taken over another's address does not answer for it", async () => {

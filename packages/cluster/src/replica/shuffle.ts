@@ -3,8 +3,12 @@
 //
 // `POST /segments` names a partition and some map attempts. For each attempt, the response has the
 // number of runs in the segment, or -1 if the segment is missing. Each run follows as its length
-// and its bytes. Numbers are doubles. For example, a segment with one run of 300 bytes and a
-// missing segment are sent as `1, 300, <bytes>, -1`.
+// and its bytes. The segment ends with the checksum of the bytes that the source has read. Numbers
+// are doubles. For example, a segment with one run of 300 bytes and a missing segment are sent as
+// `1, 300, <bytes>, <checksum>, -1`.
+//
+// If a segment arrives damaged, the source's checksum tells whether its copy is corrupt, or the
+// transfer has failed. Spark diagnoses a corrupt shuffle block in the same way (SPARK-35275).
 import { constants, open, type FileHandle } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
@@ -72,11 +76,16 @@ async function* encodeSegments(
     try {
       yield encodeNumber(segment?.runs.length ?? MISSING);
       if (segment === null) continue;
+      let checksum = 0;
       for (const { offset, length } of segment.runs) {
         yield encodeNumber(length);
-        for (let at = 0; at < length; at += CHUNK_BYTES)
-          yield await segment.read(offset + at, Math.min(CHUNK_BYTES, length - at));
+        for (let at = 0; at < length; at += CHUNK_BYTES) {
+          const chunk = await segment.read(offset + at, Math.min(CHUNK_BYTES, length - at));
+          checksum = crc32(chunk, checksum);
+          yield chunk;
+        }
       }
+      yield encodeNumber(checksum);
     } finally {
       await segment?.close();
     }
@@ -127,7 +136,8 @@ export class FetchedSegments {
   /**
    * Fetches and verifies segments, and returns a status for each.
    *
-   * @throws A `LispingError` if the source fails, or a system error if the local disk does.
+   * @throws A `LispingError` if the source or the transfer fails, or a system error if the local
+   * disk does.
    */
   async fetch(effect: Fetch, sources: SegmentSources, signal: AbortSignal): Promise<FetchStatus[]> {
     const reader = new ByteReader(requestSegments(effect, sources, signal), effect.endpoint);
@@ -186,6 +196,8 @@ async function receive(
       position += chunk.length;
     });
   }
+  const checksumAtSource = await reader.readNumber();
+  if (checksum !== checksumAtSource) throw reader.error('a segment was damaged in the transfer');
   const isIntact = totalLength(runs) === location.length && checksum === location.checksum;
   return isIntact ? { runs, checksum } : 'corrupt';
 }

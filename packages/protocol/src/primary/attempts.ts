@@ -71,7 +71,6 @@ export function addAttempt(
     ended: false,
     failurePending: false,
     failingSince: null,
-    retryingSince: now,
     startedWithinBudget: mayRestart(task.job.restarts, task),
     waitingAt: null,
   };

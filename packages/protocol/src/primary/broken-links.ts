@@ -7,9 +7,12 @@
  * source. For example, a reader fails with 8 of 19 sources, and only 2 of 16 readers fail with the
  * source in question. The reader is then at fault, although another replica confirms its report.
  * So is a reader that cannot reach half of the cluster.
+ *
+ * A link may have healed since it failed. A new attempt tries every source again, so the reader is
+ * at fault only if the reporting attempt confirms several of its broken links.
  */
 import type { Microseconds, NodeId } from '../ids.ts';
-import type { PrimaryState, ReplicaRecord } from './state.ts';
+import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
 
 /**
  * The share of readers is computed as if this many more had reached the source. Otherwise a job's
@@ -41,7 +44,7 @@ export function recordBrokenLink(
 export function weighEvidence(
   state: PrimaryState,
   now: Microseconds,
-  reader: ReplicaRecord,
+  { replica: reader, startedAt }: LiveAttempt,
   source: ReplicaRecord,
 ): LinkEvidence {
   const { shuffleTimeout, failedSourcesPerReporter } = state.timing;
@@ -61,7 +64,11 @@ export function weighEvidence(
   // A reader outside the majority must not have the majority's outputs dropped. If there is no
   // majority, each group would otherwise keep running the maps of the others again.
   const isOutsideMajority = 2 * unreachable.length >= members.length;
-  const failsWithSeveral = unreachable.length >= failedSourcesPerReporter;
+  // The attempt cannot try a replica whose outputs have moved, so that link stays as evidence.
+  const confirmed = unreachable.filter(
+    ({ id, outputs }) => outputs.length === 0 || (reader.unreachable?.get(id) ?? 0) >= startedAt,
+  );
+  const failsWithSeveral = confirmed.length >= failedSourcesPerReporter;
   // Between two replicas, there is no other evidence. Their map outputs could move back and forth
   // forever, so the one that has more of them gets the work.
   const hasFewerOutputsThanOnlyPeer =

@@ -1,22 +1,23 @@
 /**
  * Handles fetch failures by deciding which of three things is at fault:
- * - The segment is missing or corrupt: re-run that map.
+ * - The source's copy of a segment is missing or corrupt: re-run that map.
  * - The source sends heartbeats but is unreachable: re-run all the maps whose output it holds.
- * - The reporter cannot reach its sources, or corrupts what it reads: move its reduce.
+ * - The reporter cannot reach its sources: move its reduce.
  *
  * A fetch failure never counts toward a task's retry limit. Each remedy spends a restart of its
  * tasks instead, and shuffle-stall.ts says when the remedies have not helped.
  */
 import { nodeId, type AttemptId, type Microseconds, type NodeId } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
-import { withItem } from '../lists.ts';
 import { findAttempt, killAttempt } from './attempts.ts';
+import { avoidReplicas } from './avoid.ts';
 import { recordBrokenLink, weighEvidence } from './broken-links.ts';
 import { unregisterMapOutput } from './map-outputs.ts';
-import { sendEpochNotice, NO_NODES, replicaRecord, queueKill } from './replica-records.ts';
+import { sendEpochNotice, replicaRecord, queueKill } from './replica-records.ts';
 import {
   failStalledJob,
-  hasHealthyRival,
+  hasRival,
+  isSpeculative,
   isStuck,
   recordFailedFetch,
   recordRestarts,
@@ -40,6 +41,10 @@ type Remedy =
     };
 
 const RETRY: Remedy = { kind: 'retry' };
+const NO_NODES: readonly NodeId[] = [];
+
+/** A source is silent after this many heartbeat intervals. One lost heartbeat is not enough. */
+const SILENT_HEARTBEATS = 2.5;
 
 export function onFetchFailure(
   state: PrimaryState,
@@ -53,25 +58,17 @@ export function onFetchFailure(
   const source = state.replicas.get(nodeId(message.source));
   // Ignore failures to fetch from a previous incarnation of the source.
   if (source === undefined || message.sourceIncarnation < source.incarnation) return;
-  const isReaderCorrupt =
-    message.problem === 'corrupt' && recordCorruption(state, reporter, message);
-  const task = findTask(state, message.attempt);
-  // Avoid a faulty reader even if its attempt has been preempted in the meantime.
-  if (isReaderCorrupt && task !== undefined) task.avoid = withNode(task.avoid, reporter.id);
   const live = findAttempt(reporter, message.attempt);
   // Never drop map outputs on the report of an attempt that has been killed or has ended.
   if (live === undefined || live.ended) return;
-  // Leave suspect and lost sources to the heartbeat failure detector.
-  if (message.problem === 'unreachable' && source.status !== 'member') return;
+  if (message.problem === 'unreachable' && isSilent(state, now, source)) return;
 
   const stall = recordFailedFetch(now, live, source, message);
-  const remedy = isReaderCorrupt
-    ? { kind: 'move-reduce' as const, avoid: NO_NODES }
-    : chooseRemedy(state, now, live, source, message);
+  const remedy = chooseRemedy(state, now, live, source, message);
   const restarted = findRestarted(state, live, remedy);
-  if (isStuck(state, now, live, stall, restarted)) {
-    if (!hasHealthyRival(live)) return failStalledJob(state, now, live.task, stall);
-    recordRestarts(state, now, [live.task]);
+  if (isStuck(restarted)) {
+    if (!hasRival(live)) return failStalledJob(state, now, live.task, stall);
+    recordRestarts(state, now, findRestartedByMove(live));
     return moveReduce(state, live, NO_NODES);
   }
   recordRestarts(state, now, restarted);
@@ -79,10 +76,20 @@ export function onFetchFailure(
   else if (remedy.kind === 'drop-outputs') dropOutputs(state, source, remedy.outputs, remedy.avoid);
 }
 
+/**
+ * Returns true if the source's heartbeats have stopped too. Such a source is left to the failure
+ * detector, so that a pause that is shorter than the expiry timeout costs none of its outputs. The
+ * status alone would not do: with a long lease, fetches fail long before the source is suspect.
+ */
+function isSilent({ timing }: PrimaryState, now: Microseconds, source: ReplicaRecord): boolean {
+  const silence = now - source.lastHeardAt;
+  return source.status !== 'member' || silence > SILENT_HEARTBEATS * timing.heartbeatInterval;
+}
+
 function chooseRemedy(
   state: PrimaryState,
   now: Microseconds,
-  { replica: reporter, failingSince }: LiveAttempt,
+  live: LiveAttempt,
   source: ReplicaRecord,
   { problem, outputs, failures }: FetchFailure,
 ): Remedy {
@@ -90,11 +97,11 @@ function chooseRemedy(
     const held = outputs.filter((output) =>
       findTask(state, output)?.copies.some((copy) => copy.replica === source),
     );
-    // Re-run elsewhere: the source may corrupt the output again, and a different source also helps
-    // to expose a faulty reader.
+    // Re-run elsewhere, since the source may corrupt the output again.
     const avoid = problem === 'corrupt' ? [source.id] : NO_NODES;
     return { kind: 'drop-outputs', outputs: held, avoid };
   }
+  const { replica: reporter, failingSince } = live;
   recordBrokenLink(now, reporter, source);
   const { fetchFailuresPerSource, failedSourcesPerReporter, maxFetchBackoff } = state.timing;
   // A brief outage may fail a request to every source, but each of them only once.
@@ -102,7 +109,7 @@ function chooseRemedy(
   const isAtLimit = failures >= fetchFailuresPerSource;
   // Most reports are about one source, and need no look at the other replicas before the limit.
   if (!isAtLimit && (reporter.unreachable?.size ?? 0) < failedSourcesPerReporter) return RETRY;
-  const { isReaderAtFault, unreachable, witnesses } = weighEvidence(state, now, reporter, source);
+  const { isReaderAtFault, unreachable, witnesses } = weighEvidence(state, now, live, source);
   if (isReaderAtFault) return { kind: 'move-reduce', avoid: witnesses };
   if (!isAtLimit) return RETRY;
   const all = source.outputs.flatMap(({ attempts }) => attempts);
@@ -110,19 +117,21 @@ function chooseRemedy(
 }
 
 /** Returns the tasks of the attempt's job that a remedy restarts. */
-function findRestarted(state: PrimaryState, { task }: LiveAttempt, remedy: Remedy): Task[] {
-  if (remedy.kind !== 'drop-outputs') return remedy.kind === 'retry' ? [] : [task];
+function findRestarted(state: PrimaryState, live: LiveAttempt, remedy: Remedy): Task[] {
+  if (remedy.kind === 'retry') return [];
+  if (remedy.kind === 'move-reduce') return findRestartedByMove(live);
   const maps = remedy.outputs.flatMap((output) => findTask(state, output) ?? []);
-  return maps.filter(({ job }) => job === task.job);
+  return maps.filter(({ job }) => job === live.task.job);
 }
 
-/**
- * Kills the reporting attempt and has its task scheduled elsewhere. It extends the avoid list,
- * since replacing that would let the task alternate between two faulty replicas.
- */
+/** Moving a speculative attempt restarts nothing, since the older attempt keeps its segments. */
+function findRestartedByMove(live: LiveAttempt): Task[] {
+  return isSpeculative(live) ? [] : [live.task];
+}
+
+/** Kills the reporting attempt, and has its task scheduled elsewhere. */
 function moveReduce(state: PrimaryState, live: LiveAttempt, avoid: readonly NodeId[]): void {
-  const { task, replica } = live;
-  task.avoid = [replica.id, ...avoid].reduce(withNode, task.avoid);
+  avoidReplicas(state, live.task, [live.replica.id, ...avoid]);
   killAttempt(state, live);
 }
 
@@ -137,42 +146,7 @@ function dropOutputs(
     const task = findTask(state, attempt);
     if (task === undefined) continue;
     queueKill(source, attempt);
-    if (avoid.length > 0) task.avoid = avoid;
+    if (avoid.length > 0) avoidReplicas(state, task, avoid);
     unregisterMapOutput(state, source, attempt);
   }
-}
-
-/**
- * Records a report of corruption, and returns true if the reporter is the likely cause. If a
- * replica reports corrupt segments from several sources in a row, suspect the reader, not the
- * sources. This is tracked per replica, because an attempt may be preempted after reading from only
- * one source.
- */
-function recordCorruption(
-  state: PrimaryState,
-  reporter: ReplicaRecord,
-  { fetchedIntactSinceLastFailure, source }: FetchFailure,
-): boolean {
-  // An intact fetch in between shows that the earlier corruption was not the reader's fault.
-  if (fetchedIntactSinceLastFailure) reporter.corruptSources = NO_NODES;
-  reporter.corruptSources = withNode(reporter.corruptSources, nodeId(source));
-  return !isTrustedReader(state, reporter) && hasOtherTrustedReader(state, reporter);
-}
-
-function withNode(nodes: readonly NodeId[], node: NodeId): readonly NodeId[] {
-  return nodes.includes(node) ? nodes : withItem(nodes, node);
-}
-
-function isTrustedReader({ timing }: PrimaryState, { corruptSources }: ReplicaRecord): boolean {
-  return corruptSources.length < timing.failedSourcesPerReporter;
-}
-
-/**
- * If every replica is a suspected reader, the data itself is corrupt and moving a task won't help.
- */
-function hasOtherTrustedReader(state: PrimaryState, reporter: ReplicaRecord): boolean {
-  for (const other of state.replicas.values()) {
-    if (other !== reporter && other.status !== 'lost' && isTrustedReader(state, other)) return true;
-  }
-  return false;
 }

@@ -20,7 +20,7 @@ import {
   replicaRecord,
   sendEpochNotice,
 } from './replica-records.ts';
-import { recordShuffleProgress } from './shuffle-stall.ts';
+import { recordCompleteShuffle, recordShuffleProgress } from './shuffle-stall.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
 
 const NO_ATTEMPTS: readonly AttemptId[] = [];
@@ -96,8 +96,7 @@ function recordFraction(live: LiveAttempt, now: Microseconds, fraction: number):
   recordProgress(live, now, fraction);
   if (live.task.kind === 'map') return;
   recordShuffleProgress(live, now, fraction);
-  // A replica that has just fetched every segment reaches all sources.
-  if (wasShuffling && fraction >= SHUFFLE_SHARE) live.replica.unreachable = null;
+  if (wasShuffling && fraction >= SHUFFLE_SHARE) recordCompleteShuffle(live);
 }
 
 /**

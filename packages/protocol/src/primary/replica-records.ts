@@ -15,7 +15,6 @@ import type { PrimaryState, ReplicaRecord } from './state.ts';
 
 const NO_ATTEMPTS: readonly AttemptId[] = [];
 const NO_JOBS: readonly JobId[] = [];
-export const NO_NODES: readonly NodeId[] = [];
 
 /** Returns the record of a replica, creating it on first use. */
 export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
@@ -47,7 +46,6 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
       outputsDigest: 0,
       attemptsToKill: [],
       endedJobs: [],
-      corruptSources: NO_NODES,
       unreachable: null,
       inOfferQueue: false,
       older: null,
@@ -76,7 +74,6 @@ export function pruneLostReplicas(state: PrimaryState, now: Microseconds): void 
   const remaining = (ids: readonly NodeId[]): readonly NodeId[] =>
     ids.length === 0 ? ids : ids.filter((id) => replicas.has(id));
   for (const replica of replicas.values()) {
-    replica.corruptSources = remaining(replica.corruptSources);
     for (const id of replica.unreachable?.keys() ?? [])
       if (!replicas.has(id)) replica.unreachable?.delete(id);
   }

@@ -5,10 +5,9 @@
  * A reduce progresses when it holds more segments than any of its attempts has, or succeeds. That
  * restores its own budget of restarts, and the budgets of the maps, which every reduce needs.
  *
- * An attempt is *stuck* if the remedy for its failed fetch would exceed a task's budget. It is also
- * stuck if it has retried a fetch for the shuffle timeout, and no reduce has progressed in that
- * time. The job then fails, unless another attempt of that reduce has had no failed fetch since it
- * last progressed.
+ * An attempt is *stuck* if the remedy for its failed fetch would exceed a task's budget. The job
+ * then fails, unless another attempt of that reduce can go on.
+ * Time alone never fails a job: if fetches take long to fail, no remedy may have been tried yet.
  */
 import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
@@ -25,6 +24,17 @@ export function recordShuffleProgress(
   fraction: number,
 ): void {
   advanceShuffle(live.task, now, Math.min(fraction, SHUFFLE_SHARE));
+}
+
+/**
+ * Records that an attempt has just fetched every segment. Its replica reaches all sources, and the
+ * remedies have helped its reduce, even if an earlier attempt got as far. For example, uploads may
+ * fail for minutes, and every other attempt may land on a faulty reader. The budgets of the maps
+ * stay spent, so that they still limit how often a new version can abort this reduce.
+ */
+export function recordCompleteShuffle({ replica, task }: LiveAttempt): void {
+  replica.unreachable = null;
+  task.job.restarts.delete(task);
 }
 
 /** Records that a reduce has succeeded, which lies beyond any position in its shuffle. */
@@ -47,12 +57,11 @@ export function recordFailedFetch(
   now: Microseconds,
   live: LiveAttempt,
   source: ReplicaRecord,
-  { problem, failures }: FetchFailure,
+  { problem }: FetchFailure,
 ): ShuffleStall {
   const { job } = live.task;
   job.stall ??= { startedAt: now, problem, sources: [] };
   const { stall } = job;
-  if (failures === 1 || live.failingSince === null) live.retryingSince = now;
   live.failingSince ??= now;
   if (problem !== stall.problem) stall.sources = [];
   stall.problem = problem;
@@ -74,31 +83,24 @@ export function recordRestarts(
  *
  * @param restarted The tasks that the remedy would restart.
  */
-export function isStuck(
-  { timing }: PrimaryState,
-  now: Microseconds,
-  live: LiveAttempt,
-  stall: ShuffleStall,
-  restarted: readonly Task[],
-): boolean {
-  const { job } = live.task;
-  if (restarted.some((task) => !mayRestart(job.restarts, task))) return true;
-  // The attempt may have been waiting for the output that it now fails to fetch.
-  const retryingSince = Math.max(stall.startedAt, live.retryingSince, job.mapsAvailableAt);
-  return now - retryingSince >= timing.shuffleTimeout;
+export function isStuck(restarted: readonly Task[]): boolean {
+  return restarted.some((task) => !mayRestart(task.job.restarts, task));
+}
+
+/** Returns true if the task has an older attempt that is still live. */
+export function isSpeculative(live: LiveAttempt): boolean {
+  return live.task.live[0] !== live;
 }
 
 /**
- * Returns true if another attempt of the task has not failed since it last advanced. A younger one
- * counts only if the task had budget left when it started. Otherwise speculative attempts could
- * relieve each other forever.
+ * Returns true if the job can do without a stuck attempt. An older attempt of the task reports its
+ * own failures. A younger one must not have failed since it last advanced, and must have started
+ * within the budget. Otherwise speculative attempts could relieve each other forever.
  */
-export function hasHealthyRival(live: LiveAttempt): boolean {
-  return live.task.live.some(
-    (other) =>
-      other !== live &&
-      other.failingSince === null &&
-      (other.startedAt < live.startedAt || other.startedWithinBudget),
+export function hasRival(live: LiveAttempt): boolean {
+  return (
+    isSpeculative(live) ||
+    live.task.live.some((other) => other.failingSince === null && other.startedWithinBudget)
   );
 }
 

@@ -5,7 +5,7 @@
 import type { NodeId } from '../ids.ts';
 import type { ProcessLost } from '../journal-entries.ts';
 import type { TaskError } from '../plan.ts';
-import type { PrimaryState, Task } from './state.ts';
+import type { PrimaryState, ReplicaRecord, Task } from './state.ts';
 
 /** A record is blamed once it has crashed the task process on this many different replicas. */
 const CRASHED_REPLICAS_PER_RECORD = 3;
@@ -23,7 +23,7 @@ export function fatalFailure(state: PrimaryState, task: Task): TaskError | null 
     const nodes = replicasOf(crashes);
     if (
       nodes.size < CRASHED_REPLICAS_PER_RECORD &&
-      !crashedOnEveryReplica(state, crashes.length, nodes)
+      !crashedOnEveryReplica(state, task, crashes.length, nodes)
     ) {
       continue;
     }
@@ -43,14 +43,28 @@ export function replicasOf(crashes: readonly ProcessLost[]): ReadonlySet<NodeId>
   return new Set(crashes.map((lost) => lost.replica));
 }
 
-/** The rule for small clusters: the retry limit is reached and every member has seen the crash. */
+/**
+ * The rule for small clusters: the retry limit is reached, and every member that can run the task
+ * has seen the crash.
+ */
 function crashedOnEveryReplica(
   state: PrimaryState,
+  task: Task,
   crashes: number,
   nodes: ReadonlySet<NodeId>,
 ): boolean {
   if (crashes < state.timing.attemptsPerTask) return false;
   const members = [...state.replicas.values()].filter(({ status }) => status === 'member');
   // Right after recovery there are no members yet, which says nothing about the cluster's size.
-  return members.length > 0 && members.every(({ id }) => nodes.has(id));
+  if (members.length === 0) return false;
+  return members.every((member) => nodes.has(member.id) || cannotRun(member, task));
+}
+
+/**
+ * Returns true if the replica takes no work, reports an outage, or fails to fetch. The task would
+ * never get to its record there, so it would keep crashing on the other replicas.
+ */
+function cannotRun(replica: ReplicaRecord, { job, kind }: Task): boolean {
+  if (!replica.acceptsWork || job.outage?.backoffs.has(replica.id) === true) return true;
+  return kind === 'reduce' && replica.unreachable !== null;
 }

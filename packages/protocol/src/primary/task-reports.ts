@@ -22,6 +22,7 @@ import {
   preventReadoption,
   killAttempt,
 } from './attempts.ts';
+import { avoidReplicas } from './avoid.ts';
 import { outputDeleted, publishPart, proposeOutcome } from './commit.ts';
 import { fatalFailure, replicasOf } from './task-failures.ts';
 import { propose } from './journal.ts';
@@ -67,7 +68,7 @@ export function onReport(
   if (live?.failurePending === true) return;
   if (live !== undefined) endAttempt(state, live);
   if (live !== undefined && !isPossible(outcome, task)) {
-    retryElsewhere(live);
+    retryElsewhere(state, live);
     return removeAndReject(state, live);
   }
   switch (outcome.kind) {
@@ -258,7 +259,7 @@ function onUnsuccessful(
     case 'process-lost':
       recordFailure(state, live, PROCESS_CRASHED);
       if (outcome.record === null) {
-        retryElsewhere(live);
+        retryElsewhere(state, live);
         return removeAndReject(state, live);
       }
       return proposeFailure(state, live, {
@@ -269,13 +270,13 @@ function onUnsuccessful(
       });
     case 'unavailable':
       recordOutage(state, now, live, outcome.error);
-      retryElsewhere(live);
+      retryElsewhere(state, live);
       return removeAndReject(state, live);
     case 'aborted':
       if (outcome.reason === 'store-full') task.storeFullAborts++;
       if (outcome.reason === 'disk-full') recordOutage(state, now, live, DISK_FULL);
       if (outcome.reason === 'disk-full' || outcome.reason === 'lease-expired')
-        retryElsewhere(live);
+        retryElsewhere(state, live);
       removeAndReject(state, live);
       if (outcome.reason === 'output-deleted') {
         proposeOutcome(state, task.job, 'failing', outputDeleted(task.job));
@@ -291,11 +292,10 @@ function onUnsuccessful(
 
 /**
  * Makes the task avoid the attempt's replica. No retry limit applies to these attempts, so a map
- * could otherwise return to a faulty replica forever while reduces hold every other slot. If the
- * replica is on the list already, the scheduler had no other choice, and the list starts over.
+ * could otherwise return to a faulty replica forever while reduces hold every other slot.
  */
-function retryElsewhere({ task, replica }: LiveAttempt): void {
-  task.avoid = task.avoid.includes(replica.id) ? [replica.id] : [...task.avoid, replica.id];
+function retryElsewhere(state: PrimaryState, { task, replica }: LiveAttempt): void {
+  avoidReplicas(state, task, [replica.id]);
 }
 
 function proposeFailure(

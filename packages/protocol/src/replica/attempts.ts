@@ -227,10 +227,6 @@ export function onFetched(
   if (result.kind === 'disk-full') return onRunCompleted(state, now, run, result);
   if (result.kind === 'fetched') {
     const { missing, corrupt } = shuffle.onFetched(now, batch, result.statuses);
-    const isAnyIntact = missing.length + corrupt.length < batch.locations.length;
-    // A local fetch does not show that this replica reads correctly from the network.
-    if (isAnyIntact && batch.from !== state.options.self)
-      state.fetchedIntactSinceLastFailure = true;
     if (missing.length > 0) sendFetchFailure(state, attempt, batch, 'missing', missing, shuffle);
     if (corrupt.length > 0) sendFetchFailure(state, attempt, batch, 'corrupt', corrupt, shuffle);
   } else {
@@ -263,10 +259,8 @@ function sendFetchFailure(
     sourceIncarnation,
     problem,
     failures,
-    fetchedIntactSinceLastFailure: state.fetchedIntactSinceLastFailure,
     outputs,
   });
-  if (problem === 'corrupt') state.fetchedIntactSinceLastFailure = false;
 }
 
 // -------------------------------------------------------------------- upload

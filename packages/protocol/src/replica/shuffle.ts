@@ -234,8 +234,8 @@ export class Shuffle {
 
   /**
    * Asks a source for its next page without a backoff. A source may have lost many outputs, and the
-   * primary learns of each only from a fetch. The other sources go first, since their responses
-   * show whether this replica corrupts what it reads.
+   * primary learns of each only from a fetch. The other sources go first, so that this one does not
+   * hold up their intact segments.
    */
   private requeue(source: Source): void {
     source.failures = 1;

@@ -115,8 +115,6 @@ export interface ReplicaState {
   runs: readonly Run[];
   ended: readonly EndedAttempt[];
   readonly outputs: LocalMapOutputs;
-  /** An intact segment has arrived from another replica since the last report of corruption. */
-  fetchedIntactSinceLastFailure: boolean;
   /** The outstanding effects. There are so few that a linear search is faster than a map. */
   pending: Pending[];
   lastEffect: number;
@@ -143,7 +141,6 @@ export function createState(options: ReplicaOptions): ReplicaState {
     runs: [],
     ended: [],
     outputs: new LocalMapOutputs(),
-    fetchedIntactSinceLastFailure: true,
     pending: [],
     lastEffect: 0,
   };

@@ -245,7 +245,6 @@ export const replicaToPrimary: Schema<Exclude<ToPrimary, ClientRequest>> = exact
       sourceIncarnation: incarnation,
       problem: v.picklist(['unreachable', 'corrupt', 'missing']),
       failures: natural,
-      fetchedIntactSinceLastFailure: v.boolean(),
       outputs: attempts,
     }),
     message('location-request', { job, partition: natural, cursor: natural }),

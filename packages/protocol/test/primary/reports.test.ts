@@ -1,6 +1,7 @@
 // How the primary handles task reports and fetch failures. Each limit is tested on both sides.
 import { describe, expect, test } from 'vitest';
 import type { Outcome, Timing } from '../../src/index.ts';
+import { SHUFFLE_SHARE } from '../../src/plan.ts';
 import { attempt, ERROR, FAILED, TIMING, type NodeName } from '../support/fixtures.ts';
 import { mapped, PrimaryDriver, stored, summary } from '../support/primary-driver.ts';
 
@@ -261,6 +262,14 @@ describe('a fetch failure', () => {
     return driver;
   }
 
+  /** Has the primary move an attempt, which is given as in `reduce-0/3.0 on D`. */
+  function failWithEverySource(driver: PrimaryDriver, running: string): void {
+    const [name, reader] = running.split(' on ') as [string, NodeName];
+    for (const source of ['A', 'B', 'C', 'D'] as const) {
+      if (source !== reader) driver.failFetch(reader, name, source, { failures: 2 });
+    }
+  }
+
   test.each([
     ['missing', 'A'],
     ['corrupt', 'B'],
@@ -311,21 +320,36 @@ describe('a fetch failure', () => {
     expect(driver.heartbeat('B')).toEqual([]);
   });
 
-  test('is charged to its attempt, and not to the job, while another attempt advances', () => {
+  test('of a speculative attempt never fails the job, even if the original has failures too', () => {
     const driver = shuffling({ speculationDelay: TIMING.speculationDelay });
-    driver.progress.set(REDUCE, 0.2);
-    driver.advance(1);
-    driver.report('D', REDUCE, aborted('lease-expired'));
-    driver.progress.set('reduce-0/3.1', 0.01);
-    driver.advance(3 * TIMING.speculationDelay);
-    const [original, speculative] = driver.running();
-    expect([original, speculative]).toEqual(['reduce-0/3.1 on A', 'reduce-0/3.2 on B']);
-    driver.failFetch('B', 'reduce-0/3.2', 'C');
-    driver.progress.set('reduce-0/3.1', 0.1);
-    driver.advance(shuffleTimeout);
-    driver.failFetch('B', 'reduce-0/3.2', 'C', { failures: 2 });
+    driver.progress.set(REDUCE, 0.1);
+    for (let round = 0; round < 12; round++) {
+      driver.advance(2 * TIMING.speculationDelay);
+      driver.failFetch('D', REDUCE, 'A');
+      expect(driver.running()).toHaveLength(2);
+      failWithEverySource(driver, driver.running()[1]!);
+      expect(driver.running()).toEqual([`${REDUCE} on D`]);
+    }
+    failWithEverySource(driver, `${REDUCE} on D`);
     expect(driver.jobStatus().status).toBe('running');
-    expect(driver.running()).toEqual([original]);
+  });
+
+  test('that would exceed the budget of a map kills only its attempt, if that is speculative', () => {
+    const driver = shuffling({ speculationDelay: TIMING.speculationDelay });
+    driver.progress.set(REDUCE, 0.1);
+    let output = 'map-0/3.0 on A';
+    for (let drop = 1; drop <= 9; drop++) {
+      driver.advance(2 * TIMING.speculationDelay);
+      const speculative = driver.running().findLast((line) => line.startsWith('reduce'))!;
+      const [name, reader] = speculative.split(' on ') as [string, NodeName];
+      const [map, source] = output.split(' on ') as [string, NodeName];
+      expect(name).not.toBe(REDUCE);
+      driver.failFetch(reader, name, source, { problem: 'missing', outputs: [attempt(map)] });
+      output = driver.running().find((line) => line.startsWith('map')) ?? '';
+      const [rerun, replica] = output.split(' on ') as [string, NodeName];
+      if (drop < 9) driver.finish(replica, rerun);
+    }
+    expect(driver.running()).toEqual([`${REDUCE} on D`]);
   });
 
   test('counts a source against the reduce even after its outputs have moved', () => {
@@ -376,48 +400,27 @@ describe('a fetch failure', () => {
     ]);
   });
 
-  test.each([
-    [false, /^assign reduce-0\/3\.1 to [ABC]$/],
-    [true, /^assign map-2\/3\.1 /],
-  ])(
-    'blames a reader of corrupt segments unless it also read intact ones: %s',
-    (isIntact, expected) => {
-      const driver = shuffling();
-      driver.failFetch('D', REDUCE, 'A', { problem: 'corrupt' });
-      driver.failFetch('D', REDUCE, 'B', { problem: 'corrupt' });
-      const fields = { problem: 'corrupt', fetchedIntactSinceLastFailure: isIntact } as const;
-      expect(driver.failFetch('D', REDUCE, 'C', fields)).toEqual([expect.stringMatching(expected)]);
-    },
-  );
-
-  test.each([
-    { gap: shuffleTimeout, failures: 2, progress: 0, expected: 'failed' },
-    { gap: shuffleTimeout - 1, failures: 2, progress: 0, expected: 'running' },
-    { gap: shuffleTimeout, failures: 1, progress: 0, expected: 'running' },
-    { gap: shuffleTimeout, failures: 2, progress: 0.1, expected: 'running' },
-  ])('fails the job if a reduce has retried for the timeout without progress: %j', (row) => {
+  test('runs the maps again, and keeps the reduce, if every source has corrupt segments', () => {
     const driver = shuffling();
-    driver.failFetch('D', REDUCE, 'A');
-    driver.progress.set(REDUCE, row.progress);
-    driver.advance(row.gap);
-    driver.failFetch('D', REDUCE, 'A', { failures: row.failures });
-    expect(driver.jobStatus().status).toBe(row.expected);
+    for (const source of ['A', 'B', 'C'] as const)
+      driver.failFetch('D', REDUCE, source, { problem: 'corrupt' });
+    expect(driver.running().map((line) => line.split(' on ')[0])).toEqual(
+      expect.arrayContaining([REDUCE, 'map-0/3.1', 'map-1/3.1', 'map-2/3.1']),
+    );
   });
 
   test.each([
-    { progress: 0, expected: 'failed' },
-    { progress: 0.1, expected: 'running' },
-  ])('does not count in full the time in which a new attempt catches up: %j', (row) => {
+    { fraction: SHUFFLE_SHARE, expected: 'running' },
+    { fraction: SHUFFLE_SHARE / 2, expected: 'failed' },
+  ])('restores the restarts of a reduce whenever an attempt completes its shuffle: %j', (row) => {
     const driver = shuffling();
-    driver.progress.set(REDUCE, 0.2);
-    driver.advance(1);
-    expect(driver.report('D', REDUCE, aborted('lease-expired'))).toContain(
-      'assign reduce-0/3.1 to A',
-    );
-    driver.failFetch('A', 'reduce-0/3.1', 'B');
-    driver.progress.set('reduce-0/3.1', row.progress);
-    driver.advance(shuffleTimeout);
-    driver.failFetch('A', 'reduce-0/3.1', 'B', { failures: 2 });
+    for (let round = 0; round < 10 && driver.running().length > 0; round++) {
+      const [name, replica] = driver.running()[0]!.split(' on ') as [string, NodeName];
+      driver.progress.set(name, row.fraction);
+      driver.advance(shuffleTimeout / 4);
+      driver.report(replica, name, aborted('upload-failed'));
+      failWithEverySource(driver, driver.running()[0]!);
+    }
     expect(driver.jobStatus().status).toBe(row.expected);
   });
 

@@ -248,23 +248,6 @@ describe('the shuffle', () => {
     },
   );
 
-  test.each([
-    ['C', 'ok', true],
-    ['C', 'missing', false],
-    ['A', 'ok', false],
-  ] as const)(
-    'after a corrupt segment, one from %s that is %s clears the reader: %s',
-    (source, status, expected) => {
-      const driver = reducer(2);
-      driver.locate(0, [location(0, 'B'), location(1, source)]);
-      driver.complete('fetch from B', fetched('corrupt'));
-      driver.complete(`fetch from ${source}`, fetched(status));
-      driver.tick(TIMING.fetchBackoff);
-      driver.complete('fetch from B', fetched('corrupt'));
-      expect(driver.last('fetch-failure').fetchedIntactSinceLastFailure).toBe(expected);
-    },
-  );
-
   test.each(['before', 'after'])(
     'drops a segment whose new version is announced %s it arrives',
     (when) => {

@@ -223,7 +223,6 @@ export class PrimaryDriver {
       sourceIncarnation: this.stub(source).incarnation,
       problem: 'unreachable',
       failures: 1,
-      fetchedIntactSinceLastFailure: false,
       outputs: this.stub(source).outputs,
       ...fields,
     });

@@ -30,14 +30,17 @@ interface Incident {
   readonly replica: string;
 }
 
+/** A fetch by the reduce `attempt` on the replica `reader`. */
+interface FailedFetch extends Incident {
+  readonly reader: string;
+  readonly attempt: string;
+}
+
 export class CauseFinder {
   readonly #spans: readonly FaultSpan[];
   readonly #declaredLost: Incident[] = [];
-  /** The fetches from `replica` that have timed out. */
-  readonly #failedFetches: (Incident & { readonly reader: string })[] = [];
-  /** The fetches from `replica` that a fault of their reader has corrupted. */
-  readonly #corruptFetches: (Incident & { readonly attempt: string; readonly span: FaultSpan })[] =
-    [];
+  /** The fetches from `replica` that have timed out, or have arrived damaged. */
+  readonly #failedFetches: FailedFetch[] = [];
   readonly #jobOutcomes: { readonly at: Microseconds; readonly outcome: string }[] = [];
   readonly #abortReasons = new Map<string, string>();
 
@@ -48,11 +51,8 @@ export class CauseFinder {
       if (event.event === 'sent' && event.abortReason !== undefined) {
         this.#abortReasons.set(event.subject, event.abortReason);
       } else if (event.event === 'completed' && event.result === 'unreachable') {
-        this.#failedFetches.push({ at, replica: event.peer ?? '', reader: node });
-      } else if (event.event === 'completed' && event.peer !== undefined && event.peer !== node) {
-        const span = onNode(this.#spansBetween(at, at), ['corrupt-reads'], node);
-        if (span)
-          this.#corruptFetches.push({ at, replica: event.peer, attempt: event.subject, span });
+        const { peer = '', subject } = event;
+        this.#failedFetches.push({ at, replica: peer, reader: node, attempt: subject });
       } else if (event.event === 'journal') {
         for (const { kind, subject } of event.entries) {
           if (kind === 'replica-lost') this.#declaredLost.push({ at, replica: subject });
@@ -95,8 +95,9 @@ export class CauseFinder {
       const span = onNode(this.#spansBetween(end, end), CRASHES, node);
       return { reason: 'It finished, but the primary did not use its result', span };
     }
-    const corrupt = this.#corruptFetches.findLast(({ attempt }) => attempt === bar.attempt);
-    if (corrupt !== undefined) return { reason: 'It fetched corrupt segments', span: corrupt.span };
+    const fetch = this.#failedFetches.findLast(({ attempt }) => attempt === bar.attempt);
+    const span = fetch && this.#findFetchFault(fetch, start);
+    if (span !== undefined) return { reason: 'It was stopped after failed fetches', span };
     const reason =
       id.kind === 'reduce' ? 'Preempted, or killed after failed fetches' : 'The primary killed it';
     return { reason, span: undefined };
@@ -108,14 +109,19 @@ export class CauseFinder {
     if (crash !== undefined) return { reason: 'Its replica was down', span: crash };
     const declared = this.#explainDeclaredLost(node, end, until);
     if (declared !== undefined) return declared;
-    const corrupt = lastIncident(this.#corruptFetches, node, end, until);
-    if (corrupt !== undefined)
-      return { reason: 'A reader reported it corrupt', span: corrupt.span };
     const fetch = lastIncident(this.#failedFetches, node, end, until);
     if (fetch === undefined) return { reason: 'The primary gave up on it', span: undefined };
-    const spans = this.#spansBetween(end, fetch.at);
-    const span = onLink(spans, node, [fetch.reader]) ?? onNode(spans, ['pause'], node);
-    return { reason: 'Fetches of it timed out', span };
+    return { reason: 'Fetches of it failed', span: this.#findFetchFault(fetch, end) };
+  }
+
+  /** Returns the fault that has made a fetch fail, among those that were active since `from`. */
+  #findFetchFault({ at, replica, reader }: FailedFetch, from: Microseconds): FaultSpan | undefined {
+    const spans = this.#spansBetween(from, at);
+    return (
+      onNode(this.#spansBetween(at, at), ['corrupt-reads'], reader) ??
+      onLink(spans, replica, [reader]) ??
+      onNode(spans, [...CRASHES, 'pause', 'disk-slow'], replica)
+    );
   }
 
   #explainDeclaredLost(node: string, from: Microseconds, to: Microseconds): Cause | undefined {

@@ -59,11 +59,20 @@ test.each([
   );
 });
 
-test('blames a corrupt reader for the intact outputs that it has reported', () => {
+test('blames a corrupt reader for its reduces that were moved', () => {
   const reader = taskBars(tracedRun({}).events).find(({ id }) => id.kind === 'reduce')?.node;
   expect(withFaults({ ...during(0, 90), kind: 'corrupt-reads', target: reader })).toContainEqual(
-    expect.objectContaining({ what: 'output', fault: 'corrupt-reads' }),
+    expect.objectContaining({ what: 'attempt', fault: 'corrupt-reads' }),
   );
+});
+
+test.each([
+  ['Fetches of it failed', 'output'],
+  ['It was stopped after failed fetches', 'attempt'],
+])('blames a partition between replicas for "%s"', (reason, what) => {
+  const others = [0, 2, 3, 4, 5, 6, 7].map((index) => `replica-${index}`).join(',');
+  const cut = { ...during(0, 90), kind: 'cut', target: `replica-1<->${others}` };
+  expect(withFaults(cut)).toContainEqual(expect.objectContaining({ reason, what, fault: 'cut' }));
 });
 
 test('blames no fault for speculation, even if one is active', () => {

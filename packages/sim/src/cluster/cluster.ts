@@ -175,7 +175,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
       hosts: this.members.replicas,
       slots,
       store: this.store,
-      faults: options.faults,
+      losses: this.outputLosses,
       minority: this.minority,
     });
     this.queueStartup(new Draws(seed, 'arrivals'));
@@ -306,6 +306,10 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
 
   fetched(attempt: AttemptId, maps: number): void {
     this.limits.recordFetch(attempt, maps);
+  }
+
+  fetchFailed(source: NodeId): void {
+    this.outputLosses.recordFailedFetch(this.world.now, source);
   }
 
   outputWritten(node: NodeId, attempt: AttemptId): void {

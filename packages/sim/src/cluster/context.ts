@@ -24,6 +24,8 @@ export interface HostListener {
   jobCompleted(now: Microseconds, completion: JobCompleted): void;
   /** A fetch has completed, and the reduce attempt now holds the segments of `maps` maps. */
   fetched(attempt: AttemptId, maps: number): void;
+  /** A fetch from `source` has timed out, or has arrived damaged. */
+  fetchFailed(source: NodeId): void;
   /** A map attempt has written its output to the disk of `node`. */
   outputWritten(node: NodeId, attempt: AttemptId): void;
   /** An entry of the journal has become durable. */

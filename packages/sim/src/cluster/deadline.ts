@@ -10,11 +10,6 @@
  */
 import type { AttemptId, JournalEntry, Microseconds, Timing } from '@lisping/protocol';
 import type { ClusterConfig } from './config.ts';
-import type { Fault } from './faults/fault.ts';
-import { nodeOfName, replicaNode } from './nodes.ts';
-import { totalDelay } from '../faults/active.ts';
-import { parseLink } from '../faults/target.ts';
-import { ANY_NODE } from '../kernel/network.ts';
 
 /** The work that remains, according to the cluster's real state and not the primary's. */
 export interface RemainingWork {
@@ -196,42 +191,4 @@ export class ReplacedOutputs {
     this.maps.add(key);
     return true;
   }
-}
-
-/**
- * Returns the indexes of the replicas whose map outputs may still be unregistered after healing. A
- * fetch from them that began during a link fault can time out later, and that failure may be the
- * one after which the primary gives up on the source.
- *
- * @param since Fetches sent before this time have already completed or timed out.
- */
-export function sourcesAtRisk(
-  faults: readonly Fault[],
-  replicas: number,
-  since: Microseconds,
-): ReadonlySet<number> {
-  const atRisk = new Set<number>();
-  for (const fault of faults) {
-    if (!delaysPackets(fault) || fault.until + totalDelay([fault]) < since) continue;
-    const directions = parseLink(fault.target, (name) => nodeOfName(name, replicas)) ?? [];
-    for (let index = 0; index < replicas; index++) {
-      if (directions.some(({ from, to }) => isShuffleLink(from, to, replicaNode(index)))) {
-        atRisk.add(index);
-      }
-    }
-  }
-  return atRisk;
-}
-
-const DELAYING_KINDS = ['cut', 'loss', 'delay', 'reorder', 'hold'] as const;
-type DelayingFault = Extract<Fault, { kind: (typeof DELAYING_KINDS)[number] }>;
-
-function delaysPackets(fault: Fault): fault is DelayingFault {
-  return DELAYING_KINDS.some((kind) => kind === fault.kind);
-}
-
-/** Whether the link, which may have wildcard ends, can connect `replica` to another replica. */
-function isShuffleLink(from: number, to: number, replica: number): boolean {
-  if (from !== replica && to !== replica && from !== ANY_NODE && to !== ANY_NODE) return false;
-  return [from, to].every((end) => end === ANY_NODE || end >= replicaNode(0));
 }

@@ -171,7 +171,6 @@ export class MessageKeys {
         this.addAttempt(message.attempt);
         this.add(message.source);
         this.digest(message.problem.length);
-        this.digest(message.fetchedIntactSinceLastFailure ? 1 : 0);
         this.digestAttempts(message.outputs);
         return;
       case 'submit':

@@ -43,3 +43,15 @@ test('a fault does not explain the loss of an output that is written after its e
   const delay: Fault = { ...during, kind: 'delay', target: '*->replica-1', by: 5, perMille: 1000 };
   expect([215, 216].map((at) => explains(delay, at))).toEqual([true, false]);
 });
+
+test('a failed fetch casts doubt only on the outputs that its source already holds', () => {
+  const losses = new OutputLosses(RECOVERY);
+  const write = (task: number, at: number, replica: number): AttemptId => {
+    const output = { job: jobId('job'), kind: 'map', task, epoch: epoch(1), number: 0 } as const;
+    losses.recordOutput(at, replicaNode(replica), output);
+    return output;
+  };
+  const outputs = [write(0, 50, 1), write(1, 50, 2), write(2, 150, 1)];
+  losses.recordFailedFetch(100, replicaNode(1));
+  expect(outputs.map((output) => losses.isInDoubt(output))).toEqual([true, false, false]);
+});

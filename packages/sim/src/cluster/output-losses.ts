@@ -26,6 +26,8 @@ export class OutputLosses {
   private readonly outputs = new Map<number, WrittenOutput[]>();
   /** For each injected fault, the last time at which it can cause a loss. */
   private readonly actsUntil = new Map<Fault, Microseconds>();
+  /** For each replica, when a fetch from it last failed. */
+  private readonly fetchFailedAt = new Map<NodeId, Microseconds>();
 
   constructor(recovery: Microseconds) {
     this.recovery = recovery;
@@ -46,6 +48,23 @@ export class OutputLosses {
     const known = this.outputs.get(attempt.task);
     if (known === undefined) this.outputs.set(attempt.task, [output]);
     else known.push(output);
+  }
+
+  /** Records that a fault has made a fetch from `source` fail. */
+  recordFailedFetch(now: Microseconds, source: NodeId): void {
+    this.fetchFailedAt.set(source, now);
+  }
+
+  /**
+   * Whether a fetch from the replica of this output has failed since the output was written. The
+   * primary then has cause to drop the output, and may have done so although it is still on the
+   * disk. For example, a paused replica receives the order to delete it only after it resumes.
+   */
+  isInDoubt(output: AttemptId): boolean {
+    const written = this.outputs
+      .get(output.task)
+      ?.find(({ attempt }) => sameAttempt(attempt, output));
+    return written !== undefined && written.at <= (this.fetchFailedAt.get(written.node) ?? -1);
   }
 
   /** Whether a fault explains the loss of another output of the map that `rerun` has run again. */

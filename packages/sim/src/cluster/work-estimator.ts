@@ -1,7 +1,7 @@
 /**
  * Finds the work that remains in a running cluster, and applies the bounds of `deadline.ts` to it.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { AttemptId, Microseconds } from '@lisping/protocol';
 import { replicaNode } from './nodes.ts';
 import {
   convergenceBound,
@@ -11,12 +11,11 @@ import {
   makespanBound,
   maxLatency,
   partitionedBound,
-  sourcesAtRisk,
   type RemainingWork,
 } from './deadline.ts';
-import type { Fault } from './faults/fault.ts';
 import { longestDuration, type HostContext } from './context.ts';
 import { deadlineFactor, type Minority } from './liveness-mode.ts';
+import type { OutputLosses } from './output-losses.ts';
 import type { ReplicaHost } from './replica/host.ts';
 import type { StoreHost } from './store/host.ts';
 import { isPartitioned } from './config.ts';
@@ -26,7 +25,7 @@ interface ClusterParts {
   /** The slots of each replica. */
   readonly slots: number;
   readonly store: StoreHost['store'];
-  readonly faults: readonly Fault[];
+  readonly losses: OutputLosses;
   readonly minority: Minority;
 }
 
@@ -49,7 +48,7 @@ export class WorkEstimator {
 
   /** An upper bound on the time that the remaining work takes without further faults. */
   private remainingMakespan(): Microseconds {
-    const { makespan, tasks = [], slots } = this.workWithout(this.doubtfulSources());
+    const { makespan, tasks = [], slots } = this.workWithout((output) => this.mayRunAgain(output));
     if (makespan !== undefined) return makespan;
     const { config, timing } = this.context;
     const { map, reduce } = config;
@@ -84,32 +83,27 @@ export class WorkEstimator {
 
   /** The tasks whose results do not exist at this moment. */
   remainingWork(): RemainingWork {
-    return this.workWithout(new Set());
+    return this.workWithout(() => false);
   }
 
-  /** The indexes of the replicas whose maps may have to run again, although they are intact. */
-  private doubtfulSources(): ReadonlySet<number> {
-    const { world, config } = this.context;
-    const { faults, hosts } = this.cluster;
+  /** Whether the map of this output may have to run again, although the output is intact. */
+  private mayRunAgain(output: AttemptId): boolean {
     // Under a permanent partition, every map may have to run again on another replica.
-    if (isPartitioned(config)) return new Set(hosts.keys());
-    return sourcesAtRisk(faults, hosts.length, world.now - config.fetchTimeout);
+    return isPartitioned(this.context.config) || this.cluster.losses.isInDoubt(output);
   }
 
-  /** The work that remains if the replicas with the `lost` indexes hold no map outputs. */
-  private workWithout(lost: ReadonlySet<number>): RemainingWork {
+  /** The work that remains if some of the intact map outputs count as lost. */
+  private workWithout(isLost: (output: AttemptId) => boolean): RemainingWork {
     const { world, work } = this.context;
     const { hosts, minority, store, slots } = this.cluster;
-    const up = [...hosts.keys()].filter((index) => {
+    const up = hosts.filter((_host, index) => {
       const process = world.process(replicaNode(index));
       return process.up && !minority.replicas.has(process.name);
     });
-    const sources = up.filter((index) => !lost.has(index));
     return work.remaining({
       held: ({ job }) => {
-        const maps = new Set<number>();
-        for (const index of sources) hosts[index]?.disk.addIntact(job, maps);
-        return maps;
+        const intact = up.flatMap(({ disk }) => disk.intactOutputs(job));
+        return new Set(intact.filter((output) => !isLost(output)).map(({ task }) => task));
       },
       store,
       slots: up.length * slots,

@@ -26,8 +26,7 @@ test.each([
 test('a job that keeps moving its maps and reduces is reported within minutes', async () => {
   const file = 'protocol/src/primary/shuffle-stall.ts';
   const neverFails = [
-    { file, anchor: '!mayRestart(job.restarts, task)', replacement: 'false' },
-    { file, anchor: 'now - retryingSince >= timing.shuffleTimeout', replacement: 'false' },
+    { file, anchor: '!mayRestart(task.job.restarts, task)', replacement: 'false' },
   ];
   const mutated = await buildMutant({ edits: neverFails });
   const { verdict, checks, simulatedMicroseconds } = mutated.simulate({

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { variantOptions } from '@lisping/test-support/variants';
 import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { entriesOf, runSchedule } from '../support/run-schedule.ts';
+import { entriesOf, referenceOptions, runSchedule } from '../support/run-schedule.ts';
 
 type LastingFault = Fault & { readonly until: number };
 
@@ -75,6 +75,45 @@ test('maps run again if their output is corrupt on every disk', () => {
   expect(tasks.map.attempts).toBeGreaterThan(tasks.map.total);
 });
 
+// Healthy readers were taken for corrupt ones, and a reduce was moved until the job failed.
+test('a job with the live timeouts survives corrupt segments of one partition on most disks', () => {
+  const corruptions = [
+    [128_869_363, 0, 38],
+    [129_115_334, 1, 45],
+    [129_542_369, 3, 13],
+    [129_566_982, 2, 39],
+    [129_628_578, 4, 15],
+    [132_023_191, 4, 7],
+    [134_769_034, 3, 10],
+    [135_829_886, 0, 29],
+    [138_472_131, 2, 29],
+    [140_687_290, 1, 4],
+  ] as const;
+  const { statuses } = runSchedule(referenceOptions(), {
+    replicas: 5,
+    seed: '1cfb6a4735b5bb57',
+    knobs: { page: 1, heartbeat: 500_000, noSpeculation: true, lease: 10_000_000 },
+    faults: corruptions.map(([at, replica, partition]) => ({
+      at,
+      kind: 'corruption',
+      target: `replica-${replica}`,
+      partition,
+    })),
+  });
+  expect(statuses).toEqual(['succeeded']);
+});
+
+// Fetches failed before the replica was suspect, so the primary dropped all of its 67 outputs.
+test('a pause that is shorter than the lease costs no map output', () => {
+  const { tasks } = runSchedule(referenceOptions(), {
+    replicas: 3,
+    seed: 'd8b366d7521447ae',
+    knobs: { lease: 10_000_000 },
+    faults: [{ at: 207_340_728, kind: 'pause', target: 'replica-1', until: 215_692_807 }],
+  });
+  expect(tasks.map.attempts).toBe(tasks.map.total);
+});
+
 test('failed fetches from an earlier incarnation do not invalidate the restarted replica', () => {
   const run = runSchedule('default', {
     seed: '49c86630008d4b47',
@@ -118,18 +157,6 @@ describe('under a partition among the replicas that never heals', () => {
           message: expect.stringContaining('cannot reach'),
         },
       },
-    ]);
-  });
-
-  // Each report counted for a quarter of the timeout at most, and the error gave that sum.
-  test('fetches that hang for longer than the shuffle timeout count in full', () => {
-    const history = runSchedule('more reduces than slots', {
-      knobs,
-      cluster: { fetchTimeout: 70_000_000 },
-    });
-    // The first fetch hangs for 70 s, and so does its retry.
-    expect(entriesOf(history, 'job-outcome')).toMatchObject([
-      { error: { message: expect.stringMatching(/no progress for 1[34]\d s/) } },
     ]);
   });
 

@@ -9,6 +9,7 @@ import {
   timingForLease,
   type Client,
   type Message,
+  type NodeId,
   type StoreOperation,
 } from '../../../src/index.ts';
 import { Replica } from '../../../src/replica/replica.ts';
@@ -49,11 +50,12 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
   // ------------------------------------------------------------------ cluster and jobs
 
   /**
-   * `cluster [replicas=N] [slots=N] [page=N] [checkpoint=ENTRIES] [retained=JOBS] [logged]` starts
-   * all nodes. `logged` prints that.
+   * `cluster [replicas=N] [slots=N] [page=N] [checkpoint=ENTRIES] [retained=JOBS] [logged]
+   * [lease=DURATION]` starts all nodes. `logged` prints that. `lease` sets live timeouts.
    */
   cluster(world, args) {
-    const { timing } = world;
+    const lease = args.options.get('lease');
+    const timing = lease === undefined ? world.timing : timingForLease(parseDuration(lease));
     world.timing = {
       ...timing,
       pageSize: numberOf(args, 'page', timing.pageSize),
@@ -152,17 +154,22 @@ export const COMMANDS: Readonly<Record<string, Handler>> = {
     send(world, { from, to, message });
   },
 
-  /** `block fetches from|by NODE` breaks the data plane until `heal`. Messages still arrive. */
-  block(world, args) {
-    assert(args.words[0] === 'fetches', 'usage: block fetches from|by NODE');
-    const { blockedSources: unreadable, blockedReaders: unreading } = world.network;
-    (args.words[1] === 'by' ? unreading : unreadable).add(parseNode(wordOf(args, 2)));
+  /**
+   * `block fetches [from NODE] [by NODE] [timeout=DURATION]` breaks the data plane until `heal`.
+   * Messages still arrive. `timeout` sets how long any fetch takes to fail.
+   */
+  block({ network }, args) {
+    assert(args.words[0] === 'fetches', 'usage: block fetches [from NODE] [by NODE]');
+    const nodeAfter = (word: string): NodeId | undefined =>
+      args.words.includes(word) ? parseNode(wordOf(args, args.words.indexOf(word) + 1)) : undefined;
+    network.blockedFetches.push({ source: nodeAfter('from'), reader: nodeAfter('by') });
+    const timeout = args.options.get('timeout');
+    if (timeout !== undefined) network.fetchTimeout = parseDuration(timeout);
   },
 
-  heal(world) {
-    world.network.remove('drop');
-    world.network.blockedSources.clear();
-    world.network.blockedReaders.clear();
+  heal({ network }) {
+    network.remove('drop');
+    network.blockedFetches = [];
   },
 
   // ------------------------------------------------------------------ process faults

@@ -19,12 +19,18 @@ export interface Rule {
   remaining: number;
 }
 
+/** Fetches that fail. An end that is undefined matches every replica. */
+interface BlockedFetches {
+  readonly source: NodeId | undefined;
+  readonly reader: NodeId | undefined;
+}
+
 export class Network {
   private rules: Rule[] = [];
   private heldPackets: Packet[] = [];
-  /** The replicas that cannot be fetched from, and those that cannot fetch from others. */
-  readonly blockedSources = new Set<NodeId>();
-  readonly blockedReaders = new Set<NodeId>();
+  blockedFetches: BlockedFetches[] = [];
+  /** How long a fetch takes to fail. */
+  fetchTimeout = 1_000_000;
 
   add(rule: Rule): void {
     this.rules.push(rule);
@@ -57,7 +63,10 @@ export class Network {
   }
 
   canFetch(by: NodeId, from: NodeId): boolean {
-    return by === from || !(this.blockedSources.has(from) || this.blockedReaders.has(by));
+    const isBlocked = this.blockedFetches.some(
+      ({ source = from, reader = by }) => source === from && reader === by,
+    );
+    return by === from || !isBlocked;
   }
 }
 

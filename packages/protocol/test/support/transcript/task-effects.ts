@@ -17,7 +17,6 @@ import type { World } from './world.ts';
 
 const FETCH_LATENCY = 10_000;
 /** How long a fetch waits for an unreachable replica. */
-const FETCH_TIMEOUT = 1_000_000;
 
 export function runMap(
   world: World,
@@ -79,7 +78,7 @@ export function fetch(
     const isUp = source !== undefined && !source.dead && !source.paused;
     if (!isUp || !world.network.canFetch(process.node, from)) {
       world.logVerbose(process.node, null, `cannot reach ${nodeName(from)} to fetch ${what}`);
-      return world.complete(process, FETCH_TIMEOUT, effect, { kind: 'unreachable' });
+      return world.complete(process, world.network.fetchTimeout, effect, { kind: 'unreachable' });
     }
     if (world.disks.full.has(process.node)) {
       return world.complete(process, 0, effect, { kind: 'disk-full' });

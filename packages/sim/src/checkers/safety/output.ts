@@ -151,11 +151,12 @@ export class OutputChecker extends BaseChecker {
   }
 
   /**
-   * The primary counts only the replicas that are registered with it, which the checker cannot
-   * see. All of them are registered if the schedule has only task faults.
+   * The primary counts only the replicas that are registered with it and can run the task, which
+   * the checker cannot see. That is all of them if only tasks are faulty.
    */
   private mayHaveLostReplicas(): boolean {
-    return this.context.faults.some(({ kind }) => kind !== 'task');
+    const { faults, isPartitioned } = this.context;
+    return isPartitioned || faults.some(({ kind }) => kind !== 'task');
   }
 
   private wasCancelled(): boolean {

@@ -85,13 +85,11 @@ export class ReplicaDisk {
     return all;
   }
 
-  /** Adds to `maps` the job's maps that have an intact output on this disk. */
-  addIntact(job: JobId, maps: Set<number>): void {
-    for (const outputs of this.tasks.values()) {
-      for (const { attempt, corruptPartitions } of outputs) {
-        if (corruptPartitions === null && attempt.job === job) maps.add(attempt.task);
-      }
-    }
+  /** Returns the job's map attempts that have an intact output on this disk. */
+  intactOutputs(job: JobId): AttemptId[] {
+    return this.outputs()
+      .filter(({ attempt, corruptPartitions }) => corruptPartitions === null && attempt.job === job)
+      .map(({ attempt }) => attempt);
   }
 
   wipe(): void {

@@ -39,7 +39,13 @@ import { faultedDuration, taskFaultError, ReplicaFaults } from './task-faults.ts
 import { AttemptDir, isExecuting } from './attempt-dir.ts';
 import { triggeredCrashPoint, type CrashPoint } from '../../faults/crash-point.ts';
 import { sizeOfPart } from '../task-result.ts';
-import { allFetched, consumedOutputs, corruptFetch, fetchKey, verifySegment } from './segments.ts';
+import {
+  allFetched,
+  consumedOutputs,
+  fetchKey,
+  hasIntactSegment,
+  verifySegment,
+} from './segments.ts';
 
 export interface ReplicaHostOptions {
   readonly slots: number;
@@ -435,8 +441,15 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
     if (request.kind === 'store') return storeAnswered(operation, payload);
     assert(request.kind === 'fetch', 'the response is to a store request or a fetch');
     assert(payload !== null && typeof payload !== 'string', 'a fetch response carries map outputs');
-    if (this.faults.corruptsReads) operation.result = corruptFetch(payload);
+    // The source's own checksum shows that an intact segment was damaged in the transfer.
+    const isDamaged = this.faults.corruptsReads && hasIntactSegment(request, payload);
+    if (isDamaged) this.failFetch(operation, request);
     else this.acceptSegments(operation, request, payload);
+  }
+
+  private failFetch(operation: ClusterOperation, { from }: Fetch): void {
+    operation.result = { kind: 'unreachable' };
+    this.context.listener.fetchFailed(from);
   }
 
   /** Verifies the fetched segments and adds the intact ones to the attempt's directory. */
@@ -466,8 +479,8 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
   }
 
   timedOut(operation: ClusterOperation): void {
-    if (operation.request.kind === 'store') storeTimedOut(operation);
-    else operation.result = { kind: 'unreachable' };
+    if (operation.request.kind === 'fetch') this.failFetch(operation, operation.request);
+    else storeTimedOut(operation);
   }
 
   // ------------------------------------------------------------------ crashes

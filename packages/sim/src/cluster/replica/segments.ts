@@ -24,10 +24,12 @@ export function verifySegment(
   return output.checksums[partition] === location.checksum ? 'ok' : 'corrupt';
 }
 
-/** The result of a fetch under reader-side corruption: every segment fails its checksum. */
-export function corruptFetch(found: readonly (StoredMapOutput | null)[]): Fetched {
-  const statuses = found.map((output) => (output === null ? 'missing' : 'corrupt'));
-  return { kind: 'fetched', statuses };
+/** Returns true if the source has an intact copy of any segment that a fetch asks for. */
+export function hasIntactSegment(
+  { locations, partition }: Fetch,
+  found: readonly (StoredMapOutput | null)[],
+): boolean {
+  return found.some((output, i) => verifySegment(locations[i], output, partition) === 'ok');
 }
 
 type Fetched = Extract<EffectResult, { kind: 'fetched' }>;

@@ -55,8 +55,76 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stuck-attempt-fails-job',
     description: 'A stuck attempt fails the job, although another attempt of its task is healthy',
-    knownSurvivor: 'It needs a whole timeout without progress. A transcript covers it',
-    edits: [{ file, anchor: 'if (!hasHealthyRival(live)) return', replacement: 'return' }],
+    knownSurvivor: 'It needs a whole timeout without progress. A unit test covers it',
+    edits: [{ file, anchor: 'if (!hasRival(live)) return', replacement: 'return' }],
+  },
+  {
+    name: 'speculation-spends-restarts',
+    description: 'Moving a speculative attempt spends the budget of its task',
+    knownSurvivor: 'It needs a whole timeout without progress. A unit test covers it',
+    edits: [{ file, anchor: 'isSpeculative(live) ? [] : [live.task]', replacement: '[live.task]' }],
+  },
+  {
+    name: 'complete-shuffle-restores-nothing',
+    description: 'A reduce keeps its spent restarts although an attempt has fetched every segment',
+    knownSurvivor: 'It needs a faulty reader while uploads fail. A unit test covers it',
+    edits: [
+      {
+        file: 'protocol/src/primary/shuffle-stall.ts',
+        anchor: 'task.job.restarts.delete(task);',
+        replacement: '',
+      },
+    ],
+  },
+  {
+    name: 'silent-source-blamed',
+    description: 'A source loses its outputs in a pause that is shorter than its lease',
+    knownSurvivor: 'The maps only run again without need. A transcript covers it',
+    edits: [
+      {
+        file,
+        anchor: 'silence > SILENT_HEARTBEATS * timing.heartbeatInterval',
+        replacement: 'false',
+      },
+    ],
+  },
+  {
+    name: 'full-avoid-list-kept',
+    description: 'A task that avoids every replica keeps returning to the faulty one',
+    knownSurvivor:
+      'It needs healthy replicas that stay busy for a whole timeout. A transcript covers it',
+    edits: [
+      {
+        file: 'protocol/src/primary/avoid.ts',
+        anchor: '[extended, suspects].find(leavesReplica) ?? suspects.slice(0, 1)',
+        replacement: 'extended',
+      },
+    ],
+  },
+  {
+    name: 'avoid-list-replaced',
+    description: 'A task avoids only its latest suspects, and alternates between two replicas',
+    knownSurvivor: 'The task usually finds a healthy replica by chance. A transcript covers it',
+    edits: [
+      {
+        file: 'protocol/src/primary/avoid.ts',
+        anchor: '[extended, suspects].find(',
+        replacement: '[suspects].find(',
+      },
+    ],
+  },
+  {
+    name: 'healed-link-blames-reader',
+    description: 'A reader is blamed for a link that its current attempt has used without failure',
+    knownSurvivor:
+      'The evidence usually expires before the restarts are spent. A transcript covers it',
+    edits: [
+      {
+        file: 'protocol/src/primary/broken-links.ts',
+        anchor: 'confirmed.length >= failedSourcesPerReporter',
+        replacement: 'unreachable.length >= failedSourcesPerReporter',
+      },
+    ],
   },
   {
     name: 'broken-link-never-expires',

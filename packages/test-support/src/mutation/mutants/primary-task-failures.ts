@@ -18,6 +18,13 @@ export const mutants: readonly Mutant[] = [
     edits: [{ file, anchor: 'of task.processesLost) {', replacement: 'of []) {' }],
   },
   {
+    name: 'crash-awaits-every-replica',
+    description:
+      'A record is not blamed until it has crashed on a replica that cannot run the task',
+    knownSurvivor: 'An injected crash ends, and the job then succeeds. A transcript covers it',
+    edits: [{ file, anchor: ' || cannotRun(member, task)', replacement: '' }],
+  },
+  {
     name: 'no-task-retries',
     description: 'The first failed attempt fails the job',
     edits: [
