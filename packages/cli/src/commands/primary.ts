@@ -63,7 +63,7 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
       max: 86_400,
       helpValue: 'SECONDS',
       summary:
-        'Least time for which a job keeps trying if its replicas cannot fetch from each other [default: 60]',
+        'Minimum time that a job keeps retrying if its replicas cannot fetch from each other [default: 60]',
     }),
     retention: integerFlag({
       min: 1,

@@ -15,10 +15,10 @@ import { recordBrokenLink, weighEvidence } from './broken-links.ts';
 import { unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, replicaRecord, queueKill } from './replica-records.ts';
 import {
+  exceedsBudget,
   failStalledJob,
   hasRival,
   isSpeculative,
-  isStuck,
   recordFailedFetch,
   recordRestarts,
 } from './shuffle-stall.ts';
@@ -66,7 +66,7 @@ export function onFetchFailure(
   const stall = recordFailedFetch(now, live, source, message);
   const remedy = chooseRemedy(state, now, live, source, message);
   const restarted = findRestarted(state, live, remedy);
-  if (isStuck(restarted)) {
+  if (exceedsBudget(restarted)) {
     if (!hasRival(live)) return failStalledJob(state, now, live.task, stall);
     recordRestarts(state, now, findRestartedByMove(live));
     return moveReduce(state, live, NO_NODES);

@@ -78,12 +78,8 @@ export function recordRestarts(
   for (const task of tasks) spendRestart(task.job.restarts, task, now, timing.shuffleTimeout);
 }
 
-/**
- * Returns true if the primary must give up on an attempt whose fetch has failed.
- *
- * @param restarted The tasks that the remedy would restart.
- */
-export function isStuck(restarted: readonly Task[]): boolean {
+/** Returns true if one of the tasks that a remedy would restart has no budget left. */
+export function exceedsBudget(restarted: readonly Task[]): boolean {
   return restarted.some((task) => !mayRestart(task.job.restarts, task));
 }
 

@@ -61,10 +61,9 @@ function crashedOnEveryReplica(
 }
 
 /**
- * Returns true if the replica takes no work, reports an outage, or fails to fetch. The task would
- * never get to its record there, so it would keep crashing on the other replicas.
+ * Returns true if the task is a reduce, and the replica fails to fetch. The task would never get to
+ * its record there, so it would keep crashing on the other replicas.
  */
-function cannotRun(replica: ReplicaRecord, { job, kind }: Task): boolean {
-  if (!replica.acceptsWork || job.outage?.backoffs.has(replica.id) === true) return true;
+function cannotRun(replica: ReplicaRecord, { kind }: Task): boolean {
   return kind === 'reduce' && replica.unreachable !== null;
 }

@@ -41,6 +41,8 @@ export class CauseFinder {
   readonly #declaredLost: Incident[] = [];
   /** The fetches from `replica` that have timed out, or have arrived damaged. */
   readonly #failedFetches: FailedFetch[] = [];
+  /** When each attempt last completed a fetch from a replica, by `attempt replica`. */
+  readonly #fetchedAt = new Map<string, Microseconds>();
   readonly #jobOutcomes: { readonly at: Microseconds; readonly outcome: string }[] = [];
   readonly #abortReasons = new Map<string, string>();
 
@@ -53,6 +55,8 @@ export class CauseFinder {
       } else if (event.event === 'completed' && event.result === 'unreachable') {
         const { peer = '', subject } = event;
         this.#failedFetches.push({ at, replica: peer, reader: node, attempt: subject });
+      } else if (event.event === 'completed' && event.peer !== undefined) {
+        this.#fetchedAt.set(`${event.subject} ${event.peer}`, at);
       } else if (event.event === 'journal') {
         for (const { kind, subject } of event.entries) {
           if (kind === 'replica-lost') this.#declaredLost.push({ at, replica: subject });
@@ -95,7 +99,9 @@ export class CauseFinder {
       const span = onNode(this.#spansBetween(end, end), CRASHES, node);
       return { reason: 'It finished, but the primary did not use its result', span };
     }
-    const fetch = this.#failedFetches.findLast(({ attempt }) => attempt === bar.attempt);
+    const fetch = this.#failedFetches.findLast(
+      (failed) => failed.attempt === bar.attempt && !this.#wasRetriedSuccessfully(failed),
+    );
     const span = fetch && this.#findFetchFault(fetch, start);
     if (span !== undefined) return { reason: 'It was stopped after failed fetches', span };
     const reason =
@@ -112,6 +118,10 @@ export class CauseFinder {
     const fetch = lastIncident(this.#failedFetches, node, end, until);
     if (fetch === undefined) return { reason: 'The primary gave up on it', span: undefined };
     return { reason: 'Fetches of it failed', span: this.#findFetchFault(fetch, end) };
+  }
+
+  #wasRetriedSuccessfully({ at, attempt, replica }: FailedFetch): boolean {
+    return at < (this.#fetchedAt.get(`${attempt} ${replica}`) ?? 0);
   }
 
   /** Returns the fault that has made a fetch fail, among those that were active since `from`. */

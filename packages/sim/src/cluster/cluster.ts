@@ -11,6 +11,7 @@ import { Draws } from '@lisping/host/instruments';
 import {
   jobId,
   type AttemptId,
+  type Fetch,
   type JobCompleted,
   type JobId,
   type JobProgress,
@@ -304,8 +305,9 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     else this.world.queue.add(now + MAX_IDLE_TIME, EVENT.poll, CLIENT);
   }
 
-  fetched(attempt: AttemptId, maps: number): void {
-    this.limits.recordFetch(attempt, maps);
+  fetched(request: Fetch, issued: Microseconds, maps: number): void {
+    this.outputLosses.recordFetch(issued, request);
+    this.limits.recordFetch(request.attempt, maps);
   }
 
   fetchFailed(source: NodeId): void {

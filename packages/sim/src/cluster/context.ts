@@ -5,6 +5,7 @@
 import { mixKey, type Draws } from '@lisping/host/instruments';
 import type {
   AttemptId,
+  Fetch,
   EffectBuffer,
   JobCompleted,
   JournalEntry,
@@ -22,8 +23,8 @@ import type { WorkloadPort } from './workload-port.ts';
 export interface HostListener {
   steppedDown(now: Microseconds, process: ClusterProcess, reason: StepDown['reason']): void;
   jobCompleted(now: Microseconds, completion: JobCompleted): void;
-  /** A fetch has completed, and the reduce attempt now holds the segments of `maps` maps. */
-  fetched(attempt: AttemptId, maps: number): void;
+  /** A fetch that began at `issued` has completed, and its attempt now holds `maps` segments. */
+  fetched(request: Fetch, issued: Microseconds, maps: number): void;
   /** A fetch from `source` has timed out, or has arrived damaged. */
   fetchFailed(source: NodeId): void;
   /** A map attempt has written its output to the disk of `node`. */

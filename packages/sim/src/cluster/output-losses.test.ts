@@ -1,4 +1,4 @@
-import { epoch, jobId, type AttemptId } from '@lisping/protocol';
+import { epoch, jobId, type AttemptId, type Fetch } from '@lisping/protocol';
 import { expect, test } from 'vitest';
 import type { Fault } from './faults/fault.ts';
 import { replicaNode } from './nodes.ts';
@@ -44,7 +44,7 @@ test('a fault does not explain the loss of an output that is written after its e
   expect([215, 216].map((at) => explains(delay, at))).toEqual([true, false]);
 });
 
-test('a failed fetch casts doubt only on the outputs that its source already holds', () => {
+test('a failed fetch casts doubt on the outputs that its source holds, until they are used again', () => {
   const losses = new OutputLosses(RECOVERY);
   const write = (task: number, at: number, replica: number): AttemptId => {
     const output = { job: jobId('job'), kind: 'map', task, epoch: epoch(1), number: 0 } as const;
@@ -54,4 +54,11 @@ test('a failed fetch casts doubt only on the outputs that its source already hol
   const outputs = [write(0, 50, 1), write(1, 50, 2), write(2, 150, 1)];
   losses.recordFailedFetch(100, replicaNode(1));
   expect(outputs.map((output) => losses.isInDoubt(output))).toEqual([true, false, false]);
+  const [attempt] = outputs as [AttemptId];
+  const fetch = { from: replicaNode(1), locations: [{ attempt }] } as unknown as Fetch;
+  const doubts = [100 + RECOVERY, 101 + RECOVERY].map((issued) => {
+    losses.recordFetch(issued, fetch);
+    return losses.isInDoubt(attempt);
+  });
+  expect(doubts).toEqual([true, false]);
 });

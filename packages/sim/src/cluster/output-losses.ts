@@ -6,7 +6,13 @@
  * while the output existed. For example, a crash of replica-1 explains the loss of the outputs on
  * replica-1, but neither of those on replica-2, nor of those that replica-1 writes minutes later.
  */
-import { sameAttempt, type AttemptId, type Microseconds, type NodeId } from '@lisping/protocol';
+import {
+  sameAttempt,
+  type AttemptId,
+  type Fetch,
+  type Microseconds,
+  type NodeId,
+} from '@lisping/protocol';
 import { totalDelay } from '../faults/active.ts';
 import { splitLink } from '../faults/target.ts';
 import type { Fault } from './faults/fault.ts';
@@ -16,6 +22,8 @@ interface WrittenOutput {
   readonly attempt: AttemptId;
   readonly node: NodeId;
   readonly at: Microseconds;
+  /** `at`, or the time of a later fetch that shows that the primary has kept the output. */
+  usedAt: Microseconds;
 }
 
 /** Observes the faults that a run injects. */
@@ -44,27 +52,39 @@ export class OutputLosses {
 
   /** Records that a map attempt has written its output to the disk of `node`. */
   recordOutput(now: Microseconds, node: NodeId, attempt: AttemptId): void {
-    const output = { attempt, node, at: now };
+    const output = { attempt, node, at: now, usedAt: now };
     const known = this.outputs.get(attempt.task);
     if (known === undefined) this.outputs.set(attempt.task, [output]);
     else known.push(output);
   }
 
-  /** Records that a fault has made a fetch from `source` fail. */
+  /** Records that a fetch from `source` has timed out, or has arrived damaged. */
   recordFailedFetch(now: Microseconds, source: NodeId): void {
     this.fetchFailedAt.set(source, now);
   }
 
+  /** Records the response to a fetch that a reduce began at the time `issued`. */
+  recordFetch(issued: Microseconds, { from, locations }: Fetch): void {
+    // Until the primary has reacted to a failure, a reduce may still ask for a dropped output.
+    if (issued <= (this.fetchFailedAt.get(from) ?? Infinity) + this.recovery) return;
+    for (const { attempt } of locations) {
+      const output = this.find(attempt);
+      if (output !== undefined) output.usedAt = issued;
+    }
+  }
+
   /**
-   * Whether a fetch from the replica of this output has failed since the output was written. The
-   * primary then has cause to drop the output, and may have done so although it is still on the
-   * disk. For example, a paused replica receives the order to delete it only after it resumes.
+   * Whether a fetch from the replica of this output has failed since the output was written or last
+   * used. The primary then has cause to drop the output, and may have done so although it is still
+   * on the disk. For example, a paused replica is told to delete it only after it resumes.
    */
-  isInDoubt(output: AttemptId): boolean {
-    const written = this.outputs
-      .get(output.task)
-      ?.find(({ attempt }) => sameAttempt(attempt, output));
-    return written !== undefined && written.at <= (this.fetchFailedAt.get(written.node) ?? -1);
+  isInDoubt(attempt: AttemptId): boolean {
+    const output = this.find(attempt);
+    return output !== undefined && output.usedAt <= (this.fetchFailedAt.get(output.node) ?? -1);
+  }
+
+  private find(attempt: AttemptId): WrittenOutput | undefined {
+    return this.outputs.get(attempt.task)?.find((output) => sameAttempt(output.attempt, attempt));
   }
 
   /** Whether a fault explains the loss of another output of the map that `rerun` has run again. */

@@ -467,7 +467,7 @@ export class ReplicaHost implements Host<MapReduce>, ReplicaView {
         allIntact = false;
       else operation.workspace?.keep(output, output.sizeOf(partition));
     }
-    this.context.listener.fetched(request.attempt, operation.workspace?.fetchedMaps ?? 0);
+    this.context.listener.fetched(request, operation.issued, operation.workspace?.fetchedMaps ?? 0);
     operation.result = allIntact
       ? allFetched(locations.length)
       : {
