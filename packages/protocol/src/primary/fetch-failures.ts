@@ -146,7 +146,10 @@ function dropOutputs(
     const task = findTask(state, attempt);
     if (task === undefined) continue;
     queueKill(source, attempt);
-    if (avoid.length > 0) avoidReplicas(state, task, avoid);
+    // The lists of several broken links do not add up. Under a partition, they would cover both
+    // groups, and leave all maps to the few replicas that are on neither list.
+    if (avoid.length > 1) task.avoid = avoid;
+    else if (avoid.length === 1) avoidReplicas(state, task, avoid);
     unregisterMapOutput(state, source, attempt);
   }
 }

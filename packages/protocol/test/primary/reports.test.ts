@@ -376,6 +376,16 @@ describe('a fetch failure', () => {
     },
   );
 
+  test('replaces the avoid list of a map if the reader cannot reach several replicas', () => {
+    const driver = shuffling();
+    driver.join('E');
+    driver.failFetch('D', REDUCE, 'A', { problem: 'corrupt' });
+    driver.finish('B', 'map-0/3.1');
+    driver.failFetch('D', REDUCE, 'C');
+    driver.failFetch('D', REDUCE, 'B', { failures: TIMING.fetchFailuresPerSource });
+    expect(driver.running()).toContain('map-0/3.2 on A');
+  });
+
   test('is left to the failure detector if the source is suspect', () => {
     const driver = shuffling();
     driver.silent.add('A');
