@@ -146,8 +146,8 @@ function dropOutputs(
     const task = findTask(state, attempt);
     if (task === undefined) continue;
     queueKill(source, attempt);
-    // The lists of several broken links do not add up. Under a partition, they would cover both
-    // groups, and leave all maps to the few replicas that are on neither list.
+    // Several suspects replace the avoid list. Under a partition, an extended list would cover most
+    // of both groups, and all maps would queue for the few remaining replicas.
     if (avoid.length > 1) task.avoid = avoid;
     else if (avoid.length === 1) avoidReplicas(state, task, avoid);
     unregisterMapOutput(state, source, attempt);

@@ -57,13 +57,13 @@ function crashedOnEveryReplica(
   const members = [...state.replicas.values()].filter(({ status }) => status === 'member');
   // Right after recovery there are no members yet, which says nothing about the cluster's size.
   if (members.length === 0) return false;
-  return members.every((member) => nodes.has(member.id) || cannotRun(member, task));
+  return members.every((member) => nodes.has(member.id) || cannotFetchInput(member, task));
 }
 
 /**
  * Returns true if the task is a reduce, and the replica fails to fetch. The task would never get to
  * its record there, so it would keep crashing on the other replicas.
  */
-function cannotRun(replica: ReplicaRecord, { kind }: Task): boolean {
+function cannotFetchInput(replica: ReplicaRecord, { kind }: Task): boolean {
   return kind === 'reduce' && replica.unreachable !== null;
 }

@@ -49,6 +49,8 @@ export class Shuffle {
   inFlight = 0;
   /** The log has unread entries, so the known locations and versions may be stale. */
   private isBehind = false;
+  /** The minimum length of the log, judging by all pages so far. They may arrive in any order. */
+  private minLogLength = 0;
   /** The latest known location of each map's output. */
   private readonly known: (MapOutputLocation | null)[];
   /** For each map, the location from which its segment was fetched, or null. */
@@ -76,12 +78,15 @@ export class Shuffle {
   /** Rewinds the cursor, because each epoch has its own log. Fetched segments are kept. */
   restartLog(): void {
     this.cursor = 0;
+    this.minLogLength = 0;
   }
 
   /**
    * Applies a page of the log. Returns true if it supersedes a segment that was already fetched.
    */
   applyPage(page: LocationPage): boolean {
+    const end = page.from + page.entries.length;
+    this.minLogLength = Math.max(this.minLogLength, page.more ? end + 1 : end);
     if (page.from > this.cursor) {
       this.isBehind = true;
       return false;
@@ -92,8 +97,7 @@ export class Shuffle {
       if (entry !== undefined && this.applyEntry(entry) === 'superseded') superseded = true;
       this.cursor++;
     }
-    // A duplicate of an earlier page does not tell whether the log has more entries.
-    if (page.from + page.entries.length === this.cursor) this.isBehind = page.more;
+    this.isBehind = this.cursor < this.minLogLength;
     return superseded;
   }
 

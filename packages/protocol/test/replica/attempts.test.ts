@@ -276,6 +276,15 @@ describe('the shuffle', () => {
     ]);
   });
 
+  test('remembers the unread entries of a page that has overtaken an earlier one', () => {
+    const driver = reducer(1);
+    driver.locate(0, [location(0, 'B')]);
+    driver.locate(2, [location(0, 'C')]);
+    driver.complete('fetch', fetched('ok'));
+    expect(driver.locate(1, [location(0, null)])).toEqual([]);
+    expect(driver.locate(2, [location(0, 'C')])).toEqual([`run-reduce ${REDUCE}`]);
+  });
+
   test("aborts a running reduce for a new version, also in a new primary's log", () => {
     const driver = reducer(1);
     driver.locate(0, [location(0, 'B')]);
