@@ -16,7 +16,6 @@ import type { Behavior } from './tasks.ts';
 import type { World } from './world.ts';
 
 const FETCH_LATENCY = 10_000;
-/** How long a fetch waits for an unreachable replica. */
 
 export function runMap(
   world: World,

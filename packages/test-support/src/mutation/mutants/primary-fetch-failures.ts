@@ -55,19 +55,19 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'stuck-attempt-fails-job',
     description: 'A stuck attempt fails the job, although another attempt of its task is healthy',
-    knownSurvivor: 'It needs a whole timeout without progress. A unit test covers it',
+    knownSurvivor: 'It needs a whole timeout without progress. A transcript covers it',
     edits: [{ file, anchor: 'if (!hasRival(live)) return', replacement: 'return' }],
   },
   {
     name: 'speculation-spends-restarts',
     description: 'Moving a speculative attempt spends the budget of its task',
-    knownSurvivor: 'It needs a whole timeout without progress. A unit test covers it',
+    knownSurvivor: 'It needs a whole timeout without progress. A transcript covers it',
     edits: [{ file, anchor: 'isSpeculative(live) ? [] : [live.task]', replacement: '[live.task]' }],
   },
   {
     name: 'complete-shuffle-restores-nothing',
     description: 'A reduce keeps its spent restarts although an attempt has fetched every segment',
-    knownSurvivor: 'It needs a faulty reader while uploads fail. A unit test covers it',
+    knownSurvivor: 'It needs a faulty reader while uploads fail. A transcript covers it',
     edits: [
       {
         file: 'protocol/src/primary/shuffle-stall.ts',
@@ -110,6 +110,18 @@ export const mutants: readonly Mutant[] = [
         file: 'protocol/src/primary/avoid.ts',
         anchor: '[extended, suspects].find(',
         replacement: '[suspects].find(',
+      },
+    ],
+  },
+  {
+    name: 'map-avoid-list-only-grows',
+    description: 'Under a partition, the maps avoid most replicas of both groups',
+    knownSurvivor: 'It needs a partition of a large cluster. A transcript covers it',
+    edits: [
+      {
+        file,
+        anchor: 'if (avoid.length > 1) task.avoid = avoid;',
+        replacement: 'if (avoid.length > 1) avoidReplicas(state, task, avoid);',
       },
     ],
   },

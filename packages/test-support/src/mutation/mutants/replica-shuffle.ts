@@ -28,4 +28,16 @@ export const mutants: readonly Mutant[] = [
     description: 'A reducer keeps a segment of a superseded map output version',
     edits: [{ file, anchor: 'entry.version > verified.version', replacement: 'false' }],
   },
+  {
+    name: 'overtaking-page-forgotten',
+    description: 'A reduce forgets that it has seen a later page of the location log',
+    knownSurvivor: 'It needs reordered pages as a shuffle completes. A transcript covers it',
+    edits: [
+      {
+        file,
+        anchor: 'Math.max(this.minLogLength, page.more ? end + 1 : end)',
+        replacement: 'page.more ? end + 1 : end',
+      },
+    ],
+  },
 ];
