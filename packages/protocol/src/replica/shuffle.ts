@@ -47,9 +47,12 @@ export class Shuffle {
   /** The number of segments that have been fetched and verified. */
   fetchedCount = 0;
   inFlight = 0;
-  /** The log has unread entries, so the known locations and versions may be stale. */
+  /**
+   * The log has unread entries, so the known locations and versions may be stale. Unlike `cursor`
+   * and `minLogLength`, this outlives a change of epoch, until a page of the new log arrives.
+   */
   private isBehind = false;
-  /** The minimum length of the log, judging by all pages so far. They may arrive in any order. */
+  /** A lower bound on the log's length, from all pages so far. Pages may arrive out of order. */
   private minLogLength = 0;
   /** The latest known location of each map's output. */
   private readonly known: (MapOutputLocation | null)[];
