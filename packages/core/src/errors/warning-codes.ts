@@ -226,8 +226,8 @@ export const WARNINGS = {
     hint: "Set `output: json()`, which keeps any text. For a table, emit the fields as an array and set `output: csv({ delimiter: '\\t' })`. If all keys and values are strings, you can set `output: text()`, which escapes backslashes too.",
   },
   LISPING_W_OUTPUT_IN_INPUT: {
-    severity: 'doubt',
-    summary: 'The output directory is inside an input directory',
+    severity: 'stop',
+    summary: 'An input path or pattern also matches the output, so a later run would read it',
     hint: 'Choose an --output outside the input.',
   },
   LISPING_W_OUTSIDE_TABLE: {
@@ -284,7 +284,7 @@ export const WARNINGS = {
   LISPING_W_TEMPORARY_FILE: {
     severity: 'stop',
     summary:
-      'An input directory has a file that may be incomplete, since its name ends in .tmp, .part or .crdownload',
+      'An input directory has a file that may be incomplete, since its name ends in .tmp, .part, .filepart, .crdownload or ._COPYING_',
     hint: "Wait until the file is complete and has its final name, or delete it. To leave it out, select the other files with a pattern, such as `--input 'data/*.csv'`.",
   },
   LISPING_W_TIED_CHANGES: {
@@ -366,6 +366,12 @@ export const VARIANTS = {
       'A Decimal, a Date or a sum is tested with === or !== in a branch that a setting may turn off',
     hint: 'Use compare(), as in `row.vat.compare(0) === 0`. For Dates, compare the results of getTime(). To test a sum for zero, write `decimal(total).compare(0) === 0`.',
   },
+  'LISPING_W_DUPLICATE_INPUT.copy': {
+    code: 'LISPING_W_DUPLICATE_INPUT',
+    severity: 'stop',
+    summary: 'An input has a file and its compressed copy, so their rows would count twice',
+    hint: "Delete one of the two, or select one kind with a pattern, such as `--input 'data/*.csv'`.",
+  },
   'LISPING_W_ENVIRONMENT.cluster': {
     code: 'LISPING_W_ENVIRONMENT',
     severity: 'stop',
@@ -432,6 +438,13 @@ export const VARIANTS = {
     summary:
       "No record of a JSON file has a column that allows null, or a line of Hive's text ends before it",
     hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
+  },
+  'LISPING_W_MISSING_COLUMN.renamed': {
+    code: 'LISPING_W_MISSING_COLUMN',
+    severity: 'stop',
+    summary:
+      'No record of a JSON file has a column that allows null, but some have an undeclared field with a similar name',
+    hint: "If the field was renamed, correct the schema. If files may lack the column, list it in the format's `optional`.",
   },
   'LISPING_W_MISSING_COLUMN.row': {
     code: 'LISPING_W_MISSING_COLUMN',
@@ -503,7 +516,7 @@ export const VARIANTS = {
     code: 'LISPING_W_UNUSED_OPTION',
     severity: 'stop',
     summary:
-      'The job never read a parameter, and a parameter of almost the same name has taken its default',
+      'The job never read a parameter, and a parameter with a similar name has taken its default',
     hint: 'Correct the name in --param.',
   },
 } as const;
