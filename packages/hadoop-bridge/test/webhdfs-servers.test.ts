@@ -136,7 +136,7 @@ describe('an observer NameNode', () => {
 
 // WebHDFS.md, "Iteratively List a Directory".
 describe('a listing', () => {
-  const NAMES = ['a', 'b &c', 'd+%41', 'e', 'é'];
+  const NAMES = ['10%3A05', '10%3A06', 'a', 'b &c', 'd+%41', 'e', 'é'];
 
   async function start(): Promise<StubCluster> {
     const cluster = await StubCluster.start(
@@ -184,7 +184,7 @@ describe('a listing', () => {
   test('is read whole if the pages do not advance', async () => {
     const cluster = await start();
     cluster.intercept = ({ query }) => {
-      query.delete('startAfter');
+      query.delete('startafter');
       return undefined;
     };
     expect(await namesIn(await connect(cluster))).toEqual(NAMES);

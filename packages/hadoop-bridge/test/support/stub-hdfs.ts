@@ -2,6 +2,7 @@
 // Hadoop 3.4 do.
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
+import { unescape } from 'node:querystring';
 import { compareStrings } from '@lisping/core';
 import type { StubReply, StubRequest } from './stub-server.ts';
 
@@ -26,6 +27,14 @@ const existing = (path: string): StubReply =>
 const operationOf = (query: URLSearchParams): string => query.get('op')?.toUpperCase() ?? '';
 const isWithin = (path: string, directory: string): boolean =>
   `${path}/`.startsWith(`${directory}/`);
+
+/** As Hadoop's ParamFilter: if any name has a capital, all values are decoded a second time. */
+function filterParameters(query: URLSearchParams): URLSearchParams {
+  if (!query.keys().some((name) => /[A-Z]/.test(name))) return query;
+  return new URLSearchParams(
+    Array.from(query, ([name, value]): [string, string] => [name.toLowerCase(), unescape(value)]),
+  );
+}
 
 export class StubHdfs {
   /** The user that HDFS takes the client for. */
@@ -103,7 +112,8 @@ export class StubHdfs {
   }
 
   answer(request: StubRequest): StubReply {
-    const { query, target, headers, body } = request;
+    const { target, headers, body } = request;
+    const query = filterParameters(request.query);
     const path = request.path.slice(WEBHDFS.length) || '/';
     const op = operationOf(query);
     if (['OPEN', 'CREATE', 'GETFILECHECKSUM'].includes(op) && !query.has('datanode'))
@@ -154,7 +164,7 @@ export class StubHdfs {
         return [200, { FileStatuses: { FileStatus } }];
       }
       case 'LISTSTATUS_BATCH': {
-        const after = query.get('startAfter') ?? '';
+        const after = query.get('startafter') ?? '';
         const names = inode.bytes === null ? this.list(path).filter((name) => name > after) : [''];
         const FileStatus = names.slice(0, this.pageSize).map((name) => this.#status(path, name));
         const partialListing = { FileStatuses: { FileStatus } };

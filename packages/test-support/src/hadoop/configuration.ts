@@ -246,6 +246,7 @@ function hdfs(installation: Installation): Properties {
     }),
     'dfs.namenode.safemode.extension': 0, // saves 30 s at the start
     'dfs.namenode.fs-limits.min-block-size': 512, // gives a small file several blocks
+    'dfs.ls.limit': 8, // gives a small directory several pages
     // A test machine may have no reverse DNS.
     'dfs.namenode.datanode.registration.ip-hostname-check': false,
     'dfs.datanode.hostname': host,

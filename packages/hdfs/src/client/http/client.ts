@@ -27,6 +27,10 @@ export interface Operation {
   readonly method: Call['method'];
   readonly op: string;
   readonly path: string;
+  /**
+   * Names must be in lower case, although Hadoop's guide has `startAfter`. After one capital, the
+   * NameNode rebuilds the query, and so decodes each `%XX` in a value twice (ParamFilter.java).
+   */
   readonly parameters?: Readonly<Record<string, string | number | boolean | undefined>>;
   /** Whether the operation can safely be retried when its outcome is unknown. */
   readonly idempotent: boolean;

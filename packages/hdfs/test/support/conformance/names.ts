@@ -55,6 +55,19 @@ export const NAME_CASES: readonly ConformanceCase[] = NAMES.map((name) => ({
 
 export const PATH_CASES: readonly ConformanceCase[] = [
   {
+    name: 'lists every entry, whatever name a page ends on',
+    run: async ({ open, dir }) => {
+      const hdfs = await open();
+      // The test cluster's pages have 8 entries, so one page ends within each group of 8 or more.
+      const names = ['10%3A0', 'a+b', 'a b', '{c}%25', 'été%2F', '世界', '🐘'].flatMap((prefix) =>
+        Array.from({ length: 9 }, (_, index) => `${prefix}${index}`),
+      );
+      await Promise.all(names.map((name) => hdfs.mkdirs(`${dir}/${name}`)));
+      const listed = (await hdfs.list(dir)).map(({ path }) => path.slice(dir.length + 1));
+      expect(listed.toSorted()).toEqual(names.toSorted());
+    },
+  },
+  {
     name: 'rejects an invalid path without sending a request',
     run: async ({ open, proxy }) => {
       const hdfs = await open();
