@@ -76,9 +76,8 @@ test.each<[string, Files, string, string[], RegExp?]>([
   ['a partition with an underscore', { 'a=1/_b=2/f': 'x', '_tmp/f': 'x', '.c=3/f': 'x' }, 'in', ['in/a=1/_b=2/f']],
   ['the same, in a glob', { '_b=2/f': 'x', '_tmp/f': 'x' }, 'in/*/f', ['in/_b=2/f']],
   ['the same, by name', { '_b=2/f': 'x' }, 'in/_b=2', ['in/_b=2/f']],
-  ['an unfinished upload', { f: 'x', 'f._COPYING_': 'x', COPYING: 'x' }, 'in', ['in/COPYING', 'in/f']],
-  ['the same, in a glob', { f: 'x', 'f._COPYING_': 'x' }, 'in/f*', ['in/f']],
-  ['the same, of a directory', { f: 'x', 'd._COPYING_/f': 'x' }, 'in/**', ['in/f']],
+  ['an upload that a pattern leaves out', { f: 'x', 'f._COPYING_': 'x' }, 'in/?', ['in/f']],
+  ['the upload of a hidden file', { f: 'x', '_f._COPYING_': 'x', COPYING: 'x' }, 'in', ['in/COPYING', 'in/f']],
   ['a link to a sibling', { 'day/f': 'x', latest: '-> day' }, 'in', ['in/day/f'], SKIPPED],
   ['a link before its file', { a: '-> b', b: 'x' }, 'in', ['in/b'], SKIPPED],
   ['two links to one file', { _f: 'x', a: '-> _f', b: '-> _f' }, 'in/a,in/b', ['in/a'], SKIPPED],
@@ -106,19 +105,6 @@ test.each(['in', 'in/*/f', 'in/**/f'])(
     await expect(outcome(names, input)).rejects.toThrow(/in.caf\uFFFD.* is not valid UTF-8/);
   },
 );
-
-test.each([
-  ['in', 'in/out', true],
-  ['in/*', 'in/new/out', true],
-  ['in/d', 'in/_link/out', true],
-  ['in', 'in/_out', false],
-  ['in/**/*.log', 'in/out', false],
-  ['in', 'input', false],
-])('--input %s --output %s warns: %s', async (input, output, warns) => {
-  createInput({ 'd/a.log': 'x', _link: '-> d' });
-  const { warnings } = await outcome(names, input, output);
-  expect(warnings).toEqual(warns ? [expect.stringMatching(/^OUTPUT_IN_INPUT/)] : []);
-});
 
 const rare = table((row) => (row['n'] === '2' ? row['item2'] : null));
 const sales = { id: 'int', coupon: 'string?' } as const;

@@ -34,8 +34,8 @@ test('a file:// URL and a path name the same table', async () => {
   await run(copy, { input: `file://${feed}`, output: url });
   await run(copy, { input: url, output: path, update: true });
   await run(copy, { input: path, output: url, update: true });
-  const { warnings } = await run(copy, { input: url, output: `${path}/inner` });
-  expect(warnings).toMatchObject([{ code: 'LISPING_W_OUTPUT_IN_INPUT' }]);
+  const inner = run(copy, { input: `${url}/*`, output: `${path}/inner` });
+  await expect(inner).rejects.toThrow('is inside the input');
   await expect(run(copy, { input: 'file://host/a' })).rejects.toThrow('Unsupported host');
 });
 

@@ -10,7 +10,7 @@ import {
   type PassOutline,
   type ProgramOutline,
 } from '@lisping/core';
-import { asLocation, escapeName, unescapeName, type Location } from '@lisping/io';
+import { asLocation, escapeName, isTemporary, unescapeName, type Location } from '@lisping/io';
 import { chooseReading, splitName, type InputRequest, type InputSource } from './input-request.ts';
 
 /** Returns the paths that match a glob. */
@@ -121,7 +121,8 @@ async function findInDirectories(
     if (other !== undefined)
       throw bindingError(passes, `Both ${match} and ${other} could be the input "${name}"`, name);
     const entry = `${directory}/${escapeName(name)}`;
-    if (match !== undefined) paths.push(escapeName(match));
+    // The user has not chosen a temporary file, so a wildcard leaves it to the walk to report it.
+    if (match !== undefined) paths.push(escapeName(match) + (isTemporary(match) ? '*' : ''));
     else if (await isNewTable(entry)) paths.push(entry);
   }
   return paths.map(asLocation);

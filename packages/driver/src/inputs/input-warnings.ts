@@ -1,15 +1,23 @@
 // Warns of inputs that may hold other files than the user expects.
-import { createWarning, isUrl, splitPathList, type Warning } from '@lisping/core';
+import { posix } from 'node:path';
+import { compressionOf, createWarning, isUrl, type PassOutline, type Warning } from '@lisping/core';
 import {
+  childOf,
   contains,
+  createRelativizer,
+  isTableName,
+  listAlternatives,
   LocationResolver,
-  reachesOutput,
+  splitOrigin,
+  tableOf,
   toAbsolute,
   unescapeName,
+  wouldRead,
+  type Depth,
   type FileRef,
   type FileSystems,
 } from '@lisping/io';
-import { type InputRequest, type InputSource } from './input-request.ts';
+import type { InputRequest } from './input-request.ts';
 
 /**
  * Removes the duplicates of a file that an input reaches several times, through symbolic links or
@@ -58,20 +66,88 @@ export function withoutDuplicates(
   return kept;
 }
 
-/** Warns if the output is inside an input. */
+/**
+ * Warns of files whose names differ only in a suffix of compression, as after `gzip -k a.csv`. The
+ * files of a table are exempt, since Hive names those of two inserts `000000_0` and `000000_0.gz`.
+ */
+export function compressedCopyWarnings(files: readonly FileRef[]): Warning[] {
+  const byPlainName = new Map<string, FileRef>();
+  const messages: string[] = [];
+  for (const file of files) {
+    const { location, path, size, base } = file;
+    if (base?.table !== undefined || size === 0) continue;
+    const name = compressionOf(path) === null ? location : location.replace(/\.\w+$/, '');
+    const other = byPlainName.get(name);
+    if (other === undefined) byPlainName.set(name, file);
+    else if (other.path !== path)
+      messages.push(`The input has both ${other.path} and ${path}, which seem to be the same rows`);
+  }
+  if (messages.length === 0) return [];
+  const warning = createWarning('LISPING_W_DUPLICATE_INPUT.copy', messages[0]!);
+  return [{ ...warning, count: messages.length }];
+}
+
+/** The paths of one input that are not tables, and what they have led to. */
+export interface PlainInput {
+  /** The locations of the paths and patterns. */
+  readonly globs: readonly string[];
+  readonly depth: Depth;
+  readonly files: readonly FileRef[];
+}
+
+/**
+ * Warns if a path of an input reads files of the output, or would once they exist. A program may
+ * read the table that it writes, to merge new rows into it, if a path names that table.
+ */
 export async function outputWarnings(
-  bound: ReadonlyMap<string, readonly InputSource[]>,
-  { output, outputLocation, locate = (path) => path }: InputRequest,
+  { globs, depth, files }: PlainInput,
+  passes: readonly PassOutline[],
+  { output, outputLocation = output }: InputRequest,
 ): Promise<Warning[]> {
-  if (output === undefined) return [];
-  const lists = [...bound.values()].flat().filter((source) => typeof source === 'string');
-  for (const path of lists.flatMap(splitPathList)) {
-    const target = outputLocation ?? output;
-    // A program may read the table that it writes, to merge new rows into it.
-    if (contains(target, unescapeName(locate(path)))) continue;
-    if (!(await reachesOutput(locate(path), target))) continue;
-    const message = `Output ${output} is inside the input ${unescapeName(path)}, so later jobs on that input will read it too`;
-    return [createWarning('LISPING_W_OUTPUT_IN_INPUT', message)];
+  if (outputLocation === undefined || isTableName(outputLocation)) return [];
+  const others = globs.filter((glob) => !namesOutput(glob, outputLocation));
+  if (others.length === 0) return [];
+  const resolver = new LocationResolver();
+  const byDirectory = new Map(files.map(({ location }) => [posix.dirname(location), location]));
+  // An earlier run may have given its files other names than the examples have.
+  const earlier = byDirectory.entries().find(([each]) => contains(outputLocation, each, resolver));
+  const parts = listExampleParts(passes, files[0]).map((path) => childOf(outputLocation, path));
+  for (const glob of others) {
+    for (const part of earlier ? [earlier[1], ...parts] : parts) {
+      if (!(await wouldRead(glob, part, depth))) continue;
+      const message = `The output ${output} is inside the input ${unescapeName(glob)}, so its rows would be read as input`;
+      const hint =
+        'Choose an --output outside the input, or narrow the pattern. If the run is meant to read its output, pass that directory as a path of its own.';
+      return [createWarning('LISPING_W_OUTPUT_IN_INPUT', message, hint)];
+    }
   }
   return [];
+}
+
+/** Returns true for a path in the output, or for partitions or all of the table that it is in. */
+function namesOutput(glob: string, output: string): boolean {
+  const [origin, pattern] = splitOrigin(glob);
+  const relativize = createRelativizer(tableOf(output).table);
+  return [pattern, ...listAlternatives(pattern)].some((each) => {
+    const location = origin + unescapeName(each);
+    if (contains(output, location)) return true;
+    const inTable = relativize(location);
+    return inTable === '' || inTable?.split('/')[0]?.includes('=') === true;
+  });
+}
+
+/**
+ * Returns a path that each output of the program could write. Its partitions are those of `input`
+ * where that file has the column, so that a pattern such as `day=2026-*` matches them.
+ */
+function listExampleParts(passes: readonly PassOutline[], input: FileRef | undefined): string[] {
+  const inputNames = input?.path.split('/') ?? [];
+  return passes.flatMap(({ destination, partitionBy = [], fileFormat }) => {
+    if (destination.kind !== 'output') return [];
+    const partitions = partitionBy.map(
+      ({ name }) => inputNames.find((each) => each.startsWith(`${name}=`)) ?? `${name}=0`,
+    );
+    const part = `part-00000${fileFormat.kind === 'binary' ? fileFormat.suffix : ''}`;
+    return [posix.join(destination.directory, ...partitions, part)];
+  });
 }

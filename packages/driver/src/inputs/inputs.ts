@@ -14,6 +14,7 @@ import {
   isUrl,
   sideFileError,
   splitPathList,
+  type InputOutline,
   type ProgramOutline,
   type SkipObstacle,
   type Warning,
@@ -25,12 +26,14 @@ import {
   fileAt,
   findConsistently,
   isDesktopFile,
-  isHidden,
+  isListed,
   isTableName,
   requestAll,
   StrayFiles,
   toAbsolute,
   unescapeName,
+  asLocation,
+  type Depth,
   type FileRef,
   type FileSystems,
   type InputFinder,
@@ -41,7 +44,7 @@ import {
 import { otherTimeZone } from '@lisping/host';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
-import { outputWarnings, withoutDuplicates } from './input-warnings.ts';
+import { compressedCopyWarnings, outputWarnings, withoutDuplicates } from './input-warnings.ts';
 import { emptyPathWarnings } from './missing-input.ts';
 import { findMixedInput, mixedInputWarnings, type MixedInput } from './mixed-input.ts';
 import { NewTables, type NewTable } from './new-tables.ts';
@@ -76,7 +79,11 @@ export interface ResolvedInputs {
 }
 
 /** The inputs of a run, apart from its side files. */
-interface FoundInputs extends Required<Omit<ResolvedInputs, 'sideFiles' | 'mixed' | 'asRunInput'>> {
+interface FoundInputs extends Required<
+  Omit<ResolvedInputs, 'sideFiles' | 'mixed' | 'warnings' | 'asRunInput'>
+> {
+  /** What the search has found, by the name of the input. */
+  readonly byInput: ReadonlyMap<string, FoundInput>;
   /**
    * The locations of the input paths and patterns, including the paths of tables that do not exist
    * yet.
@@ -89,6 +96,8 @@ interface FoundInput {
   readonly files: FileRef[];
   readonly tables: readonly TableScan[];
   readonly warnings: readonly Warning[];
+  /** The locations of the paths and patterns that are not tables. */
+  readonly globs: readonly string[];
   readonly skipped?: SkippedPartitions;
   /** Why the input's filters have skipped no partition. */
   readonly obstacle?: SkipObstacle | undefined;
@@ -124,7 +133,7 @@ export async function resolveInputs(
 ): Promise<ResolvedInputs> {
   const { locate = (path) => path } = request;
   const search = new InputSearch(request, fileSystems);
-  const { bound, files, skipped, obstacles, tables, newTables, archived, paths, warnings } =
+  const { bound, files, skipped, obstacles, tables, newTables, archived, paths, byInput } =
     await search.run(program);
   const sideFiles: Record<string, FileRef> = {};
   const named = Object.entries(request.settings.files).sort(([a], [b]) => compareStrings(a, b));
@@ -147,12 +156,7 @@ export async function resolveInputs(
     tables,
     newTables,
     archived,
-    warnings: [
-      ...warnings,
-      ...listTableWarnings(tables),
-      ...mixedInputWarnings(files, request),
-      ...(await outputWarnings(bound, request)),
-    ],
+    warnings: await listInputWarnings(byInput, program, request),
     asRunInput: {
       paths,
       newTables: newTables.map(({ location }) => location),
@@ -201,10 +205,39 @@ function hasFooter({ location, size, blockSize }: FileRef): boolean {
   return location.endsWith('.parquet') && size % (blockSize ?? Infinity) > 0;
 }
 
-/** Two inputs may read the same table, and have the same warnings. */
-function listTableWarnings(scans: readonly TableScan[]): Warning[] {
-  const all = scans.flatMap(({ warnings }) => warnings);
-  return [...new Map(all.map((warning) => [warning.message, warning])).values()];
+/** Lists the warnings about all inputs, each with the name of its input. */
+async function listInputWarnings(
+  byInput: FoundInputs['byInput'],
+  { passes }: InputProgram,
+  request: InputRequest,
+): Promise<Warning[]> {
+  const filesByInput = new Map(Array.from(byInput, ([name, { files }]) => [name, files]));
+  const all = new Map<string, Warning>();
+  for (const [input, { files, tables, globs, warnings }] of byInput) {
+    const depth = chooseDepth(listReaders(passes, input), request);
+    for (const warning of [
+      ...warnings,
+      ...tables.flatMap((scan) => scan.warnings),
+      ...compressedCopyWarnings(files),
+      ...mixedInputWarnings(filesByInput, request),
+      ...(await outputWarnings({ globs, depth, files }, passes, request)),
+    ]) {
+      // Two inputs may read the same table. Its stop is kept for both, since each must allow it.
+      const key = JSON.stringify([warning.message, warning.severity === 'stop' && input]);
+      all.set(key, input === '' ? warning : { ...warning, input });
+    }
+  }
+  return [...all.values()];
+}
+
+/** Lists the places where the passes read an input. */
+function listReaders(passes: InputProgram['passes'], name: string): InputOutline[] {
+  return passes.flatMap(({ inputs }) => inputs.filter(({ origin }) => origin?.input === name));
+}
+
+function chooseDepth(readers: readonly InputOutline[], { settings }: InputRequest): Depth {
+  if (settings.recursive) return 'all';
+  return readers.some((reader) => reader.hasPartitions) ? 'partitions' : 'top';
 }
 
 /** Lists the inputs whose text the program reads as columns. */
@@ -241,7 +274,7 @@ class InputSearch {
     const given = await bindInputs(program, this.#request, {
       expand: async (glob) =>
         (await finder.expand(this.#locate(glob))).filter(
-          (path) => !isHidden(path) && !isDesktopFile(path),
+          (path) => isListed(path) && !isDesktopFile(path),
         ),
       toGlobs: (input) => this.#toGlobs(input, finder),
       isNewTable: (path) => newTables.includes(path),
@@ -251,22 +284,22 @@ class InputSearch {
     const skipped: SkippedPartitions[] = [];
     const obstacles = new Map<string, SkipObstacle>();
     const tables: TableScan[] = [];
-    const warnings: Warning[] = [];
+    const byInput = new Map<string, FoundInput>();
     const archived: string[] = [];
     for (const [name, all] of given) {
       const sources = await withoutNewTables(name, all, newTables);
       bound.set(name, sources);
-      const found = await this.#findInput(name, sources, program, finder).catch(
+      const found = await this.#findInput(name, sources, program, finder, newTables).catch(
         (error: unknown): FoundInput => {
           const isMissing = errorCode(error) === 'LISPING_E_INPUT_MISSING';
           if (!isMissing || !this.#request.outputTarget?.duplicate) throw error;
           archived.push(name);
-          return { files: [], tables: [], warnings: [] };
+          return { files: [], tables: [], warnings: [], globs: [] };
         },
       );
       files.set(name, found.files);
       tables.push(...found.tables);
-      warnings.push(...found.warnings);
+      byInput.set(name, found);
       if (found.skipped !== undefined) skipped.push(found.skipped);
       if (found.obstacle !== undefined) obstacles.set(name, found.obstacle);
     }
@@ -279,7 +312,7 @@ class InputSearch {
       tables,
       newTables: newTables.removed,
       archived,
-      warnings,
+      byInput,
       paths,
     };
   }
@@ -289,36 +322,32 @@ class InputSearch {
     sources: readonly InputSource[],
     { passes, filterPartitions }: InputProgram,
     finder: InputFinder,
+    newTables: NewTables,
   ): Promise<FoundInput> {
-    const readers = passes.flatMap(({ inputs }) =>
-      inputs.filter(({ origin }) => origin?.input === name),
-    );
-    const defaultDepth = readers.some((reader) => reader.hasPartitions) ? 'partitions' : 'top';
-    const depth = this.#request.settings.recursive ? 'all' : defaultDepth;
+    const readers = listReaders(passes, name);
     await finder.prefetch(this.#locationsOf(sources));
     const outline = readers.find(({ partitionFilter }) => partitionFilter)?.partitionFilter;
     const filter = filterPartitions && outline && { ...outline, input: name, filterPartitions };
 
+    const strays = new StrayFiles();
     const scans = new Map<string, TableScan>();
     const scanTable = async (location: string): Promise<readonly FileRef[] | null> => {
       const scan = await this.#tables.scan(finder, location, { name, readers, filter });
+      finder.takeTableStrays().forEach(strays.add);
       if (scan !== null) scans.set(location, scan);
       return scan?.files ?? null;
     };
-    const strays = new StrayFiles();
     const emptyPaths = new Set<string>();
-    const findPlain = async (glob: string, skipper?: PartitionSkipper): Promise<FileRef[]> => {
-      let hasSkippedPartition = false;
-      const watched = skipper && {
-        ...skipper,
-        onSkipped(location: string) {
-          hasSkippedPartition = true;
-          skipper.onSkipped(location);
-        },
-      };
-      const files = await finder.find(glob, { depth, skipper: watched, onStray: strays.add });
-      if (files.length === 0 && !hasSkippedPartition) emptyPaths.add(glob);
-      return files;
+    const globs = new Set<string>();
+    const findPlain = (glob: string, skipper?: PartitionSkipper): Promise<FileRef[]> => {
+      globs.add(glob);
+      return finder.find(glob, {
+        depth: chooseDepth(readers, this.#request),
+        skipper,
+        onStray: strays.add,
+        onEmpty: (path) => emptyPaths.add(path),
+        mayBeMissing: async (path) => (await newTables.removeFrom(name, asLocation(path))) === null,
+      });
     };
     const find = (skipper?: PartitionSkipper): Promise<FileRef[]> =>
       this.#findFiles(sources, (list) =>
@@ -327,22 +356,24 @@ class InputSearch {
     const duplicates: Warning[] = [];
     const withoutCopies = (found: readonly FileRef[]): FileRef[] =>
       withoutDuplicates(found, this.#fileSystems, duplicates);
-    const listWarnings = async (): Promise<Warning[]> => [
-      ...(await emptyPathWarnings([...emptyPaths], finder, this.#request)),
-      ...strays.listWarnings(),
-      ...duplicates,
-    ];
+    const describe = async (files: FileRef[]): Promise<FoundInput> => ({
+      files,
+      tables: [...scans.values()],
+      globs: [...globs],
+      warnings: [
+        ...strays.listWarnings(),
+        ...(await emptyPathWarnings([...emptyPaths], finder, this.#request)),
+        ...duplicates,
+      ],
+    });
 
-    if (filter === undefined) {
-      const files = withoutCopies(await find());
-      return { files, tables: [...scans.values()], warnings: await listWarnings() };
-    }
+    if (filter === undefined) return await describe(withoutCopies(await find()));
     const { unskipped, partitions, obstacle } = await findUnskipped(filter, {
       find,
       withoutCopies,
       finder,
     });
-    const found = { files: unskipped, tables: [...scans.values()], warnings: await listWarnings() };
+    const found = await describe(unskipped);
     const inTables = found.tables.flatMap((scan) => scan.partitions?.skipped ?? []);
     const locations = [...partitions.locations, ...inTables];
     if (locations.length === 0) return { ...found, obstacle };

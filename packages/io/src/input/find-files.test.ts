@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { localFileSystem } from '../local/file-system.ts';
 import { toLocation } from '../native-path.ts';
 import { findFiles } from './find-files.ts';
-import { expandBraces } from './glob/braces.ts';
+import { expandBraces, listAlternatives } from './glob/braces.ts';
 
 const FILES = [
   'a/x1',
@@ -267,4 +267,15 @@ it('expandBraces expands only braces that contain a slash', () => {
   expect(expandBraces('{a,b}/{b,{c/d,e/f}}')).toEqual(['{a,b}/b', '{a,b}/c/d', '{a,b}/e/f']);
   expect(expandBraces('{a,b}/c')).toEqual(['{a,b}/c']);
   expect(expandBraces('/}{a/b}')).toEqual(['/}a/b']);
+});
+
+it.each([
+  ['a/{b,c{d,}}/e', ['a/b/e', 'a/cd/e', 'a/c/e']],
+  ['{a,b}/{c,d}', ['a/c', 'a/d', 'b/c', 'b/d']],
+  ['{a,b*}/*.{c,d}', ['a/*.{c,d}']],
+  ['{a/*,b/*}', ['a/*', 'b/*']],
+  ['{,*/}a*', []],
+  ['a{\\,}\\{{b,\\*}', ['a{\\,}\\{b', 'a{\\,}\\{\\*']],
+])('the paths that %s lists are %j', (pattern, paths) => {
+  expect([...listAlternatives(pattern)]).toEqual(paths);
 });

@@ -5,6 +5,7 @@
 // input and are still arriving, so neither reading nor skipping it is safe, and the run stops.
 import { createWarning, type InputFile, type Warning, type WarningKind } from '@lisping/core';
 import { isDesktopFile } from '../desktop-files.ts';
+import { isHidden } from '../table/names.ts';
 
 /** Returns true for a file that a listing skips: a desktop's, or an editor's backup. */
 export function isClutter(path: string): boolean {
@@ -13,7 +14,17 @@ export function isClutter(path: string): boolean {
 
 /** Returns true for the name that a program gives a file until it is complete. */
 export function isTemporary(path: string): boolean {
-  return /\.(?:tmp|part|crdownload)$/i.test(path);
+  return /\.(?:tmp|part|filepart|crdownload)$/i.test(path) || isUpload(path);
+}
+
+/** Returns true for what `hadoop fs -put` is still copying. No reader takes it for data. */
+export function isUpload(path: string): boolean {
+  return /\._COPYING_(?:\/|$)/.test(path);
+}
+
+/** Returns true for a name that a search must look at: a visible one, or the upload of one. */
+export function isListed(path: string): boolean {
+  return !isHidden(path.replace(/\._COPYING_$/, ''));
 }
 
 /** Collects the stray files that listings have come across, and warns of them. */

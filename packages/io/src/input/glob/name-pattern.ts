@@ -32,7 +32,7 @@ export function hasWildcard(name: string): boolean {
 }
 
 /** Matches an escaped character, and captures it unless it is the comma of `{\,}`. */
-const ESCAPE = /\{\\,\}|\\(.)/gsu;
+export const ESCAPE: RegExp = /\{\\,\}|\\(.)/gsu;
 
 /** Removes the escapes from a name or path. It is the inverse of `escapeName`. */
 export function unescapeName(name: string): string {
