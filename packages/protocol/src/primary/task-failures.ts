@@ -12,6 +12,8 @@ const CRASHED_REPLICAS_PER_RECORD = 3;
 
 /** Returns the error that fails the task's job, or null if the task may be retried. */
 export function fatalFailure(state: PrimaryState, task: Task): TaskError | null {
+  // A stop is a verdict on the program or its input, which every attempt would repeat.
+  if (task.error?.code === 'LISPING_E_STOPPED') return task.error;
   const failures = task.failures.length;
   if (failures >= state.timing.attemptsPerTask) {
     return (

@@ -93,6 +93,14 @@ describe('an unsuccessful attempt', () => {
     expect(driver.jobStatus().error).toEqual({ ...error, exhausted });
   });
 
+  test('fails the job at once if it is a stop', () => {
+    const driver = oneMap({ A: 1 });
+    const error = { ...ERROR, code: 'LISPING_E_STOPPED' } as const;
+    const effects = driver.report('A', 'map-0/3.0', { kind: 'failed', error });
+    expect(effects).not.toContain('assign map-0/3.1 to A');
+    expect(driver.jobStatus().error).toEqual(error);
+  });
+
   test('blames a record once it has crashed the process on three replicas', () => {
     const slots = { A: 1, B: 1, C: 1, D: 1 };
     expect(reportEach(oneMap(slots), [crashed(0), crashed(1), crashed(2)])).toBe('running');
