@@ -1,4 +1,4 @@
-// "Did you mean" suggestions for mistyped names.
+// Finds the name that was probably meant, for a "Did you mean" hint or for a stop.
 
 /**
  * Returns the only known name that starts with `name`, or else the one closest to it by edit
@@ -38,23 +38,60 @@ export function didYouMean(name: string): string {
   return `Did you mean "${name}"?`;
 }
 
-/** A shorter name is too often one edit away from an unrelated one, as `min` is from `mix`. */
-const MISSPELLED_LENGTH_MIN = 4;
+/** A shorter name is too often one letter away from an unrelated one, as `env` is from `end`. */
+const EDITED_LENGTH_MIN = 4;
+/** A shorter name begins too many unrelated words, as `to` begins `total`. */
+const PREFIX_LENGTH_MIN = 3;
 
 /**
- * Returns true if `typed` is at most one edit away from `name`, apart from case. An edit adds,
- * removes or replaces a letter, or swaps two neighbors.
+ * Returns true if one name may stand for the other: they differ only in case and separators, are
+ * one edit apart, or one begins the other.
+ *
+ * @example
+ * areSimilarNames('temp', 'temperature'); // true
+ */
+export function areSimilarNames(first: string, second: string): boolean {
+  const [short, long] = sortByLength(toLetters(first), toLetters(second));
+  if (short === long || extendsByWords(first, second)) return true;
+  return long.startsWith(short) ? short.length >= PREFIX_LENGTH_MIN : isOneEditApart(short, long);
+}
+
+/**
+ * Like {@link areSimilarNames}, but false if one name adds whole words to the other. Parameters
+ * such as `date` and `date_format` usually mean different things.
  */
 export function isMisspelling(typed: string, name: string): boolean {
-  if (name.length < MISSPELLED_LENGTH_MIN) return false;
-  const [a, b] = [typed.toLowerCase(), name.toLowerCase()];
-  if (a === b) return true;
+  return areSimilarNames(typed, name) && !extendsByWords(typed, name);
+}
+
+function toLetters(name: string): string {
+  return name.toLowerCase().replaceAll(/[\s_.-]/g, '');
+}
+
+function sortByLength(a: string, b: string): [short: string, long: string] {
+  return a.length <= b.length ? [a, b] : [b, a];
+}
+
+function extendsByWords(first: string, second: string): boolean {
+  const [short, long] = sortByLength(toWords(first), toWords(second));
+  return long.startsWith(`${short} `);
+}
+
+/** Turns `dateFormat` and `DATE_FORMAT` into `date format`. */
+function toWords(name: string): string {
+  const spaced = name.replaceAll(/[\s_.-]+|(?<=\p{Ll})(?=\p{Lu})/gu, ' ');
+  return spaced.trim().toLowerCase();
+}
+
+/** An edit adds or replaces a letter, or swaps two neighbors. The names must differ. */
+function isOneEditApart(short: string, long: string): boolean {
   let at = 0;
-  while (a[at] === b[at]) at++;
-  const swapped = a.charAt(at + 1) + a.charAt(at) + a.slice(at + 2);
-  // From the first difference on, the rest must agree after one of the four edits.
-  const [restOfA, restOfB] = [a.slice(at + 1), b.slice(at + 1)];
-  return [restOfA, swapped].includes(b.slice(at)) || [restOfA, a.slice(at)].includes(restOfB);
+  while (short[at] === long[at]) at++;
+  const [rest, restOfLong] = [short.slice(at), long.slice(at)];
+  // Numbered names, such as `item1` and `item2`, are different things.
+  if (/^\d/.test(rest) && /^\d/.test(restOfLong)) return false;
+  if (rest.charAt(1) + rest.charAt(0) + rest.slice(2) === restOfLong) return true;
+  return long.length >= EDITED_LENGTH_MIN && [rest, rest.slice(1)].includes(restOfLong.slice(1));
 }
 
 function uniqueCompletion(name: string, known: readonly string[]): string | undefined {

@@ -51,7 +51,16 @@ test.each([
   ['laest', 'least', 'stop'],
   ['Least', 'least', 'stop'],
   ['run_id', 'least', 'doubt'],
-  ['mix', 'min', 'doubt'],
+  ['MIN', 'min', 'stop'],
+  ['mni', 'min', 'stop'],
+  ['min', 'minimum', 'stop'],
+  ['minimum', 'min', 'stop'],
+  ['min-unit-price', 'minUnitPrice', 'stop'],
+  ['date', 'date_format', 'doubt'],
+  ['dateFormat', 'date', 'doubt'],
+  ['env', 'end', 'doubt'],
+  ['to', 'total', 'doubt'],
+  ['limit1', 'limit2', 'doubt'],
 ])('an unread --param %s, while %s takes its default, is a %s', (typed, meant, severity) => {
   const counters = new CounterSet();
   trackDefaults([typed], counters)(meant);

@@ -1,5 +1,5 @@
 // Finds a column of a schema among the names that a file, a directory or a table has.
-import { isMisspelling, LispingError } from '@lisping/core';
+import { areSimilarNames, LispingError } from '@lisping/core';
 import { includesName, oncePerList } from './name-index.ts';
 
 export interface ColumnName {
@@ -78,17 +78,11 @@ export function matchName(
   throw new LispingError('LISPING_E_RECORD', message, { hint });
 }
 
-/** Returns one of `names` that `name` probably misspells, for a hint. */
+/** Returns the one of `names` that is similar to `name` and closest in length, for a hint. */
 export function findNearName(names: readonly string[], name: string): string | undefined {
-  const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[\s_-]/g, '');
-  const withoutDigits = (text: string): string => text.replaceAll(/\d/g, '');
-  // `item2` is not a misspelling of `item1`. The lengths spare a long name the edit distance.
-  const isTypo = (each: string): boolean =>
-    Math.abs(each.length - name.length) <= 1 &&
-    isMisspelling(name, each) &&
-    withoutDigits(each) !== withoutDigits(name);
-  const letters = lettersOf(name);
-  return names.find((each) => lettersOf(each) === letters) ?? names.find(isTypo);
+  const distance = (other: string): number => Math.abs(other.length - name.length);
+  const similar = names.filter((other) => areSimilarNames(name, other));
+  return similar.sort((a, b) => distance(a) - distance(b))[0];
 }
 
 /** Returns the column's entry in a map by name. */
