@@ -1,6 +1,7 @@
 // The exports of @lisping/bundle.
 export type { ModuleOptions } from './build-module.ts';
 export { evict, nullOnError, privateDirectory, writeEntry } from './cache-directory.ts';
+export { withClientFacts } from './client-facts.ts';
 export { bundleJob, type RunningCopy } from './evaluate/bundle.ts';
 export { findJobFile } from './evaluate/job-file.ts';
 export { compileJobModule, type JobModule } from './evaluate/job-module.ts';

@@ -83,6 +83,7 @@ function namesIn(directory: string): string[] {
   return entriesOf(directory).map(({ name }) => name);
 }
 
-function entriesOf(directory: string): Dirent[] {
+/** Returns nothing if `directory` cannot be listed. */
+export function entriesOf(directory: string): Dirent[] {
   return nullOnError(() => readdirSync(directory, { withFileTypes: true })) ?? [];
 }

@@ -12,6 +12,7 @@ import {
   LISPING_PREFIX,
 } from '@lisping/host';
 import { buildModule, sourcesOf, virtualModule, type ModuleOptions } from './build-module.ts';
+import { describeSources, type ProgramSources } from './client-facts.ts';
 import { listMultiByteEncodings } from './encoding-tables.ts';
 import { toAsyncFactory } from './evaluate/job-module.ts';
 import { sourceWarnings } from './invalid-sources.ts';
@@ -38,6 +39,7 @@ export interface PortableBundle {
   readonly programHash: string;
   /** The names that the entry module exports. */
   readonly exports: readonly string[];
+  readonly sources: ProgramSources;
   /** Problems with the source files. */
   readonly warnings: readonly Warning[];
 }
@@ -111,6 +113,7 @@ async function build(
     hash: sha256Of(code),
     programHash: sha256Of(removeModuleLabels(script.text, Object.keys(built.metafile.inputs))),
     exports: Object.values(built.metafile.outputs).flatMap((output) => output.exports),
+    sources: describeSources(script.text, sources, directory),
     warnings: sourceWarnings(built, directory),
   };
 }

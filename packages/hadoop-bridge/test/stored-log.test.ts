@@ -24,6 +24,7 @@ async function prepareUpgrade(change = (entry: string): string => entry) {
     code: Buffer.from(''),
     hash: 'new',
     programHash: 'new',
+    sources: { own: [], usesFiles: false },
     exports: [],
     warnings: [],
   };

@@ -78,3 +78,20 @@ test.each([
     stack.includes('byLibrary') ? { ...where, library: where } : where;
   expect(warningsIn(reportReads({}, locate))).toMatchObject([{ severity }]);
 });
+
+test.each<[string, (env: Variables) => unknown, stops: boolean]>([
+  ['a spread', byCopy, true],
+  ['Object.entries', Object.entries, true],
+  ['a schema library', byLibrary, true],
+  ['Object.hasOwn', (env) => Object.hasOwn(env, 'RATE'), true],
+  ['a read of another variable', (env) => env['HOME'], false],
+])('%s in a task that lacks a variable which the source spells', (_, read, stops) => {
+  const host = { env: {} };
+  const job = { ...jobEnvironment({}, { RATE: '5', HOME: '/home/me' }), spelled: ['RATE'] };
+  const reportReads = enterVariables(host, job, true);
+  read(host.env);
+  const where = { file: 'job.ts', line: 1, column: 1 };
+  const warnings = warningsIn(reportReads({}, () => ({ ...where, library: where })));
+  const hints = warnings.filter(({ severity }) => severity === 'stop').map(({ hint }) => hint);
+  expect(hints).toEqual(stops ? ['Pass --env RATE="$RATE".'] : []);
+});

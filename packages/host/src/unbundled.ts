@@ -11,6 +11,7 @@ import { createRequire, isBuiltin, Module } from 'node:module';
 import { basename, dirname, isAbsolute, join, posix, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createWarning, type Counters, type LispingError } from '@lisping/core';
+import { isOnlyOnClient } from './client-files.ts';
 import { watchDecoratorMetadata } from './decorator-metadata.ts';
 import { intercept } from './intercept.ts';
 import { LIBRARY_PREFIX } from './source-map.ts';
@@ -33,7 +34,17 @@ export const LEFT_BEHIND_HOOK = 'lisping.leftBehind';
 
 /** What Node appends to a relative name to find a module. */
 const MODULE_SUFFIXES = ['', '.js', '.json', '.node', '/index.js'];
-const READS = ['access', 'exists', 'lstat', 'open', 'opendir', 'readdir', 'readFile', 'stat'];
+const READS = [
+  'access',
+  'exists',
+  'glob',
+  'lstat',
+  'open',
+  'opendir',
+  'readdir',
+  'readFile',
+  'stat',
+];
 const MAX_USES = 10_000;
 /** A use's stack starts with the message, `record`, and two frames of the interception. */
 const OWN_STACK_LINES = 4;
@@ -45,6 +56,8 @@ interface Use {
   /** The specifier, or the path. */
   readonly target: string;
   readonly error: Error;
+  /** True if a task on a cluster lacked the file at that time, and its client has it. */
+  readonly isOnClient?: boolean;
 }
 
 interface Watch {
@@ -81,8 +94,16 @@ export interface UnbundledWatcher {
   readonly resetUnbundled: (isForCluster: boolean) => void;
 }
 
-/** Watches for the rest of this thread's life. `jobFile` is null in a portable bundle. */
-export function watchUnbundled(jobFile: string | null, isForCluster: boolean): UnbundledWatcher {
+/**
+ * Watches for the rest of this thread's life. `jobFile` is null in a portable bundle. See
+ * `JobEnvironment.clientFiles`.
+ */
+export function watchUnbundled(
+  jobFile: string | null,
+  isForCluster: boolean,
+  clientFiles: readonly string[] = [],
+): UnbundledWatcher {
+  const ofClient = new Set(jobFile === null ? clientFiles : []);
   const uses = new Map<string, Use>();
   const watch: Watch = {
     jobFile: jobFile && resolve(jobFile),
@@ -95,14 +116,15 @@ export function watchUnbundled(jobFile: string | null, isForCluster: boolean): U
   Reflect.set(globalThis, LEFT_BEHIND_HOOK, (names: readonly string[]) => {
     watch.leftBehind = new Set(names);
   });
-  const record = (kind: Use['kind'], call: string, target: string): void => {
+  const record = (kind: Use['kind'], call: string, target: string, isRead = false): void => {
     const key = `${call} ${target}`;
     if (uses.size >= MAX_USES || uses.has(key)) return;
+    const isOnClient = isRead && isOnlyOnClient(target, ofClient);
     // Until its stack is read, an error refers to every function on that stack, and so would keep
     // the buffers of a finished task alive. The second statement only serves to read the stack.
     const error = new Error();
     error.stack ??= '';
-    uses.set(key, { kind, call, target, error });
+    uses.set(key, { kind, call, target, error, isOnClient });
   };
   Reflect.set(globalThis, REQUIRE_HOOK, (name: string, isLeftToNode?: boolean) =>
     record('module', isLeftToNode === true ? 'resolve' : REQUIRE_HOOK, name),
@@ -113,13 +135,16 @@ export function watchUnbundled(jobFile: string | null, isForCluster: boolean): U
   });
   for (const name of [...READS, ...READS.map((read) => `${read}Sync`), 'createReadStream']) {
     for (const owner of [fs, fs.promises]) {
-      intercept(owner, name, ([path]) => {
-        if (typeof path === 'string') record('file', name, path);
-        else if (path instanceof URL && path.protocol === 'file:')
-          record('file', name, fileURLToPath(path));
+      intercept(owner, name, ([path, flags]) => {
+        const target = toPath(name, path);
+        const creates = name.startsWith('open') && typeof flags === 'string' && /[wa]/.test(flags);
+        if (target !== undefined) record('file', name, target, !creates);
       });
     }
   }
+  intercept(process, 'loadEnvFile', ([path]) => {
+    record('file', 'loadEnvFile', toPath('loadEnvFile', path) ?? '.env', true);
+  });
   return {
     reportUnbundled: (counters, locate, sideFiles = {}) =>
       withWarnings(
@@ -138,6 +163,14 @@ export function watchUnbundled(jobFile: string | null, isForCluster: boolean): U
       watch.began = Date.now();
     },
   };
+}
+
+/** Returns the path in the first argument of `call`. Of a pattern, that is its fixed directory. */
+function toPath(call: string, argument: unknown): string | undefined {
+  if (argument instanceof URL)
+    return argument.protocol === 'file:' ? fileURLToPath(argument) : undefined;
+  if (typeof argument !== 'string') return undefined;
+  return call.startsWith('glob') ? argument.replace(/[^/]*[*?[{].*/, '') : argument;
 }
 
 function withLikelyCause(watch: Watch, error: LispingError, locate: Locate): LispingError {
@@ -163,11 +196,15 @@ function takeWarnings(watch: Watch, locate: Locate, sideFiles: readonly string[]
 
 /** In a portable bundle, `locate` finds nothing if only a library is on the stack. */
 function judgePortableUse(
-  { kind, target, error }: Use,
+  { kind, target, error, isOnClient }: Use,
   leftBehind: ReadonlySet<string>,
   locate: Locate,
 ): HostWarning[] {
   if (kind === 'file') {
+    if (isOnClient === true) {
+      // The working directory of a task means nothing to the user.
+      return [fileWarning(target.replace(join(process.cwd(), sep), ''), locate(error), true)];
+    }
     if (!target.startsWith(PLACEHOLDER_ROOT)) return [];
     const path = posix.relative(PLACEHOLDER_DIRECTORY, target);
     const isLost = leftBehind.has(path) || leftBehind.has(`${path}/`);
@@ -276,15 +313,22 @@ function moduleWarning(name: string, where: ReturnType<Locate>, isLost: boolean)
 
 /** `isLost` says that the run is for a cluster, and that only the user's machine has the file. */
 function fileWarning(path: string, where: ReturnType<Locate>, isLost: boolean): HostWarning {
-  const library = libraryOf(where);
   return {
     kind: isLost ? 'LISPING_W_UNBUNDLED.lost-file' : 'LISPING_W_UNBUNDLED.file',
     message: `${describeCaller(where)} looks for ${path}, which is not bundled with the job, so tasks on a cluster do not find it`,
-    hint: path.endsWith('.wasm')
-      ? `Import it, as in \`import bytes from './${basename(path)}'\`, and pass the bytes to \`new WebAssembly.Module()\`. For a library, use its entry point that takes the bytes or has them inline.`
-      : library &&
-        `The package ${library} reads files at run time, so it works only on this machine. On a cluster, use a package that can be bundled.`,
+    hint: suggestForFile(basename(path), libraryOf(where)),
   };
+}
+
+function suggestForFile(name: string, library: string | undefined): string | undefined {
+  if (/\.env\b/.test(name))
+    return 'Pass its variables with `--env NAME=VALUE`, and load the file only if they are not set.';
+  if (name.endsWith('.wasm'))
+    return `Import it, as in \`import bytes from './${name}'\`, and pass the bytes to \`new WebAssembly.Module()\`. For a library, use its entry point that takes the bytes or has them inline.`;
+  return (
+    library &&
+    `The package ${library} reads files at run time, so it works only on this machine. On a cluster, use a package that can be bundled.`
+  );
 }
 
 function describeCaller(where: ReturnType<Locate>): string {

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { compareStrings, isLispingError, LispingError, type Warning } from '@lisping/core';
 import type { BuiltModule } from '../build-cache.ts';
 import { buildModule, sourcesOf } from '../build-module.ts';
+import { describeSources, type ProgramSources } from '../client-facts.ts';
 import { sourceWarnings } from '../invalid-sources.ts';
 import { sha256Of } from '../sha256.ts';
 import { readOptionsOfFile } from '../tsconfig.ts';
@@ -30,6 +31,7 @@ export interface Bundle {
    * their paths.
    */
   readonly hash: string;
+  readonly sources: ProgramSources;
   /** Problems with the source files. */
   readonly warnings: readonly Warning[];
 }
@@ -47,11 +49,13 @@ export async function bundleJob(
   const result = await build(file, running, entry);
   const [map, code] = result.outputFiles;
   if (map === undefined || code === undefined) throw new Error('esbuild produced no output');
+  const paths = sourcesOf(result).map((path) => resolve(path));
   return {
     file,
     code: code.text,
     sourceMap: map.text,
     hash: hashOfSources(result),
+    sources: describeSources(code.text, paths, dirname(file)),
     warnings: sourceWarnings(result, process.cwd()),
   };
 }

@@ -46,6 +46,8 @@ describe('a task process', () => {
       `secret=${cluster.secretFile}`,
       '--param',
       `other=${other}/data`,
+      // The client has these files.
+      '--allow=LISPING_W_UNBUNDLED',
     ];
     const { output } = await run('probe.ts', '--input', 'in.txt', ...parameters, ...cluster.flags);
     const denied = [
@@ -77,6 +79,22 @@ describe('a task process', () => {
     );
     expect(parseJson(result)).toMatchObject({ warnings });
     expect(sandbox.readDirectory('env')['part-00000']).toBe(output);
+  });
+
+  test.each([
+    ['structuredClone(process.env).RATE', 'reads RATE from the environment at default.mjs:3'],
+    ["existsSync('in.txt')", 'default.mjs:3 looks for in.txt'],
+    ["attempt(() => process.loadEnvFile('in.txt'))", 'default.mjs:3 looks for in.txt'],
+  ])('a task stops at %s, which only the client has', async (expression, message) => {
+    const source = `import { existsSync } from 'node:fs'; import { job } from 'lisping';
+const attempt = (action) => { try { action(); } catch {} };
+export default job({ map: (_, emit) => emit(String(${expression})) });`;
+    writeFileSync(sandbox.file('default.mjs'), source);
+    const args = ['default.mjs', '--input', 'in.txt', '--output', `out-${runs++}`, '--json'];
+    const result = await sandbox.lispingWithEnv({ RATE: '5' }, 'run', ...args, ...cluster.flags);
+    expect(parseJson(result)).toMatchObject({
+      error: { code: 'LISPING_E_STOPPED', message: expect.stringContaining(message) as unknown },
+    });
   });
 
   test('attempts, random numbers, counters and long records are as in the local engine', async () => {

@@ -42,6 +42,7 @@ await runChild(${JOB_CODE}, api);`;
     hash: sha256Of(code),
     programHash: sha256Of(host.programHash + job.programHash),
     exports: host.exports,
+    sources: job.sources,
     warnings: job.warnings,
   };
 }

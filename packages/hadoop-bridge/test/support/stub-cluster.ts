@@ -136,6 +136,7 @@ export class StubCluster {
         code: Buffer.from('// the job\n'),
         hash: 'hash',
         programHash: 'hash',
+        sources: { own: [], usesFiles: false },
         exports: [],
         warnings: [],
       },

@@ -2,7 +2,7 @@
 // another (ADR 95).
 import { Writable } from 'node:stream';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { JobModule } from '@lisping/bundle';
+import { withClientFacts, type JobModule } from '@lisping/bundle';
 import { assert } from '@lisping/core';
 import { environmentOf, type RunSettings } from '@lisping/driver';
 import { createSharedRecord, describeSharedRecord, findZoneMismatch } from '@lisping/host';
@@ -133,7 +133,9 @@ export class TaskThread implements TaskWorker {
     return {
       module: this.module,
       settings,
-      environment,
+      environment: isClusterClient
+        ? withClientFacts(environment, this.module.sources, settings.parameters)
+        : environment,
       isClusterClient,
       zones: isClusterClient ? null : findZoneMismatch(environment),
       inherited: { ...process.env },
