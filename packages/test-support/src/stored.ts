@@ -1,4 +1,4 @@
-// Gives tests the files that the first release wrote. testdata/format-1/README.md describes them.
+// Gives tests the files that earlier releases wrote. testdata/format-1/README.md describes them.
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

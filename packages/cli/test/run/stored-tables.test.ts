@@ -1,4 +1,4 @@
-// Loads into the Delta Lake table and the Iceberg table that the first release wrote. Each has the
+// Loads into the Delta Lake tables and the Iceberg tables that earlier releases wrote. Each has the
 // appends "first" and "last", and between them the append "undone", which a restore has undone.
 import { copyStored, locateStored } from '@lisping/test-support/stored';
 import { csv, parquet, read, restoreTable, run, tableHistory, type RunOptions } from 'lisping';
@@ -30,8 +30,13 @@ async function listIds(input: string): Promise<number[]> {
   return ids;
 }
 
-describe.each(['delta', 'iceberg'])('the stored %s table', (kind) => {
-  const openCopy = () => copyTable(locateStored(`tables/${kind}`), catalog);
+const TABLES = ['tables', 'tables-1ef6a21e'].flatMap((each) => [
+  `${each}/delta`,
+  `${each}/iceberg`,
+]);
+
+describe.each(TABLES)('the stored table %s', (path) => {
+  const openCopy = () => copyTable(locateStored(path), catalog);
 
   test('skips a repeated append without a warning', async () => {
     const table = await openCopy();
@@ -64,4 +69,12 @@ describe.each(['delta', 'iceberg'])('the stored %s table', (kind) => {
     expect(await append(table, 'undone')).toMatchObject(SKIPPED);
     expect(await listIds(table)).toEqual([1, 10, 200]);
   });
+});
+
+test('the stored append of a range skips that range, and no other', async () => {
+  const options = { output: copyStored('tables-1ef6a21e/range'), append: 'range' };
+  const copy = read('feed', parquet({ schema })).write(parquet({ schema }));
+  const source = copyStored('tables/delta');
+  expect(await run(copy, { ...options, input: `${source}@0..1` })).toMatchObject(SKIPPED);
+  await expect(run(copy, { ...options, input: `${source}@2..3` })).rejects.toThrow('other input');
 });
