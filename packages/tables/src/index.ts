@@ -20,6 +20,6 @@ export { restore, type RestoreResult, type RestoreRules } from './upkeep/restore
 export { vacuum, type VacuumResult, type VacuumRules } from './upkeep/vacuum.ts';
 export { HiveOutput } from './hive/output/output.ts';
 export { registerHiveCommit, repairHiveTable } from './hive/output/repair.ts';
-export type { AppendInput } from './write/commit-options.ts';
+export type { AppendInput, RecordedAppend } from './write/commit-options.ts';
 export { findLakeCommit, isLakeCommitUndone, matchCurrentFiles } from './write/earlier-commit.ts';
 export { MemberTables } from './write/members.ts';

@@ -81,6 +81,8 @@ test.each([
   ['a table with a spelled version', 'skipped', source, ['source@1'], undefined],
   ['the only input', 'stopped', source, ['source'], undefined],
   ['an open range', 'stopped', source, ['source@0..'], undefined],
+  ['a range with another start', 'stopped', source, ['source@0..'], ['source@1..']],
+  ['a range with another end and the same rows', 'skipped', dayOne, ['source@0..1'], ['source@0..2']],
   ['a table with another spelled version', 'stopped', known, [FEED, 'source=source@1'], [FEED, 'source=source@2']],
 ])('after a commit to %s, the run is %s', async (_, outcome, rows, input, next) => {
   createInput({ f: '1,1\n' });

@@ -236,7 +236,7 @@ export function testLakeRules(newOutput: NewOutput): void {
 
   test('an append without rows leaves its name free', async () => {
     const into = { ...newOutput(), append: 'monday' };
-    for (const program of [flat(), flat(), flat(1), flat(2)]) await run(program, into);
+    for (const program of [flat(), flat(), flat(1), flat(1)]) await run(program, into);
     expect(await idsIn(into.output)).toEqual([1]);
   });
 

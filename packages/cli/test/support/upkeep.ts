@@ -50,7 +50,7 @@ export async function keepTable(lake: string, table: string): Promise<void> {
   const first = { output: lake, delta: !lake.startsWith('table://'), append: '1' };
   const start = (await run(both, first)).commits?.['good']?.version ?? expect.unreachable();
   expect(await run(both, first)).toMatchObject({
-    passes: [],
+    parts: [],
     commits: { bad: { isDuplicate: true } },
   });
 

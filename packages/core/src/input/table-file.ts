@@ -104,6 +104,8 @@ export interface TableTarget {
   readonly partitions: readonly PartitionField[];
   /** The characters that the names of directories have without an escape. [default: `ascii`] */
   readonly alphabet?: 'ascii' | 'unicode';
+  /** True if each file gets a digest of its rows in its footer, as an append needs. */
+  readonly digestsRows?: boolean;
 }
 
 /**

@@ -59,6 +59,11 @@ export async function findDifference(
   return entries.every((entry) => earlier.some((each) => isSame(entry, each))) ? null : 'files';
 }
 
+/** Returns the number of inputs and side files that had data. */
+export function countEntries(digest: string): number {
+  return digest.split('.').filter(Boolean).length - 1;
+}
+
 interface Entry {
   readonly kinds: string;
   readonly sizes: string;
@@ -94,7 +99,7 @@ function hashJson(value: unknown): Buffer {
   return createHash('sha256').update(JSON.stringify(value)).digest();
 }
 
-function hashToText(value: unknown, length: number): string {
+export function hashToText(value: unknown, length: number): string {
   return hashJson(value).toString('base64url').slice(0, length);
 }
 

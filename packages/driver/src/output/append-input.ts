@@ -1,28 +1,14 @@
-// Tells a retry of `--append NAME` from a run that uses the name again for other input. A table
-// skips the retry. The other run stops, since its rows would be lost.
+// Describes the input of an append, for the comparison with an earlier one (`append-run.ts`).
 //
 // Files count by their content. Tables are harder, since a retry must stay harmless although they
 // have changed. A program may read the table that it appends to, or look values up in one that
 // grows. So a table counts only if it is where the new rows come from (`selectComparedTables`).
 import { posix } from 'node:path';
-import {
-  createWarning,
-  enforceWarnings,
-  isLispingError,
-  splitPathList,
-  type ErrorCode,
-} from '@lisping/core';
+import { isLispingError, splitPathList, type ErrorCode } from '@lisping/core';
 import { checksumOf, contains, requestAll, type FileRef, type FileSystem } from '@lisping/io';
-import type { AppendInput } from '@lisping/tables';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 import type { TableScan } from '../inputs/table-inputs.ts';
-import { listUserParameters, type RunSettings } from '../settings.ts';
-import {
-  computeDigest,
-  findDifference,
-  type AppendSources,
-  type FileContent,
-} from './append-digest.ts';
+import { countEntries, type FileContent } from './append-digest.ts';
 
 /** The errors of a run whose input was deleted after an earlier run has read it. */
 const GONE: readonly ErrorCode[] = [
@@ -31,56 +17,39 @@ const GONE: readonly ErrorCode[] = [
   'LISPING_E_NOT_APPENDED',
 ];
 
-export interface AppendOptions {
-  readonly files: FileSystem;
-  readonly settings: RunSettings;
-  readonly findInputs: () => Promise<ResolvedInputs>;
-  /** Returns the content of stdin and of each other stream, by the location of its placeholder. */
-  readonly describeStreams?: (() => Promise<ReadonlyMap<string, FileContent>>) | undefined;
+/**
+ * Returns true if an input that has an entry in `digest` has been archived. An input that was
+ * always empty, such as a list of exceptions, does not count.
+ */
+export async function lacksInput(
+  inputs: ResolvedInputs,
+  digest: string,
+  root: string,
+): Promise<boolean> {
+  if (inputs.archived?.length) return true;
+  const tables = selectComparedTables(inputs, root, false).map(({ files }) => files);
+  const withData = [...listPlainFiles(inputs), ...tables].filter((files) =>
+    files.some(mayHaveData),
+  );
+  return withData.length < countEntries(digest) && !(await hasAllInput(Promise.resolve(inputs)));
 }
 
-export function createAppendInput(options: AppendOptions): AppendInput {
-  const { settings } = options;
-  const parameters = listUserParameters(settings);
-  // Each member of outputs(), and each attempt to commit, asks again.
-  let plain: Promise<FileContent[][]> | undefined;
-  const toSources = (root: string): AppendSources => ({
-    parameters,
-    async listContents() {
-      const inputs = await unlessGone(options.findInputs());
-      if (inputs === null) return [];
-      plain ??= describePlainFiles(inputs, options);
-      const tables = selectComparedTables(inputs, root).map(describeTableFiles);
-      return [...(await plain), ...tables].filter((files) => files.length > 0);
-    },
-    async listSizes() {
-      const inputs = await unlessGone(options.findInputs());
-      // An older digest covers all inputs together, so it needs them all.
-      if (inputs === null || inputs.archived?.length) return [];
-      const streams = (await options.describeStreams?.())?.values() ?? [];
-      const sizes = [...listPlainFiles(inputs).flat(), ...streams].map(({ size }) => size);
-      return sizes.filter((size) => size > 0);
-    },
-  });
-  return {
-    digest: (root) => computeDigest(toSources(root)),
-    async checkSkipped({ name: table, root }, name, recorded) {
-      const difference = recorded === null ? null : await findDifference(recorded, toSources(root));
-      if (difference === null) return [];
-      const other = difference === 'files' ? 'other input files' : 'other parameters';
-      const message = `Nothing was added to ${table}: it already has the append "${name}", which had ${other}`;
-      const warnings = [createWarning('LISPING_W_APPEND_SKIPPED', message)];
-      enforceWarnings(warnings, settings);
-      return warnings;
-    },
-  };
+export function hasBytes({ size }: Pick<FileRef, 'size'>): boolean {
+  return size > 0;
+}
+
+/** The placeholder of a stream has neither a size nor a version. */
+export function isStream({ version }: FileRef): boolean {
+  return version === '';
+}
+
+function mayHaveData(file: FileRef): boolean {
+  return hasBytes(file) || isStream(file);
 }
 
 /** Returns false if an input has been archived or emptied, as it may be before a retry. */
 export async function hasAllInput(finding: Promise<ResolvedInputs>): Promise<boolean> {
   const inputs = await unlessGone(finding);
-  // The placeholder of a stream has neither a size nor a version.
-  const mayHaveData = ({ size, version }: FileRef): boolean => size > 0 || version === '';
   if (inputs === null || inputs.warnings?.some(({ code }) => code === 'LISPING_W_EMPTY_INPUT'))
     return false;
   return [...inputs.files.values()].every((files) => files.some(mayHaveData));
@@ -97,20 +66,17 @@ export async function unlessGone<T>(finding: Promise<T>): Promise<T | null> {
 }
 
 /** Lists the files that belong to no table, for each input and each side file. */
-function listPlainFiles({ files, sideFiles }: ResolvedInputs): FileRef[][] {
+export function listPlainFiles({ files, sideFiles }: ResolvedInputs): FileRef[][] {
   const ofInputs = [...files.values()].map((all) => all.filter(({ base }) => !base?.table));
   return [...ofInputs, ...Object.values(sideFiles).map((file) => [file])];
 }
 
-/** Leaves out the empty files. */
-async function describePlainFiles(
+/** Leaves out the empty files, and the streams. */
+export async function describePlainFiles(
   inputs: ResolvedInputs,
-  { files, describeStreams }: AppendOptions,
+  files: FileSystem,
 ): Promise<FileContent[][]> {
-  const streams = await describeStreams?.();
   const describe = async (file: FileRef): Promise<FileContent[]> => {
-    const stream = streams?.get(file.location);
-    if (stream !== undefined) return stream.size === 0 ? [] : [stream];
     if (file.size === 0) return [];
     // The same bytes give other rows in another partition.
     const partitions = posix
@@ -126,23 +92,30 @@ async function describePlainFiles(
   return contents;
 }
 
+export function listOtherTables({ tables = [] }: ResolvedInputs, outputRoot: string): TableScan[] {
+  return tables.filter(({ table }) => !contains(outputRoot, table.root));
+}
+
 /**
  * Returns the tables of which the command spells a version. The others count only if nothing else
  * can supply the new rows, that is, if there is neither a plain path nor a range of versions.
  */
-function selectComparedTables(
-  { bound, tables = [] }: ResolvedInputs,
+export function selectComparedTables(
+  inputs: ResolvedInputs,
   outputRoot: string,
+  includesRanges: boolean,
 ): TableScan[] {
+  const { bound, tables = [] } = inputs;
   const paths = [...bound.values()]
     .flat()
     .flatMap((source): unknown[] =>
       typeof source === 'string' ? splitPathList(source) : [source],
     );
-  const others = tables.filter(({ table }) => !contains(outputRoot, table.root));
+  const others = listOtherTables(inputs, outputRoot);
   const hasRange = others.some(({ table }) => table.since !== undefined);
   const hasOtherSource = paths.length > tables.length || hasRange;
-  return hasOtherSource ? others.filter(({ isCurrent }) => !isCurrent) : others;
+  const compared = hasOtherSource ? others.filter(({ isCurrent }) => !isCurrent) : others;
+  return compared.filter(({ table }) => includesRanges || table.since === undefined);
 }
 
 /**
@@ -150,7 +123,7 @@ function selectComparedTables(
  * which also changes with a commit to a partition that the filters skip. A lake table never changes
  * a file, but Hive may write another under the same name.
  */
-function describeTableFiles({ table, files }: TableScan): FileContent[] {
+export function describeTableFiles({ table, files }: TableScan): FileContent[] {
   return files.map(({ path, size, version, base }) => {
     const { constants, deletedRows } = base?.table ?? {};
     const identity = [posix.basename(path), constants, deletedRows];

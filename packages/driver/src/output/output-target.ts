@@ -28,10 +28,11 @@ import {
   type TableCommits,
   type WriteMode,
 } from '@lisping/io';
-import type { Compaction, TableOutput, TableOutputOptions } from '@lisping/tables';
+import type { Compaction, RecordedAppend, TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from '../inputs/input-request.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import { createAppendInput, hasAllInput, type AppendOptions } from './append-input.ts';
+import { hasAllInput } from './append-input.ts';
+import { AppendRun, type AppendOptions } from './append-run.ts';
 import {
   assertDirectoryFitsMode,
   assertFitsMode,
@@ -49,14 +50,15 @@ import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } 
 interface OutputTarget extends OutputKind {
   /**
    * Present if all the run's lake tables already have its append. The run then starts only to fill
-   * an empty member.
+   * an empty member, or to compare its rows.
    */
   readonly duplicate?: {
     readonly commits: TableCommits;
     /** See `MemberTables.duplicates`. */
     readonly hasEmptyMember?: boolean;
-    check(): Promise<Warning[]>;
   } | null;
+  /** The appends that have taken the run's name, in any of its tables. */
+  readonly earlierAppends?: readonly RecordedAppend[];
   /**
    * Plans how the program writes this output, once the inputs are known. Throws if the program does
    * not fit it.
@@ -81,10 +83,10 @@ export interface OutputPlan {
   /** The names of the inputs with a file that the commit may replace. */
   readonly rewrittenInputs: readonly string[];
   readonly update?: UpdateSummary;
-  /** True if the flags say that the run may leave no rows. */
+  /** True if the run may leave no rows, as its flags say, or since it repeats an append. */
   readonly mayBeEmpty?: boolean;
-  /** Tells the commit whether the input had records. Call it after the last pass. */
-  readonly noteCounts?: (counts: RecordCounts) => void;
+  /** Tells the commit what the tasks have read. Call it after the last pass. */
+  readonly noteCounts?: (summary: RecordCounts & { readonly warnings: readonly Warning[] }) => void;
   /** Present if an update rewrites only these files, and keeps the table's others. */
   readonly changedFiles?: ChangedFiles;
   /** Present if the output decides the files of each map task, as a compaction does. */
@@ -105,7 +107,7 @@ interface PrepareOptions
   extends
     Pick<OverwriteOptions, 'delta'>,
     Omit<CommitterOptions, 'mode'>,
-    Pick<AppendOptions, 'describeStreams'>,
+    Pick<AppendOptions, 'describeStreams' | 'programHash'>,
     Pick<TableOutputOptions, 'mode' | 'addColumns' | 'committedMembers' | 'environment'> {
   readonly settings: RunSettings;
   /** Resolves the inputs, and runs the engine's preflight checks. */
@@ -113,8 +115,6 @@ interface PrepareOptions
   /** Throws if the engine cannot write a table in the directory `root`. */
   readonly checkTableRoot?: (root: string) => void;
   readonly compaction?: Compaction | undefined;
-  /** The hash of the job file's code, if the program has a file. */
-  readonly programHash?: string | undefined;
 }
 
 type PreparedRun =
@@ -142,24 +142,32 @@ export async function prepareRun(
 ): Promise<PreparedRun> {
   let finding: Promise<ResolvedInputs> | undefined;
   const findInputs = (): Promise<ResolvedInputs> => (finding ??= options.findInputs(target));
-  const appendInput = createAppendInput({ ...options, files, findInputs });
+  const appendInput = new AppendRun({ ...options, files, program, findInputs });
   const members = outputLayouts(program.passes).map(({ directory }) => directory);
   assertMembersExist(members, options);
   const inputState = new InputState(program);
   const rules = { appendInput, inputState, warningPolicy: options.settings };
   const target = await openOutput(files, output, program, { ...options, ...rules });
-  const { duplicate } = target;
+  const { duplicate, earlierAppends = [] } = target;
+  const comparesRows = await appendInput.prepareComparison(earlierAppends);
   const mayAddRows = duplicate?.hasEmptyMember === true && (await hasAllInput(findInputs()));
-  if (duplicate && !mayAddRows)
-    return { kind: 'finished', commits: duplicate.commits, warnings: await duplicate.check() };
+  if (duplicate && !mayAddRows && !comparesRows) {
+    const warnings: Warning[] = [];
+    for (const earlier of earlierAppends)
+      warnings.push(...(await appendInput.checkSkipped(earlier)));
+    return { kind: 'finished', commits: duplicate.commits, warnings };
+  }
   const inputs = await findInputs();
   // An interrupted run must stop here, since planning creates a new Iceberg table in its catalog.
   options.signal?.throwIfAborted();
   inputState.noteFiles(inputs);
   const plan: OutputPlan = {
     ...(await target.plan(inputs)),
-    mayBeEmpty: members.every((member) => mayShrink({ member }, options)),
-    noteCounts: (counts) => inputState.noteCounts(counts),
+    mayBeEmpty: comparesRows || members.every((member) => mayShrink({ member }, options)),
+    noteCounts(summary) {
+      inputState.noteCounts(summary);
+      appendInput.noteWarnings(summary.warnings);
+    },
   };
   options.signal?.throwIfAborted();
   for (const root of plan.tableRoots ?? []) options.checkTableRoot?.(root);
@@ -243,11 +251,8 @@ async function openMemberTables(
   const { duplicates } = members;
   return {
     newLakeTables: members.newTables,
-    duplicate: duplicates && {
-      ...duplicates,
-      commits: { commits: duplicates.commits },
-      check: () => members.checkDuplicates(),
-    },
+    duplicate: duplicates && { ...duplicates, commits: { commits: duplicates.commits } },
+    earlierAppends: members.recordedAppends,
     async plan({ tables = [], newTables = [] }) {
       const plan = await members.plan(
         tables.filter(isLakeScan),
@@ -289,10 +294,8 @@ async function openLakeTable(
   const table = await TableOutput.open(files, location, options);
   return {
     newLakeTables: table.isNew ? [location] : [],
-    duplicate: table.duplicate && {
-      commits: { commit: table.duplicate },
-      check: () => table.checkDuplicate(),
-    },
+    duplicate: table.duplicate && { commits: { commit: table.duplicate } },
+    earlierAppends: [table.recordedAppend ?? []].flat(),
     plan: (inputs) => planLakeTable(table, { ...context, inputs }),
   };
 }

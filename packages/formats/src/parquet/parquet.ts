@@ -13,6 +13,7 @@ import {
 } from '../schema/schema.ts';
 import { fitToTable } from '../tables/target.ts';
 import { parquetInput } from './reader.ts';
+import { PARQUET_WRITER_DIALECT } from './writer-dialect.ts';
 import { parquetOutput } from './writer.ts';
 
 /**
@@ -63,7 +64,11 @@ export function parquet(
   return {
     ...input,
     ...outputOf('parquet', columns, parquetOutput),
-    into: (target) => parquetOutput(fitToTable(columns, target)),
+    into: (target) =>
+      parquetOutput(fitToTable(columns, target), {
+        ...PARQUET_WRITER_DIALECT,
+        digestsRows: target.digestsRows,
+      }),
   };
 }
 

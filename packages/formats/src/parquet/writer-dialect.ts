@@ -20,6 +20,8 @@ export interface WriterDialect {
   readonly rootName: string;
   /** The key-value metadata of the footer. */
   readonly properties: Readonly<Record<string, string>>;
+  /** True if the footer also gets a digest of the rows. See `row-digest.ts`. */
+  readonly digestsRows?: boolean | undefined;
   storageOf(leaf: Field<ScalarType>): Storage;
 }
 

@@ -5,6 +5,7 @@ export { timestampText } from '../binary/exact-values.ts';
 export { createLengthEnforcer } from '../hive/string-lengths.ts';
 export { findByName, findLimit } from '../hive/target.ts';
 export { DEFAULT_TEXT_LAYOUT } from '../hive/text/delimiters.ts';
+export { addDigests } from '../parquet/row-digest.ts';
 export { convertValue } from '../schema/typed-values.ts';
 export { byTypeName, parseScalar } from '../types/declaration.ts';
 export { dayAt } from '../types/times.ts';

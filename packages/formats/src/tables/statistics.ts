@@ -3,9 +3,12 @@ import type { RangeReader } from '@lisping/core';
 import type { SchemaElement, Statistics } from 'hyparquet';
 import { hyparquet } from '../libraries.ts';
 import { readFooterBytes } from '../parquet/footer.ts';
+import { ROW_DIGEST_KEY } from '../parquet/row-digest.ts';
 
 export interface FileStatistics {
   readonly rows: number;
+  /** Present if the file was written with `TableTarget.digestsRows`. */
+  readonly rowDigest?: bigint;
   /** By the name of each top-level column that holds integers, days or times. */
   readonly columns: ReadonlyMap<string, ColumnStatistics>;
 }
@@ -37,7 +40,9 @@ export function* readStatistics(size: number): RangeReader<FileStatistics> {
     if (!holdsIntegers(element)) continue;
     columns.set(element.name, combine(statisticsByColumn.get(element.name) ?? []));
   }
-  return { rows: Number(metadata.num_rows), columns };
+  const digest = metadata.key_value_metadata?.find(({ key }) => key === ROW_DIGEST_KEY)?.value;
+  const rows = Number(metadata.num_rows);
+  return { rows, columns, ...(digest !== undefined && { rowDigest: BigInt(digest) }) };
 }
 
 function holdsIntegers({ type, converted_type: converted }: SchemaElement): boolean {

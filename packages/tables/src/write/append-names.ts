@@ -1,7 +1,9 @@
 // The names of `--append NAME`. A lake table records each, so that a repeated append is skipped.
-import type { Warning } from '@lisping/core';
-import type { WritableTable } from '../lake-table.ts';
-import type { CommitOptions } from './commit-options.ts';
+import { hash } from 'node:crypto';
+import { compareStrings } from '@lisping/core';
+import { addDigests } from '@lisping/formats/tables';
+import type { NewFile, WritableTable } from '../lake-table.ts';
+import type { CommitOptions, RecordedAppend } from './commit-options.ts';
 import type { ReplacementMode } from './replacement.ts';
 
 /**
@@ -10,19 +12,34 @@ import type { ReplacementMode } from './replacement.ts';
  */
 export const WITHOUT_ROWS = ' (no rows)';
 
-/**
- * Returns the warnings of a run whose `--append NAME` a table has already recorded. Otherwise there
- * are none.
- */
-export async function checkSkippedAppend(
+/** In characters of base64url. */
+const ROWS_DIGEST_LENGTH = 11;
+
+/** Returns the append that has taken the run's name in a table, if it has recorded a digest. */
+export function findRecordedAppend(
   table: WritableTable,
-  name: string,
-  { mode, appendInput }: CommitOptions<ReplacementMode>,
-): Promise<Warning[]> {
-  if (mode.kind !== 'append' || appendInput === undefined) return [];
-  const recorded = table.writer('add').appendNames().get(mode.name);
-  if (recorded === undefined) return [];
-  return await appendInput.checkSkipped({ name, root: table.root }, mode.name, recorded);
+  tableName: string,
+  mode: ReplacementMode,
+): RecordedAppend | null {
+  if (mode.kind !== 'append') return null;
+  const digest = table.writer('add').appendNames().get(mode.name) ?? null;
+  return digest === null ? null : { name: mode.name, table: tableName, root: table.root, digest };
+}
+
+/**
+ * Returns a digest of the rows of an append, or undefined if it has none. It depends neither on
+ * their order, nor on how they are divided into files. It covers the partitions, since a file of
+ * Delta Lake lacks their columns.
+ */
+export function digestRows(added: readonly NewFile[]): string | undefined {
+  const sums = new Map<string, bigint>();
+  for (const { partition, rows, rowDigest = 0n } of added) {
+    const key = JSON.stringify(partition);
+    if (rows > 0) sums.set(key, addDigests(sums.get(key) ?? 0n, rowDigest));
+  }
+  if (sums.size === 0) return undefined;
+  const lines = [...sums].map(([key, sum]) => `${key}${sum}`).sort(compareStrings);
+  return hash('sha256', lines.join('\n'), 'base64url').slice(0, ROWS_DIGEST_LENGTH);
 }
 
 /**

@@ -37,7 +37,7 @@ import type {
   TableWriter,
   WritableTable,
 } from '../lake-table.ts';
-import { checkSkippedAppend, nameToRecord } from './append-names.ts';
+import { digestRows, findRecordedAppend, nameToRecord } from './append-names.ts';
 import type { CommitOptions } from './commit-options.ts';
 import { hasCommitOfRuns } from './earlier-commit.ts';
 import { assertStillStored } from './lost-files.ts';
@@ -181,7 +181,9 @@ export class CommitLoop {
       options.committedMembers?.some((name) => name === options.member) === true ||
       (options.mode.kind === 'append' && writer.appendNames().has(options.mode.name)) ||
       (await hasCommitOfRuns(current, tracker?.earlierRunIds ?? []));
-    this.warnings = await checkSkippedAppend(current, this.#job.name, options);
+    const earlier = findRecordedAppend(current, this.#job.name, options.mode);
+    if (earlier !== null)
+      this.warnings = (await options.appendInput?.checkSkipped(earlier, digestRows(added))) ?? [];
     if (isDuplicate) return { kind: 'skip', result: { ...noCommit(table), isDuplicate } };
     this.#assertNoConflict(table, writer, added);
     const isIdle =
@@ -215,7 +217,9 @@ export class CommitLoop {
       program,
       removedRows,
       inputDigest:
-        appendName === undefined ? undefined : await options.appendInput?.digest(table.root),
+        appendName === undefined
+          ? undefined
+          : await options.appendInput?.digest(table.root, digestRows(added)),
     });
     await assertStillStored(this.#job.files, added, this.#job.name);
     await tracker?.beforeCommit();

@@ -8,19 +8,29 @@ import type { ReplacementMode } from './replacement.ts';
  * name.
  */
 export interface AppendInput {
-  /** Returns the digest to record with the name, in the table whose directory is `root`. */
-  digest(root: string): Promise<string>;
   /**
-   * Returns a warning if the append that has taken `name` in `table`, with the digest `recorded`,
-   * had other input.
+   * Returns the digest to record with the name, in the table whose directory is `root`. `rows` is
+   * the result of `digestRows`.
+   */
+  digest(root: string, rows: string | undefined): Promise<string>;
+  /**
+   * Returns a warning if the earlier append had other input, or other rows than `rows`. Those are
+   * undefined before the run, and if it adds none.
    *
    * @throws `LISPING_E_STOPPED` in place of that warning, unless the user has allowed it.
    */
-  checkSkipped(
-    table: { readonly name: string; readonly root: string },
-    name: string,
-    recorded: string | null,
-  ): Promise<Warning[]>;
+  checkSkipped(earlier: RecordedAppend, rows?: string): Promise<Warning[]>;
+}
+
+/** The append that has taken the name of a run's `--append` in a table. */
+export interface RecordedAppend {
+  readonly name: string;
+  /** The name of the table in messages. */
+  readonly table: string;
+  /** The location of the table's directory. */
+  readonly root: string;
+  /** The result of `AppendInput.digest`. */
+  readonly digest: string;
 }
 
 export interface CommitOptions<Mode extends ReplacementMode = WriteMode> extends Omit<

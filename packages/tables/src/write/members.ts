@@ -32,6 +32,7 @@ import {
   type WriteMode,
 } from '@lisping/io';
 import type { TableSource } from '../read/open.ts';
+import type { RecordedAppend } from './commit-options.ts';
 import type { TableCommitter } from './committer.ts';
 import { TableOutput, type TableOutputOptions, type TablePlan } from './output.ts';
 
@@ -120,11 +121,9 @@ export class MemberTables {
     return areEmpty.includes(false) ? { commits, hasEmptyMember: areEmpty.includes(true) } : null;
   }
 
-  /** Like `TableOutput.checkDuplicate`. */
-  async checkDuplicates(): Promise<Warning[]> {
-    const warnings: Warning[] = [];
-    for (const { output } of this.#members) warnings.push(...(await output.checkDuplicate()));
-    return warnings;
+  /** The `TableOutput.recordedAppend` of each member that has one. */
+  get recordedAppends(): RecordedAppend[] {
+    return this.#members.flatMap(({ output }) => output.recordedAppend ?? []);
   }
 
   /** Like `TableOutput.plan`. `newSources` are those of `newTables` that the run reads. */
