@@ -105,16 +105,17 @@ export async function outputWarnings(
   { output, outputLocation = output }: InputRequest,
 ): Promise<Warning[]> {
   if (outputLocation === undefined || isTableName(outputLocation)) return [];
-  const others = globs.filter((glob) => !namesOutput(glob, outputLocation));
-  if (others.length === 0) return [];
   const resolver = new LocationResolver();
+  const namesOutput = createOutputTest(outputLocation, resolver);
+  const others = globs.filter((glob) => !namesOutput(glob));
+  if (others.length === 0) return [];
   const byDirectory = new Map(files.map(({ location }) => [posix.dirname(location), location]));
   // An earlier run may have given its files other names than the examples have.
   const earlier = byDirectory.entries().find(([each]) => contains(outputLocation, each, resolver));
   const parts = listExampleParts(passes, files[0]).map((path) => childOf(outputLocation, path));
   for (const glob of others) {
     for (const part of earlier ? [earlier[1], ...parts] : parts) {
-      if (!(await wouldRead(glob, part, depth))) continue;
+      if (!(await wouldRead(glob, part, depth, resolver))) continue;
       const message = `The output ${output} is inside the input ${unescapeName(glob)}, so its rows would be read as input`;
       const hint =
         'Choose an --output outside the input, or narrow the pattern. If the run is meant to read its output, pass that directory as a path of its own.';
@@ -124,16 +125,18 @@ export async function outputWarnings(
   return [];
 }
 
-/** Returns true for a path in the output, or for partitions or all of the table that it is in. */
-function namesOutput(glob: string, output: string): boolean {
-  const [origin, pattern] = splitOrigin(glob);
+/** Returns a test for a path in the output, or for partitions or all of the table around it. */
+function createOutputTest(output: string, resolver: LocationResolver): (glob: string) => boolean {
   const relativize = createRelativizer(tableOf(output).table);
-  return [pattern, ...listAlternatives(pattern)].some((each) => {
-    const location = origin + unescapeName(each);
-    if (contains(output, location)) return true;
-    const inTable = relativize(location);
-    return inTable === '' || inTable?.split('/')[0]?.includes('=') === true;
-  });
+  return (glob) => {
+    const [origin, pattern] = splitOrigin(glob);
+    return [...new Set([pattern, ...listAlternatives(pattern)])].some((each) => {
+      const location = origin + unescapeName(each);
+      const inTable = relativize(location);
+      const namesTable = inTable === '' || inTable?.split('/')[0]?.includes('=') === true;
+      return namesTable || contains(output, location, resolver);
+    });
+  };
 }
 
 /**
