@@ -224,6 +224,8 @@ export interface ListedFile {
   readonly path: string;
   /** In bytes. */
   readonly size: number;
+  /** Absent if the file system has no POSIX permissions. */
+  readonly permissions?: Permissions | undefined;
 }
 
 export interface OutputFile {

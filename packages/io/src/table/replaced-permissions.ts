@@ -2,17 +2,14 @@
 //
 // Rows move between parts from one run to the next, so a new file is limited by all the data files
 // that the commit removes from its directory. If the commit removes none there, as in a partition
-// with a new name, the nearest directory above from which it removes any sets the limit. A commit
-// that removes nothing leaves the permissions to the umask.
+// with a new name, the nearest directory above from which it removes any sets the limit. A file in
+// a partition is also limited by the rest of its table (table-permissions.ts).
 import type { FileStatus, FileSystem, Permissions, StagingArea } from '../file-system.ts';
 import { inParallel } from '../in-parallel.ts';
 import { childOf, prefixesOf } from '../location.ts';
-import { narrowMode } from '../permissions.ts';
-import { isHidden, SUCCESS } from './names.ts';
-import { CONCURRENCY } from './tree.ts';
-
-/** The owner must be able to move a directory, and to delete its files later. */
-const OWNER_ACCESS = 0o700;
+import { isHidden, isPartition, SUCCESS, tableOf } from './names.ts';
+import { restrict, restrictToTable, samplePartitions } from './table-permissions.ts';
+import { CONCURRENCY, holdsData } from './tree.ts';
 
 interface Replacement {
   /** The output directory, to which the paths are relative. */
@@ -29,28 +26,63 @@ export async function keepingPermissions(
   commit: () => Promise<void>,
 ): Promise<void> {
   // S3 has no permissions of files.
-  if (!staging.isAtomic || changes.removed.length === 0) return await commit();
+  if (!staging.isAtomic) return await commit();
   const paths = new Set([SUCCESS, ...changes.files.flatMap(prefixesOf)]);
-  const old = await findEntries(files, output, paths);
-  const staged = await findEntries(files, staging.directory, paths);
+  const [old, staged] = await Promise.all([
+    changes.removed.length > 0 ? findEntries(files, output, paths) : new Map<string, Entry>(),
+    findEntries(files, staging.directory, paths),
+  ]);
   const limitsByDirectory = collectLimits(old);
-  await inParallel(CONCURRENCY, [...staged], async ([path, { kind, permissions }]) => {
-    const previous = old.get(path);
-    const limits = previous?.kind === kind ? [previous.permissions] : [];
-    if (kind === 'file') {
-      const nearest = directoriesOf(path).findLast((each) => limitsByDirectory.has(each));
-      limits.push(...(limitsByDirectory.get(nearest ?? '')?.values() ?? []));
-    }
-    await restrict(files, childOf(staging.directory, path), { kind, permissions }, limits);
-  });
+  const restricted = await inParallel(
+    CONCURRENCY,
+    [...staged],
+    async ([path, { kind, permissions }]) => {
+      const previous = old.get(path);
+      const limits = previous?.kind === kind ? [previous.permissions] : [];
+      if (kind === 'file') {
+        const nearest = directoriesOf(path).findLast((each) => limitsByDirectory.has(each));
+        limits.push(...(limitsByDirectory.get(nearest ?? '')?.values() ?? []));
+      }
+      const location = childOf(staging.directory, path);
+      const entry = { location, isDirectory: kind === 'directory', permissions };
+      return { ...entry, path, permissions: await restrict(files, entry, limits) };
+    },
+  );
+  const data = restricted.filter(({ path, isDirectory }) => !isDirectory && !isHidden(path));
+  const own = tableOf(output);
+  for (const [member, added] of Map.groupBy(data, ({ path }) => memberOf(path))) {
+    const hasPartitions = added.some(({ path }) => path.includes('=')) || own.output !== '';
+    if (!hasPartitions) continue;
+    const table = member === '' || own.output !== '' ? own.table : childOf(output, member);
+    await restrictToTable(files, added, sampleTable(files, table, old, member));
+  }
   await commit();
   // The commit creates this empty marker itself. The data is published, so an error must not fail
   // the run.
   await restrictMarker(files, childOf(output, SUCCESS), old.get(SUCCESS)).catch(() => undefined);
 }
 
-interface Entry {
-  readonly kind: FileStatus['kind'];
+/** Returns the directories before the partitions in the path of a file, which are its member's. */
+function memberOf(path: string): string {
+  const names = path.split('/').slice(0, -1);
+  const end = names.findIndex(isPartition);
+  return (end < 0 ? names : names.slice(0, end)).join('/');
+}
+
+/** Starts with the replaced files of the member, which usually saves all requests. */
+async function* sampleTable(
+  files: FileSystem,
+  table: string,
+  old: ReadonlyMap<string, Entry>,
+  member: string,
+): AsyncGenerator<Permissions> {
+  for (const [path, { kind, size, permissions }] of old)
+    if (kind === 'file' && holdsData({ path, size }) && memberOf(path) === member)
+      yield permissions;
+  yield* samplePartitions(files, table);
+}
+
+interface Entry extends Pick<FileStatus, 'kind' | 'size'> {
   readonly permissions: Permissions;
 }
 
@@ -68,7 +100,7 @@ async function findEntries(
       if (!paths.has(path)) continue;
       const status = entry.status ?? (await files.status(childOf(top, path)));
       if (status?.permissions === undefined) continue;
-      found.set(path, { kind: status.kind, permissions: status.permissions });
+      found.set(path, { kind: status.kind, size: status.size, permissions: status.permissions });
     }
   });
   return found;
@@ -93,21 +125,6 @@ function directoriesOf(path: string): string[] {
   return ['', ...prefixesOf(path).slice(0, -1)];
 }
 
-/** Removes the access that any of `limits` does not give, and adopts their group if it can. */
-async function restrict(
-  files: FileSystem,
-  location: string,
-  { kind, permissions }: Entry,
-  limits: readonly Permissions[],
-): Promise<void> {
-  let { mode, group } = permissions;
-  const oldGroup = limits[0]?.group ?? group;
-  if (oldGroup !== group && (await files.trySetGroup?.(location, oldGroup))) group = oldGroup;
-  for (const limit of limits) mode = narrowMode({ mode, group }, limit);
-  if (kind === 'directory') mode |= permissions.mode & OWNER_ACCESS;
-  if (mode !== permissions.mode) await files.setMode?.(location, mode);
-}
-
 async function restrictMarker(
   files: FileSystem,
   location: string,
@@ -116,5 +133,5 @@ async function restrictMarker(
   if (old === undefined) return;
   const permissions = (await files.status(location))?.permissions;
   if (permissions !== undefined)
-    await restrict(files, location, { kind: 'file', permissions }, [old.permissions]);
+    await restrict(files, { location, permissions }, [old.permissions]);
 }

@@ -44,7 +44,10 @@ export async function readDirectory(files: Listing, top: string, path = ''): Pro
     if (status === null) continue; // a broken link, or a concurrent commit has moved it
     if (status.kind === 'directory') subdirectories.push(inner);
     else if (isDesktopFile(inner)) desktopFiles.push(inner);
-    else found.push({ path: inner, size: status.size, ref: fileAt(location, status) });
+    else {
+      const { size, permissions } = status;
+      found.push({ path: inner, size, permissions, ref: fileAt(location, status) });
+    }
   }
   return {
     path,

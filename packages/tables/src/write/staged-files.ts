@@ -1,6 +1,6 @@
 // Lists the files that a run has staged for a lake table, and checks them before they are moved
 // into it: none is lost, each is in a partition that the run may write, and the rules of a load
-// allow them to replace the existing rows.
+// allow them to replace the existing rows. It also makes them as private as the table's files.
 import { posix } from 'node:path';
 import { assert, compareStrings, type Warning } from '@lisping/core';
 import {
@@ -9,6 +9,8 @@ import {
   enforceStops,
   findStops,
   parsePartition,
+  restrictToTable,
+  sampleFiles,
   type OutputLayout,
   type StagingArea,
 } from '@lisping/io';
@@ -50,6 +52,10 @@ export async function checkStagedFiles(
     .map((file) => ({ ...file, partition: partitionOf(file.path, replacement) }));
   assertStillStaged(written, staged, name);
   await assertStagedInNamed(files, staging, { named: replacement.named, layouts, member });
+  const entries = staged.flatMap(({ path, permissions }) =>
+    permissions ? [{ location: `${staging.directory}/${path}`, permissions }] : [],
+  );
+  await restrictToTable(files, entries, sampleFiles(files, load.base.files));
 
   const { mode } = options;
   if (mode.kind === 'compact') return { staged, allowedStops: [] };
