@@ -1,6 +1,6 @@
 // A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
 import { job, warningKindOf, warningsIn, withInstructions } from '@lisping/core';
-import { jobEnvironment, NODE_MAJOR } from '@lisping/host';
+import { digestOfPath, jobEnvironment, NODE_MAJOR } from '@lisping/host';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { findSymptom } from '../../src/submit/diagnose/symptoms.ts';
 import { jobCounters } from '../../src/submit/output/counters.ts';
@@ -104,4 +104,17 @@ export default job({ map() {} });`;
     code: 'LISPING_E_STOPPED',
     message: expect.stringMatching(/looks for blocked\.txt.*requires "\.\/de"/),
   });
+});
+
+test('a task fails for a copied variable and a file in the working directory of the client', async () => {
+  const source = `import { existsSync } from 'node:fs';
+import { job } from 'lisping';
+export default job({ map: (_line, emit) => emit(String([{ ...process.env }.RATE, existsSync('a.txt')])) });`;
+  const facts = { spelled: ['RATE'], clientFiles: [digestOfPath('a.txt')] };
+  const own = await prepareJob(source, job({ map() {} }), {
+    environment: { ...jobEnvironment({}, { RATE: '5' }), ...facts },
+    parameters: withInstructions({}, { allowedStops: [] }),
+  });
+  onTestFinished(() => own.remove());
+  expect(own.map('0\ta\n').log.join('\n')).toMatch(/reads RATE .* looks for a\.txt/);
 });
