@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { csv, outputs, parquet, read, run, type ErrorReport, type RunOptions } from 'lisping';
 import { expect, test } from 'vitest';
+import { createTable, days as rowsOfDays } from '../support/hive-table.ts';
 import { createInput, type Files } from '../support/input-files.ts';
 
 type Program = Parameters<typeof run>[0];
@@ -63,6 +64,13 @@ test.each(['u.csv.filepart', 'u.csv._COPYING_'])('%s is not bound by its name', 
   createInput({ 't.csv': ROWS, [name]: ROWS });
   const both = read('t', format).union(read('u', format));
   expect(await findFailure(both, { input: 'in' })).toContain(`in/${name}, whose name`);
+});
+
+test('an upload into a Hive table stops a run that reads it', async () => {
+  const { load, put, query } = createTable();
+  await load(rowsOfDays({ a: 1 }));
+  put('dt=a/more._COPYING_', '2');
+  await expect(query()).rejects.toThrow('more._COPYING_, whose name');
 });
 
 const asParquet = read('t', format).write(parquet({ schema }));
