@@ -234,6 +234,23 @@ describe('a job that succeeds', () => {
     expect(cluster.hdfs.list('/lake/t/_delta_log')).toEqual([`${'0'.repeat(20)}.json`]);
   });
 
+  test('compares the rows of a repeated append that has a variable', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    const append = (suffix: string) => {
+      const rows = read('rows', lines()).map((line) => ({ line: line + suffix }));
+      return cluster.submit(rows.write(parquet({ schema: { line: 'string' } })), {
+        output: '/lake/t',
+        delta: true,
+        mode: { kind: 'append', name: 'a' },
+        settings: { env: { SUFFIX: suffix } },
+      }).result;
+    };
+    await append('x');
+    expect(await append('x')).toMatchObject({ commit: { isDuplicate: true }, parts: [] });
+    await expect(append('y')).rejects.toThrow('which had other rows');
+    expect(cluster.hdfs.list('/lake/t')).toHaveLength(2);
+  });
+
   test('warns, and reports no count of its input, if the history server has no counters', async () => {
     const cluster = await StubCluster.start(INPUT);
     cluster.intercept = ({ path }) => (path.endsWith('/counters') ? [500] : undefined);
