@@ -64,6 +64,8 @@ export interface OutputKind {
    * one with a missing path gets no files, and the others can still be compared.
    */
   readonly duplicate?: object | null;
+  /** The versions that the first run of a repeated append has read of its input tables. */
+  readonly tableVersions?: TableVersions;
 }
 
 export interface InputRequest extends LockOptions {

@@ -259,7 +259,10 @@ class InputSearch {
     this.#request = request;
     this.#fileSystems = fileSystems;
     this.#locate = request.locate ?? ((path) => path);
-    this.#tables = new TableInputs(fileSystems, request.tableVersions);
+    this.#tables = new TableInputs(fileSystems, {
+      ...request.outputTarget?.tableVersions,
+      ...request.tableVersions,
+    });
   }
 
   run(program: InputProgram): Promise<FoundInputs> {
