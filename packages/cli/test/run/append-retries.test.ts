@@ -76,16 +76,17 @@ const FEED = 'a=in/f';
 // prettier-ignore
 test.each([
   ['a lookup table', 'skipped', known, [FEED, 'source=source'], undefined],
+  ['a lookup table that now has a match', 'skipped', known, ['a=in/g', 'source=source'], undefined],
   ['a lookup table beside a range', 'skipped', enriched, ['source=source@0..1', 'lookup=source'], undefined],
   ['a partition that the filters skip', 'skipped', dayOne, ['source'], undefined],
   ['a table with a spelled version', 'skipped', source, ['source@1'], undefined],
   ['the only input', 'stopped', source, ['source'], undefined],
-  ['an open range', 'stopped', source, ['source@0..'], undefined],
+  ['an open range', 'skipped', source, ['source@0..'], undefined],
   ['a range with another start', 'stopped', source, ['source@0..'], ['source@1..']],
   ['a range with another end and the same rows', 'skipped', dayOne, ['source@0..1'], ['source@0..2']],
   ['a table with another spelled version', 'stopped', known, [FEED, 'source=source@1'], [FEED, 'source=source@2']],
 ])('after a commit to %s, the run is %s', async (_, outcome, rows, input, next) => {
-  createInput({ f: '1,1\n' });
+  createInput({ f: '1,1\n', g: '1,1\n3,1\n' });
   await grow(1, 1);
   await grow(2, 1);
   expect(await append(rows.write(stored), input)).toBe('added');

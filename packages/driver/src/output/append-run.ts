@@ -17,6 +17,7 @@ import { mayBeSecret } from '@lisping/host';
 import type { FileSystem } from '@lisping/io';
 import type { AppendInput, RecordedAppend } from '@lisping/tables';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
+import { versionsOf, type TableVersions } from '../inputs/table-inputs.ts';
 import { listUserParameters, restartWith, type RunSettings } from '../settings.ts';
 import {
   computeDigest,
@@ -36,7 +37,13 @@ import {
   selectComparedTables,
   unlessGone,
 } from './append-input.ts';
-import { formatRecord, parseRecord, type AppendRecord } from './append-record.ts';
+import {
+  findMovedVersions,
+  formatRecord,
+  formatVersions,
+  parseRecord,
+  type AppendRecord,
+} from './append-record.ts';
 
 /** The warnings of a program that has read a variable or a file which its command does not name. */
 const HIDDEN_READS: readonly WarningCode[] = ['LISPING_W_ENVIRONMENT', 'LISPING_W_UNBUNDLED'];
@@ -81,12 +88,13 @@ export class AppendRun implements AppendInput {
   }
 
   async digest(root: string, rows: string | undefined): Promise<string> {
-    const { program, settings } = this.#options;
+    const { program, settings, findInputs } = this.#options;
     return formatRecord({
       input: await computeDigest(this.#toSources(root, false)),
       rows,
       command: await this.#hashCommand(root),
       time: program.facts.usesEvaluationConditions ? String(settings.loading.time) : undefined,
+      versions: formatVersions(versionsOf(listOtherTables(await findInputs(), root))),
     });
   }
 
@@ -109,27 +117,27 @@ export class AppendRun implements AppendInput {
   }
 
   /**
-   * Returns true if the program must run, so that its rows can be compared with those of the
-   * `earlier` appends. It then restarts the run with their time, since a column with the time of
-   * the load would make every row differ.
+   * Returns null unless the program must run, so that its rows can be compared with those of the
+   * `earlier` appends. A retry gives the same rows only under the same conditions. So this restarts
+   * the run with their time, and returns the versions to read of the tables that have changed.
    *
    * @throws The errors of `checkSkipped`, if the input already shows that the run is no retry.
    */
-  async prepareComparison(earlier: readonly RecordedAppend[]): Promise<boolean> {
+  async prepareComparison(earlier: readonly RecordedAppend[]): Promise<TableVersions | null> {
     const { program, settings, findInputs } = this.#options;
     for (const append of earlier) {
       const record = parseRecord(append.digest);
       if (!(await this.#mayHaveOtherRows(record, append.root))) continue;
       const inputs = await findInputs();
-      if (await lacksInput(inputs, record.input, append.root)) return false;
+      if (await lacksInput(inputs, record.input, append.root)) return null;
       const time = Number(record.time ?? settings.loading.time);
       if (program.facts.usesEvaluationConditions && time !== settings.loading.time)
         restartWith({ loading: { ...settings.loading, time } });
       // The check would consume a stream, so only the commit checks a run that has one.
       if (!listPlainFiles(inputs).flat().some(isStream)) await this.checkSkipped(append);
-      return true;
+      return findMovedVersions(record, versionsOf(listOtherTables(inputs, append.root)));
     }
-    return false;
+    return null;
   }
 
   /** Returns false if the command is the same, or if there is nothing to compare. */

@@ -31,7 +31,7 @@ import {
 import type { Compaction, RecordedAppend, TableOutput, TableOutputOptions } from '@lisping/tables';
 import type { OutputKind } from '../inputs/input-request.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import { hasAllInput } from './append-input.ts';
+import { hasAllInput, unlessGone } from './append-input.ts';
 import { AppendRun, type AppendOptions } from './append-run.ts';
 import {
   assertDirectoryFitsMode,
@@ -149,7 +149,8 @@ export async function prepareRun(
   const rules = { appendInput, inputState, warningPolicy: options.settings };
   const target = await openOutput(files, output, program, { ...options, ...rules });
   const { duplicate, earlierAppends = [] } = target;
-  const comparesRows = await appendInput.prepareComparison(earlierAppends);
+  const tableVersions = await appendInput.prepareComparison(earlierAppends);
+  const comparesRows = tableVersions !== null;
   const mayAddRows = duplicate?.hasEmptyMember === true && (await hasAllInput(findInputs()));
   if (duplicate && !mayAddRows && !comparesRows) {
     const warnings: Warning[] = [];
@@ -157,7 +158,12 @@ export async function prepareRun(
       warnings.push(...(await appendInput.checkSkipped(earlier)));
     return { kind: 'finished', commits: duplicate.commits, warnings };
   }
-  const inputs = await findInputs();
+  // If a vacuum has deleted the earlier versions, the current ones are compared.
+  const asEarlier =
+    comparesRows && Object.keys(tableVersions).length > 0
+      ? await unlessGone(options.findInputs({ ...target, duplicate: null, tableVersions }))
+      : null;
+  const inputs = asEarlier ?? (await findInputs());
   // An interrupted run must stop here, since planning creates a new Iceberg table in its catalog.
   options.signal?.throwIfAborted();
   inputState.noteFiles(inputs);
