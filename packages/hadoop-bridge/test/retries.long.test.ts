@@ -212,12 +212,16 @@ describe('after a death that follows the commit', () => {
     await stage.expectRows();
   });
 
-  test('an append that is undone, but keeps its name, is refused', async () => {
-    const { cluster, command } = await prepare(['Delta Lake', 'append']);
-    await runUntil(cluster, command, AFTER_COMMIT);
-    restoreFirstVersion(cluster);
-    await expect(runToEnd(cluster, command)).rejects.toThrow('still has its name');
-  });
+  test.each([{}, { TOKEN: 'a' }])(
+    'an append that is undone, but keeps its name, is refused with the variables %j',
+    async (env) => {
+      const { cluster, command: plain } = await prepare(['Delta Lake', 'append']);
+      const command = withOptions(plain, { settings: { env } });
+      await runUntil(cluster, command, AFTER_COMMIT);
+      restoreFirstVersion(cluster);
+      await expect(runToEnd(cluster, command)).rejects.toThrow('still has its name');
+    },
+  );
 
   test('a directory that was emptied is not reported as written', async () => {
     const stage = await prepare(['directory', 'create']);

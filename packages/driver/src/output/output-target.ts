@@ -124,7 +124,13 @@ type PreparedRun =
       readonly commits: TableCommits;
       readonly warnings: readonly Warning[];
     }
-  | { readonly kind: 'planned'; readonly plan: OutputPlan; readonly inputs: ResolvedInputs };
+  | {
+      readonly kind: 'planned';
+      readonly plan: OutputPlan;
+      readonly inputs: ResolvedInputs;
+      /** True if the run only compares its rows with an earlier append's, and commits none. */
+      readonly isDuplicate: boolean;
+    };
 
 /**
  * Opens the output, resolves the inputs, and plans the output. The order matters, since the run may
@@ -152,7 +158,8 @@ export async function prepareRun(
   const tableVersions = await appendInput.prepareComparison(earlierAppends);
   const comparesRows = tableVersions !== null;
   const mayAddRows = duplicate?.hasEmptyMember === true && (await hasAllInput(findInputs()));
-  if (duplicate && !mayAddRows && !comparesRows) {
+  const isDuplicate = Boolean(duplicate) && !mayAddRows;
+  if (duplicate && isDuplicate && !comparesRows) {
     const warnings: Warning[] = [];
     for (const earlier of earlierAppends)
       warnings.push(...(await appendInput.checkSkipped(earlier)));
@@ -179,7 +186,7 @@ export async function prepareRun(
   for (const root of plan.tableRoots ?? []) options.checkTableRoot?.(root);
   if (plan.completeEarlierRun)
     return { kind: 'finished', commits: await plan.completeEarlierRun(), warnings: [] };
-  return { kind: 'planned', plan, inputs };
+  return { kind: 'planned', plan, inputs, isDuplicate };
 }
 
 async function openOutput(
