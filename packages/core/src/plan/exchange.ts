@@ -226,6 +226,8 @@ const PRIVATE_COUNTERS = {
   earlyTasks: 'lisping.early_tasks',
   /** The parts of files in which a task may have found no valid record. See `SuspectSlices`. */
   suspectSlices: 'lisping.suspect_slices',
+  /** The parts of JSON files that lack a declared field, and have a `SimilarField`. */
+  similarFields: 'lisping.similar_fields',
   /** The rows that the expectations have tested, if one of them has a `maxFailed`. */
   testedRows: 'lisping.tested_rows',
   /** The map tasks that have read `context.input` on CSV files whose header defines the columns. */

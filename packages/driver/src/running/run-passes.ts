@@ -43,6 +43,7 @@ import { invalidInputWarnings } from './invalid-files.ts';
 import { findCountedVerdicts, RejectionLimits } from './rejection-limits.ts';
 import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
+import { renamedFieldWarnings } from '../summary/renamed-fields.ts';
 import { summarize, type FinishedPass, type RunSummary } from '../summary/summary.ts';
 import { tentativeInputsOf } from '../planning/tentative.ts';
 import { undividedFileWarning } from '../planning/undivided-file.ts';
@@ -101,6 +102,7 @@ export async function runPasses(
   if (!isComplete) return { summary, outputs: null };
   applyPolicy(summary.warnings, request);
   applyPolicy(await invalidInputWarnings(program, request, finished), request);
+  applyPolicy(await renamedFieldWarnings(program, request, finished), request);
   return { summary, outputs: run.outputs };
 }
 

@@ -23,11 +23,23 @@ export class MissingFields {
    */
   readonly #foundInstead = new Map<Field, readonly string[]>();
 
-  /** `inPath` are the columns to which the file's path gives a value. */
-  constructor(columns: readonly Column[], inPath: readonly Field[]) {
+  /**
+   * `inPath` are the columns to which the file's path gives a value. A field for which `mayLack`
+   * returns true is not tracked, which saves parsing each line twice in search of it.
+   */
+  constructor(
+    columns: readonly Column[],
+    inPath: readonly Field[],
+    mayLack: (field: Column) => boolean = () => false,
+  ) {
     this.#columns = columns;
-    const expected = columns.filter((column) => !inPath.includes(column));
-    this.#unseen = new Set([...expected, ...columns.flatMap(nullableFieldsIn)]);
+    const expected = columns.filter(
+      (column) => !inPath.includes(column) && !(column.isNullable && mayLack(column)),
+    );
+    const nested = columns.flatMap((column) =>
+      nullableFieldsIn(column).filter((field) => !mayLack({ ...field, optional: column.optional })),
+    );
+    this.#unseen = new Set([...expected, ...nested]);
   }
 
   get hasUnseen(): boolean {

@@ -36,6 +36,7 @@ import { limitNesting } from './nesting.ts';
 import { findRoundedNumbers } from './numerals.ts';
 import { createJsonRowReader, HEAD_BYTES } from './rows.ts';
 import { ShapeCache } from './shape.ts';
+import { createSurveyReader } from './survey.ts';
 import type { UnknownPolicy } from './unknown.ts';
 
 /**
@@ -159,6 +160,7 @@ function readTyped(
 ): LineReader {
   const { input, emit, context, onMalformed, framing } = source;
   const rows = createJsonRowReader(matcher, input, context, onMalformed, policy, spelling);
+  if (context.onSimilarFields !== undefined) return createSurveyReader(rows.similar, context);
   const parseRow = (text: string, offset: number): unknown => {
     const value = framing.parse(text, offset, source);
     return value === undefined ? undefined : rows.read(value, text, offset);
@@ -193,6 +195,7 @@ function readTyped(
     },
     end() {
       if (isInHead) rows.reportMissing(input);
+      rows.reportSimilar();
     },
   };
 }

@@ -1,5 +1,6 @@
 // Reads the rows of JSON Lines with a schema.
 import {
+  counterOf,
   digitsOf,
   mayHaveBigInteger,
   parseDecimal,
@@ -9,7 +10,13 @@ import {
 import { createToObject } from '../compile.ts';
 import { malformedError, type MalformedRecord, type OnMalformed } from '../malformed.ts';
 import type { ColumnMatcher } from '../schema/column-matcher.ts';
-import { isUnused, MismatchError, mismatchOf, refuseRead } from '../schema/read-row.ts';
+import {
+  isUnused,
+  mayBeAbsent,
+  MismatchError,
+  mismatchOf,
+  refuseRead,
+} from '../schema/read-row.ts';
 import { describeUnknown } from '../schema/unknown-fields.ts';
 import { childrenOf, type Field, type ScalarType } from '../types/column-type.ts';
 import { createConverter, isRow, type Conversion } from '../types/convert.ts';
@@ -20,6 +27,7 @@ import { MissingFields } from './fields.ts';
 import { JSON_ARRAY_HINT, mismatchHint } from './hints.ts';
 import { findRoundedNumbers, membersOf, Numeral, parseExactly, PropertyName } from './numerals.ts';
 import { createLineScanner, type Member } from './scanner.ts';
+import { SimilarFields } from './similar-fields.ts';
 import { withSpellings } from './spellings.ts';
 import { findMisspelling, findUnknown, type Misspelling, type UnknownPolicy } from './unknown.ts';
 
@@ -49,6 +57,17 @@ const FROM_WELL_FORMED_JSON: Conversion = {
     ({ type }) =>
     (value) =>
       hasLoneSurrogate(value) ? undefined : fromJson(type, value),
+};
+
+/** For an undeclared field, whose value is as `JSON.parse` gives it. */
+const FROM_PLAIN_JSON: Conversion = {
+  ...FROM_JSON,
+  scalar:
+    ({ type }) =>
+    (value) => {
+      if (type.json === 'embedded') return value;
+      return fromJson(type, typeof value === 'number' ? new Numeral(String(value)) : value);
+    },
 };
 
 function hasLoneSurrogate(value: unknown): boolean {
@@ -132,6 +151,10 @@ export interface JsonRowReader {
    * lines so far.
    */
   reportMissing(searched: string): void;
+  /** Tells the driver if a field that no object has had may have been renamed. */
+  reportSimilar(): void;
+  /** What the objects so far have shown. */
+  readonly similar: SimilarFields;
 }
 
 /**
@@ -151,6 +174,7 @@ export function createJsonRowReader(
   const missing = new MissingFields(
     columns,
     members.filter(({ isInPath }) => isInPath).map(({ field }) => field),
+    (field) => mayBeAbsent(field, context.base),
   );
   const toObject = createToObject<unknown>(columns.map(({ name }) => name));
   const conversion = withSpellings(
@@ -179,6 +203,15 @@ export function createJsonRowReader(
   const spelled = members
     .filter(({ field, isInPath }) => !isInPath && !isUnused(field))
     .map(({ field }) => field);
+  const similar = new SimilarFields(
+    spelled,
+    matcher.declared,
+    withSpellings(FROM_PLAIN_JSON, spelling),
+  );
+  const noteFields = (object: unknown): void => {
+    similar.add(object, true);
+    missing.add(object);
+  };
   const scanLine = createLineScanner(members, matcher.declared, conversion, policy);
   return {
     scan(text, offset) {
@@ -186,7 +219,7 @@ export function createJsonRowReader(
       // A row does not tell a null from an absent property, so the search for missing fields needs
       // the line.
       if (row !== undefined && offset < HEAD_BYTES && missing.hasUnseen)
-        missing.add(JSON.parse(text));
+        noteFields(JSON.parse(text));
       return row;
     },
     read(parsed, text, offset) {
@@ -201,7 +234,7 @@ export function createJsonRowReader(
               : 'With a schema, each record must be an object. To read other values, use the format without one.',
         });
       }
-      if (offset < HEAD_BYTES) missing.add(object);
+      if (offset < HEAD_BYTES && missing.hasUnseen) noteFields(parsed);
       const misspelling = findMisspelling(object, spelled, matcher.declared);
       if (misspelling !== undefined) {
         const malformed = { ...describeMisspelling(misspelling), record: { input, offset, text } };
@@ -224,5 +257,10 @@ export function createJsonRowReader(
       }
     },
     reportMissing: (searched) => missing.report(searched, context),
+    reportSimilar() {
+      if (similar.find(context.base, (field) => !similar.has(field)).length > 0)
+        context.count(counterOf('similarFields'), 1);
+    },
+    similar,
   };
 }

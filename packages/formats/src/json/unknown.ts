@@ -72,7 +72,7 @@ function findInnerMisspelling(
 }
 
 /** Searches the outermost structs in the value of a field. */
-function searchField<T>(
+export function searchField<T>(
   value: unknown,
   { type, path }: Field,
   search: SearchStruct<T>,

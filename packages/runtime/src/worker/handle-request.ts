@@ -35,6 +35,8 @@ export function createRequestHandler(host: TaskHost, files: FileSystem): HandleR
         return await (await program()).readHeaders(request);
       case 'find-invalid-files':
         return await (await program()).findInvalidFiles(request);
+      case 'find-similar-fields':
+        return await (await program()).findSimilarFields(request);
       case 'count-records':
         return await (await program()).countRecords(request);
       case 'task':

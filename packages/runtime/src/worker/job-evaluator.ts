@@ -145,6 +145,7 @@ export function programIn(worker: Pick<TaskWorker, 'call'>, outline: ProgramOutl
     planSplits: (request) => worker.call({ kind: 'plan-splits', ...request }),
     readHeaders: (request) => worker.call({ kind: 'read-headers', ...request }),
     findInvalidFiles: (request) => worker.call({ kind: 'find-invalid-files', ...request }),
+    findSimilarFields: (request) => worker.call({ kind: 'find-similar-fields', ...request }),
     countRecords: (request) => worker.call({ kind: 'count-records', ...request }),
   };
 }
