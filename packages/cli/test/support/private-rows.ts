@@ -3,7 +3,7 @@
 import { holdsData, listFiles, type FileSystem } from '@lisping/io';
 import { compactTable, run, type RunOptions } from 'lisping';
 import { expect } from 'vitest';
-import { BY_CITY, FORMAT, TABLE, writeCities } from './city-table.ts';
+import { BY_CITY, FORMAT, ONE_PARTITION, TABLE, writeCities } from './city-table.ts';
 
 interface PrivateTable {
   readonly kind: 'directory' | 'Delta Lake' | 'Iceberg';
@@ -32,7 +32,9 @@ export async function keepPrivate(
   for (const { ref } of await listData()) await files.setMode?.(ref.location, 0o600);
   await expectPrivate(Promise.resolve());
   await expectPrivate(load('Rome', { overwritePartitions: 'written' }));
-  if (kind !== 'directory') {
+  if (kind === 'directory') {
+    await expectPrivate(run(ONE_PARTITION, { output: `${output}/city=Riga` }));
+  } else {
     await expectPrivate(load('Rome', { append: 'more' }));
     await expectPrivate(compactTable(output, { workers: 1 }));
   }

@@ -376,8 +376,13 @@ export class OutputCommitter<Area extends StagingArea = StagingArea> {
     const receipt = tracker && RECEIPT_PREFIX + tracker.runId;
     if (receipt !== undefined) await staging.add({ name: receipt, content: contentOf('') });
     await tracker?.beforeCommit();
+    const changes = { removed: [], files: staged.map(({ path }) => path) };
+    const publish = (): Promise<void> => staging.publish('');
     try {
-      await staging.publish('');
+      // A new table has no files that could limit the permissions.
+      if (this.#target.output === '') await publish();
+      else
+        await keepingPermissions(this.#files, { output: this.location, staging, changes }, publish);
       return true;
     } catch (error) {
       const isStaged = await exists(staging.directory);
