@@ -32,7 +32,9 @@ test('a program fails if a filter skips a partition whose rows it would keep', a
       JSON.stringify(directory).includes(skipped) ? 'skip' : { cause: 'accepts', site: '' };
     const mistaken = {
       ...(program ?? expect.unreachable()),
-      partitionFilters: new Map([['t', { judge: skip, comparedColumns: [] }]]),
+      partitionFilters: new Map([
+        ['t', { judge: skip, findMissing: () => [], comparedColumns: [] }],
+      ]),
     };
     const result = await checkProgram(mistaken, { inputs, seed: 's', run: resolveSettings() });
     expect(failureOf(result)).toMatch(/^optimizer:/);

@@ -17,6 +17,7 @@ import {
 import type { RowFunction } from './logical/expressions.ts';
 import { hasName } from './logical/names.ts';
 import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
+import { findMissingPartitions } from './missing-partitions.ts';
 import { Probe, type Outcome, type ProbeHost, type Unknown } from './operators/probe.ts';
 import {
   listRangedColumns,
@@ -33,8 +34,8 @@ import { branchesOf, type Pass } from './planner/pass.ts';
 const DISQUALIFYING: readonly Unknown['cause'][] = ['clock', 'random', 'context'];
 
 /**
- * Returns a partition filter, by input name, for each input whose rows are filtered first wherever
- * they are used.
+ * Returns a partition filter, by input name, for each input whose rows are filtered first in some
+ * use. It skips partitions only if that is so in every use.
  */
 export function createPartitionFilters(
   passes: readonly Pass[],
@@ -54,13 +55,20 @@ export function createPartitionFilters(
     // ignored, since it has no filters and would prevent all skipping. It need not see a skipped
     // file, which the commit removes whole.
     const ofInput = [...all].filter((read) => read.update !== 'search');
-    if (!ofInput.every(isAlwaysFiltered)) continue;
-    const steps = [...new Set(ofInput.flatMap(({ uses = [] }) => uses.flat()))];
+    const uses = ofInput.flatMap((read) => read.uses ?? []);
+    const leading = [...new Set(uses.flat())].filter((step) => step.kind === 'filter');
+    if (leading.length === 0) continue;
+    const unfiltered = ofInput.find((read) => !isAlwaysFiltered(read));
     filters.set(name, {
-      judge: (directory) => firstObstacle(ofInput, (read) => judge.judge(read, directory)),
-      comparedColumns: listRangedColumns(
-        steps.flatMap((step) => (step.kind === 'filter' ? step.compares : [])),
-      ),
+      judge: (directory) =>
+        unfiltered
+          ? { cause: 'no-filter', site: unfiltered.call.site }
+          : firstObstacle(ofInput, (read) => judge.judge(read, directory)),
+      findMissing: (partitions) =>
+        ofInput.flatMap((read) => findMissingPartitions(read, partitions, judge)),
+      comparedColumns: unfiltered
+        ? []
+        : listRangedColumns(leading.flatMap((step) => step.compares)),
     });
   }
   return filters;
@@ -105,6 +113,11 @@ class DirectoryJudge {
       const { site } = steps.find((step) => step.kind === 'filter')?.call ?? call;
       return mayKeepNonRows ? { cause: 'non-rows', site } : verdict;
     });
+  }
+
+  /** Returns true if a filter drops every row that has these values. */
+  rejects(filter: LeadingFilter, constants: KnownValues['constants']): boolean {
+    return this.#judgeRows([filter], { constants, ranges: new Map() }) === 'skip';
   }
 
   /**

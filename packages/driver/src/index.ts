@@ -19,7 +19,9 @@ export {
 export { CallerWatch } from './running/caller-watch.ts';
 export {
   type CountRequest,
+  type EmptyFileRequest,
   type FilesRequest,
+  type ValidityRequest,
   type Header,
   type InvalidFile,
   type PartitionRequest,
@@ -62,7 +64,7 @@ export {
 export type { PassOutput } from './output/pass-output.ts';
 export { runPasses, type RunRequest } from './running/run-passes.ts';
 export { type PassSummary, type RunSummary, summarizeSkippedRun } from './summary/summary.ts';
-export { asOutputFile, emptyFileOf, type EmptyFile } from './output/empty-file.ts';
+export { asOutputFile, listEmptyFiles, type EmptyFile } from './output/empty-file.ts';
 export { commitJob, type CommitResult, commitPart, type TemporaryParts } from './output/commit.ts';
 export { commitOutputs, PartStager } from './output/part-stager.ts';
 export { loadLayouts, outputLayouts } from './output-layouts.ts';

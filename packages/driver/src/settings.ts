@@ -8,7 +8,8 @@ import {
   RESERVED_PREFIX,
   suggestName,
   WARNINGS,
-  type WarningCode,
+  type Allowance,
+  allowedCode,
 } from '@lisping/core';
 import {
   jobEnvironment,
@@ -64,10 +65,11 @@ export interface SettingOptions {
   readonly strict?: boolean | undefined;
   /**
    * The codes of the warnings that neither stop a run, nor fail `strict` or a test, such as
-   * `['LISPING_W_EMPTY_INPUT']`. The result still has these warnings. An unknown code fails with
+   * `['LISPING_W_EMPTY_INPUT']`. With `'LISPING_W_EMPTY_INPUT:returns'`, a stop is lifted only for
+   * the input `returns`. The result still has these warnings. An unknown code fails with
    * `LISPING_E_USAGE`. [default: none]
    */
-  readonly allow?: readonly WarningCode[] | undefined;
+  readonly allow?: readonly Allowance[] | undefined;
 }
 
 /**
@@ -85,7 +87,7 @@ export interface RunSettings {
   readonly env: Named;
   readonly optimize: boolean;
   readonly strict: boolean;
-  readonly allow: readonly WarningCode[];
+  readonly allow: readonly Allowance[];
   /**
    * The start time and the random seed with which the job file is evaluated. The user cannot set
    * them. A run that continues an earlier one uses the values of that run.
@@ -152,7 +154,7 @@ export function resolveSettings(options: SettingOptions | Partial<RunSettings> =
     const message = `The parameter "${reserved}" uses the reserved prefix "${RESERVED_PREFIX}"`;
     throw new LispingError('LISPING_E_USAGE', message, { hint: 'Choose another name.' });
   }
-  for (const code of settings.allow) assertWarningCode(code);
+  for (const allowance of settings.allow) assertWarningCode(allowedCode(allowance));
   const loading = ('loading' in options ? options.loading : undefined) ?? newEvaluationConditions();
   const files = Object.fromEntries(
     Object.entries(settings.files).map(([name, path]) => [name, toLocation(path)]),

@@ -1,6 +1,7 @@
 // Adds what the watchers of a host have noticed to a task's counters, and fails the task if that is
 // a stop. The driver would not see the stop on a Hadoop cluster without a history server.
 import {
+  allowedCode,
   CounterSet,
   enforceWarnings,
   instructionsIn,
@@ -36,5 +37,6 @@ export function enforceTaskStops(
 ): void {
   const { allowedStops } = instructionsIn(parameters);
   if (allowedStops === undefined) return;
-  enforceWarnings(warningsIn(counters), { strict: false, allow: allowedStops });
+  // The task has already failed at a stop about an input for which that stop is not allowed.
+  enforceWarnings(warningsIn(counters), { strict: false, allow: allowedStops.map(allowedCode) });
 }

@@ -55,7 +55,10 @@ export async function prepareInputs(
   if (request.reportedOutput === 'parts' && share < 1) throw partialOutputError();
   const wholeInput = wholeInputOf(resolved, context.fileSystems);
   // The passes get only the files that were read, and so cannot tell that partitions were skipped.
-  const inputWarnings = [...(resolved.warnings ?? []), ...skippedInputWarnings(resolved)];
+  const inputWarnings = [
+    ...(resolved.warnings ?? []),
+    ...skippedInputWarnings(context.program, resolved),
+  ];
   return { inputs, share, wholeInput, sideFiles, inputWarnings, mixed: resolved.mixed };
 }
 

@@ -45,6 +45,8 @@ export interface TableFiles {
    * columns.
    */
   readonly skipsAllPartitions?: boolean;
+  /** True if a Hive table has files of 0 bytes, as a load leaves for an empty day. */
+  readonly hasEmptyFiles?: boolean;
   /**
    * For a Hive table with partitions. The files of a skipped partition are never listed, and so not
    * counted.

@@ -19,6 +19,7 @@ import {
   type Counters,
   type MapInput,
   createAllows,
+  inputNameOf,
   type TaskConfig,
 } from '@lisping/core';
 import { createDecoder, inputFormatOf } from '@lisping/formats';
@@ -229,7 +230,7 @@ function sampleRange(
     const parse = (input: MapInput): void =>
       feedParser(path, input, onRecord, {
         decode: createDecoder(),
-        allows: createAllows(parameters),
+        allows: createAllows(parameters, inputNameOf(job)),
         count: (counter, n) => counters.add(counter, n),
         warn: (kind, describe) => counters.warn(kind, describe),
       });

@@ -1,6 +1,6 @@
 // Selects the warnings that a matcher prints. A property test calls a matcher many times, and must
 // not repeat the same warning for each call.
-import type { Warning, WarningCode } from '@lisping/core';
+import { isAllowed, type Warning, type WarningCode } from '@lisping/core';
 
 /**
  * The warnings that a right program gets on a few rows or none, which a property test soon
@@ -37,7 +37,7 @@ export function takeNewWarnings(
 ): Warning[] {
   const keyOf = ({ code, hint }: Warning): string => `${code} ${hint}`;
   const taken = warnings
-    .filter(({ code }) => !OF_SMALL_INPUT.includes(code) && !allowed.includes(code))
+    .filter((warning) => !OF_SMALL_INPUT.includes(warning.code) && !isAllowed(warning, allowed))
     .filter(({ message }) => !printedMessages.has(message))
     .filter((warning) => !printedFor.get(keyOf(warning))?.has(program));
   for (const warning of taken) {

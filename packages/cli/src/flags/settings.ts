@@ -60,9 +60,9 @@ export const settingFlags = {
   allow: Flags.string({
     ...PROGRAM,
     ...REPEATABLE,
-    helpValue: 'CODE',
+    helpValue: 'CODE[:INPUT]',
     summary:
-      'Accept the warning with this code, so that it does not stop a run, or fail --strict or a test',
+      'Accept the warning with this code, so that it does not stop a run, or fail --strict or a test. With :INPUT, lift a stop for that input only',
   }),
 };
 

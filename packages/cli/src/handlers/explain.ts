@@ -110,7 +110,7 @@ function explainObstacle(
   locator: SourceLocator,
 ): ExplainedObstacle {
   if (program.kind === 'job') return { cause: 'job' };
-  if (obstacle === undefined)
+  if (obstacle === undefined || obstacle.cause === 'no-filter')
     return { cause: isOptimized(program) ? 'no-filter' : 'not-optimized' };
   const { site, ...found } = obstacle;
   return { ...found, where: locator.find(errorAt(site)) };

@@ -62,7 +62,7 @@ export interface ExplainedPass {
 
 /** Why no partition of an input is skipped. `where` is the filter. */
 export interface ExplainedObstacle {
-  readonly cause: SkipObstacle['cause'] | 'no-filter' | 'not-optimized' | 'job';
+  readonly cause: SkipObstacle['cause'] | 'not-optimized' | 'job';
   readonly column?: string | undefined;
   readonly where?: SourceRef | undefined;
 }

@@ -321,3 +321,17 @@ test('an unregistered update blocks other updates until a repair', async () => {
   await execute(DOUBLE, UPDATE);
   expect(await query()).toEqual(days({ a22: 4 }));
 });
+
+test('a named day without rows is registered, and has arrived', async () => {
+  const { put, load, execute, names } = createTable();
+  await load(days({ a: 1 }));
+  put('../_SUCCESS', ''); // the input of 0 bytes is complete
+  expect((await load([], { overwritePartitions: ['dt=b'] })).metastore).toMatchObject({
+    registered: 1,
+  });
+  expect(names()).toEqual(['dt=a', 'dt=b']);
+  const count = read('sales', hive({ schema: SCHEMA }))
+    .filter(({ dt }) => dt === 'b')
+    .aggregate((a) => ({ n: a.count() }));
+  expect((await execute(count, { input: NAME })).warnings).toEqual([]);
+});

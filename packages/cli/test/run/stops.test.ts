@@ -11,6 +11,7 @@ import {
   parquet,
   read,
   run,
+  sideFile,
   simulate,
   tryRead,
   type ErrorReport,
@@ -37,7 +38,7 @@ async function findStop(program: Program, options: Options = {}): Promise<string
   expect(existsSync('out')).toBe(error === null);
   if (error === null) return null;
   expect(error).toMatchObject({ code: 'LISPING_E_STOPPED' });
-  return /--allow LISPING_W_(\w+)`\.$/.exec(error.hint)?.[1] ?? error.hint;
+  return /--allow LISPING_W_(\S+)`\.$/.exec(error.hint)?.[1] ?? error.hint;
 }
 
 /** Checks a run's stop, and that `allow` lifts it. */
@@ -53,29 +54,29 @@ const dayTwo = read('t', csv({ header: true, schema: { ...schema, day: 'int' } }
 
 // prettier-ignore
 test.each<[string, string | null, Files, string, Program?]>([
-  ['a directory without files', 'EMPTY_INPUT', { _STARTED: '' }, 'in'],
-  ['one of two paths without files', 'EMPTY_INPUT', { 'a/f': GOOD, 'b/': '' }, 'in/a,in/b'],
-  ['a pattern of empty directories', 'EMPTY_INPUT', { 'a/': '', 'b/': '' }, 'in/*'],
-  ["only a desktop's file", 'EMPTY_INPUT', { 'desktop.ini': 'x' }, 'in'],
-  ['an empty partition of a complete table', 'EMPTY_INPUT', { _SUCCESS: '', 'day=1/': '' }, 'in/day=1'],
+  ['a directory without files', 'EMPTY_INPUT:t', { _STARTED: '' }, 'in'],
+  ['one of two paths without files', 'EMPTY_INPUT:t', { 'a/f': GOOD, 'b/': '' }, 'in/a,in/b'],
+  ['a pattern of empty directories', 'EMPTY_INPUT:t', { 'a/': '', 'b/': '' }, 'in/*'],
+  ["only a desktop's file", 'EMPTY_INPUT:t', { 'desktop.ini': 'x' }, 'in'],
+  ['an empty partition of a complete table', 'EMPTY_INPUT:t', { _SUCCESS: '', 'day=1/': '' }, 'in/day=1'],
   ['a complete directory without files', null, { _SUCCESS: '' }, 'in'],
   ['complete partitions without files', null, { 'day=1/_SUCCESS': '' }, 'in'],
   ['an empty member of a complete output', null, { 'bad/': '', _SUCCESS: '' }, 'in/bad'],
   ['a pattern with one empty directory', null, { 'a/f': GOOD, 'b/': '' }, 'in/*'],
-  ['a late partition', 'INPUT_SKIPPED', { 'day=1/f': GOOD }, 'in', dayTwo],
-  ['an unfinished partition', 'INPUT_SKIPPED', { 'day=1/f': GOOD, 'day=2/_temporary/f': GOOD }, 'in', dayTwo],
-  ['a late partition beside an empty month', 'INPUT_SKIPPED', { 'm=1/day=1/f': GOOD, 'm=2/': '' }, 'in', dayTwo],
+  ['a late partition', 'INPUT_SKIPPED:t', { 'day=1/f': GOOD }, 'in', dayTwo],
+  ['an unfinished partition', 'INPUT_SKIPPED:t', { 'day=1/f': GOOD, 'day=2/_temporary/f': GOOD }, 'in', dayTwo],
+  ['a late partition beside an empty month', 'INPUT_SKIPPED:t', { 'm=1/day=1/f': GOOD, 'm=2/': '' }, 'in', dayTwo],
   ['an empty partition', null, { 'day=1/f': GOOD, 'day=2/': '' }, 'in', dayTwo],
   ['a complete partition without files', null, { 'day=1/f': GOOD, 'day=2/_SUCCESS': '' }, 'in', dayTwo],
   ['one path whose partitions are skipped', null, { 'a/day=1/f': GOOD, 'b/day=2/f': GOOD }, 'in/a,in/b', dayTwo],
-  ['a download', 'TEMPORARY_FILE', { a: GOOD, 'b.csv.crdownload': GOOD }, 'in'],
-  ['a temporary file in a pattern', 'TEMPORARY_FILE', { a: GOOD, 'b.TMP': GOOD }, 'in/*'],
-  ['a temporary file in a directory of that name', 'TEMPORARY_FILE', { 'part/b.part': GOOD }, 'in/part'],
+  ['a download', 'TEMPORARY_FILE:t', { a: GOOD, 'b.csv.crdownload': GOOD }, 'in'],
+  ['a temporary file in a pattern', 'TEMPORARY_FILE:t', { a: GOOD, 'b.TMP': GOOD }, 'in/*'],
+  ['a temporary file in a directory of that name', 'TEMPORARY_FILE:t', { 'part/b.part': GOOD }, 'in/part'],
   ['a temporary file in a skipped partition', null, { 'day=1/f.tmp': GOOD, 'day=2/f': GOOD }, 'in', dayTwo],
-  ['a directory of two tables', 'MIXED_INPUT', { 't.csv': GOOD, 'u.csv': GOOD }, 'in'],
+  ['a directory of two tables', 'MIXED_INPUT:t', { 't.csv': GOOD, 'u.csv': GOOD }, 'in'],
   ['a pattern that selects both', null, { 't.csv': GOOD, 'u.csv': GOOD }, 'in/*.csv'],
   ['a file of its name in a partition', null, { 'day=1/t.csv': GOOD, 'day=1/u.csv': GOOD }, 'in'],
-  ["Hive's text that does not fit", 'INVALID_FIELD', { a: '3000000000\n' }, 'in', read('t', hive({ schema: { id: 'int32?' } }))],
+  ["Hive's text that does not fit", 'INVALID_FIELD:t', { a: '3000000000\n' }, 'in', read('t', hive({ schema: { id: 'int32?' } }))],
 ])('%s stops with %s', async (_, stop, files, input, program = ids) => {
   createInput(files);
   await expectStop(stop, program, { input });
@@ -84,7 +85,80 @@ test.each<[string, string | null, Files, string, Program?]>([
 test('the marker beside a directory counts only if it is not the older of the two', async () => {
   createInput({ _SUCCESS: '', 'today/': '' });
   utimesSync('in/_SUCCESS', 0, 0);
-  expect(await findStop(ids, { input: 'in/today' })).toBe('EMPTY_INPUT');
+  expect(await findStop(ids, { input: 'in/today' })).toBe('EMPTY_INPUT:t');
+});
+
+describe('an input of 0 bytes beside others', () => {
+  const [a, b] = [read('a', format), read('b', format)];
+  const rejecting = tryRead('t', format);
+
+  // prettier-ignore
+  test.each<[string, string | null, Program, Files?]>([
+    ['the right side of a join', 'EMPTY_INPUT:t', a.antiJoin(ids, 'id', 'id').union(b)],
+    ['the left side of a join', 'EMPTY_INPUT:t', ids.semiJoin(a, 'id', 'id').union(b)],
+    ['a union on the right side', 'EMPTY_INPUT:t', a.antiJoin(b.union(ids).distinct(), 'id', 'id')],
+    ['a member of its own', 'EMPTY_INPUT:t', outputs({ ids, others: a.union(b) })],
+    ['both a union and a join', 'EMPTY_INPUT:t', a.union(ids).union(b.antiJoin(ids, 'id', 'id'))],
+    ['the rows that a delete keeps', 'EMPTY_INPUT:t', a.deleteMatching(b.antiJoin(ids, 'id', 'id'), 'id', 'id')],
+    ['a union', null, a.union(ids.distinct()).semiJoin(b, 'id', 'id')],
+    ['a union, after a join with itself', null, ids.semiJoin(ids, 'id', 'id').union(a).union(b)],
+    ['a union, and its rejected rows', null, outputs({ all: rejecting.rows.union(a).union(b), bad: rejecting.rejected })],
+    ['the changes of a merge', null, a.merge(ids.semiJoin(b, 'id', 'id'), 'id', 'id')],
+    ['the changes of a delete', null, a.union(b).deleteMatching(ids, 'id', 'id')],
+    ['the new rows of a table', null, a.union(ids.antiJoin(a, 'id', 'id')).union(b)],
+    ['a header', null, a.union(b).antiJoin(ids, 'id', 'id'), { 't/f': 'id\n' }],
+    ['a complete export', null, a.union(b).antiJoin(ids, 'id', 'id'), { 't/f': '', 't/_SUCCESS': '' }],
+    ['a partition of a complete export', null, a.union(b).antiJoin(ids, 'id', 'id'), { 't/d=1/f': '', 't/_SUCCESS': '' }],
+  ])('as %s stops with %s', async (_, stop, program, files = { 't/f': '', 't/g': '' }) => {
+    createInput({ a: GOOD, b: GOOD, ...files });
+    await expectStop(stop, program, { input: { a: 'in/a', b: 'in/b', t: 'in/t' } });
+  });
+});
+
+test.each([
+  ['EMPTY_INPUT', ''],
+  ['MISSING_COLUMN', 'id\n1\n'],
+])('%s can be allowed for one input', async (code, content) => {
+  createInput({ a: content, b: content });
+  const noted = csv({ header: true, schema: { ...schema, note: 'string?' } });
+  const program = read('a', noted).join(read('b', noted), 'id', 'id');
+  const allowing = (...names: string[]): Options => ({
+    input: { a: 'in/a', b: 'in/b' },
+    allow: names.map((name) => `LISPING_W_${code}:${name}` as WarningCode),
+  });
+  expect(await findStop(program, allowing('a'))).toBe(`${code}:b`);
+  expect(await findStop(program, allowing('a', 'b'))).toBe(null);
+});
+
+describe('a second filter that finds no partition', () => {
+  const days = read(
+    't',
+    csv({ header: true, schema: { ...schema, dt: 'string', kind: 'string' } }),
+  );
+  const first = days.filter(({ dt }) => dt === '2026-03-01');
+  const late = '2026-03-03';
+
+  // prettier-ignore
+  test.each<[string, string | null, typeof days]>([
+    ['for a day', 'INPUT_SKIPPED:t', days.filter((row) => row.dt === late)],
+    ['for one of some days', 'INPUT_SKIPPED:t', days.filter((row) => row.kind === 'a' && new Set([late]).has(row.dt))],
+    ['for a day that is being written', 'INPUT_SKIPPED:t', days.filter((row) => row.dt === '2026-03-02')],
+    ['for a day, beside a use without a filter', 'INPUT_SKIPPED:t', days.semiJoin(days.filter((row) => row.dt === late), 'id', 'id')],
+    ['for an empty day', null, days.filter((row) => row.dt === '2026-02-28')],
+    ['for some days, of which one exists', null, days.filter((row) => [late, '2026-03-01'].includes(row.dt))],
+    ['for later days', null, days.filter((row) => typeof row.dt === 'string' && row.dt >= late)],
+    ['for a range of days', null, days.filter((row) => row.dt >= late && row.dt < '2027')],
+    ['for another column', null, days.filter((row) => row.kind === 'b')],
+    ['for another column of a day', null, first.filter((row) => row.kind === 'b')],
+    ['that a setting turns off', null, days.filter((row) => late === String(0) && row.dt === late)],
+  ])('%s stops with %s', async (_, stop, second) => {
+    createInput({
+      'dt=2026-02-28/_SUCCESS': '',
+      'dt=2026-03-01/kind=a/f': GOOD,
+      'dt=2026-03-02/_temporary/f': GOOD,
+    });
+    await expectStop(stop, first.antiJoin(second, 'id', 'id'));
+  });
 });
 
 describe('rejected rows', () => {
@@ -97,20 +171,31 @@ describe('rejected rows', () => {
     ids.tryMap((): number => {
       throw new Error('no');
     }, options);
+  const texts = read('t', csv({ header: true, schema: { id: 'string' }, quotedNewlines: false }));
+  const parsing = (rows = texts, options = {}) => rows.tryMap(({ id }) => BigInt(id), options);
+  const parsed = outputs({ ...parsing() });
+  const withoutOnes = outputs({ ...parsing(texts.filter(({ id }) => id !== '1')) });
+  const repaired = outputs({ ...tried().rejected.tryMap(({ text }) => BigInt(text)) });
   const MOSTLY_BAD = `${BAD}z\n3\n`;
 
   // prettier-ignore
   const CASES: [string, string | null, Program, Files][] = [
-    ['in no output', 'REJECTED_UNUSED', tried().rows, { a: `${GOOD}x\n` }],
+    ['in no output', 'REJECTED_UNUSED:t', tried().rows, { a: `${GOOD}x\n` }],
     ['within a limit', null, tried(0.5).rows, { a: `${GOOD}x\n` }],
-    ['of a whole input', 'ALL_REJECTED', both, { a: 'id\nx\n' }],
-    ['of a whole input, by tryMap', 'ALL_REJECTED', outputs({ ...failing() }), { a: GOOD }],
+    ['of a whole input', 'ALL_REJECTED:t', both, { a: 'id\nx\n' }],
+    ['of a whole input, by tryMap', 'ALL_REJECTED:t', outputs({ ...failing() }), { a: GOOD }],
     ['of a whole input, which is skipped', 'ALL_REJECTED', skippingJob, { a: 'id\nx\n', b: 'id\n' }],
-    ['of a whole file', 'ALL_REJECTED', both, { a: GOOD, b: BAD }],
-    ['of a whole file, within a limit', 'ALL_REJECTED', tried(0.5).rows, { a: GOOD, 'b.gz': gzipSync(BAD) }],
-    ['of a whole file, which is skipped', 'ALL_REJECTED', read('t', skipping), { a: GOOD, b: BAD }],
+    ['of a whole file', 'ALL_REJECTED:t', both, { a: GOOD, b: BAD }],
+    ['of a whole file, within a limit', 'ALL_REJECTED:t', tried(0.5).rows, { a: GOOD, 'b.gz': gzipSync(BAD) }],
+    ['of a whole file, which is skipped', 'ALL_REJECTED:t', read('t', skipping), { a: GOOD, b: BAD }],
     ['of a whole file, with a limit of 1', null, tried(1).rows, { a: GOOD, b: BAD }],
     ['of a whole input, with a limit of 1', null, failing({ maxRejected: 1 }).rows, { a: GOOD }],
+    ['of a whole file, by tryMap', 'ALL_REJECTED:t', parsed, { a: GOOD, b: BAD }],
+    ['of a whole file, by tryMap after a filter', 'ALL_REJECTED:t', withoutOnes, { a: GOOD, b: `${BAD}1\n1\n1\n` }],
+    ['of a whole file, by tryMap with a limit of 1', null, parsing(texts, { maxRejected: 1 }).rows, { a: GOOD, b: BAD }],
+    ['of a file of one record, by tryMap', null, parsed, { a: GOOD, b: 'id\nx\n' }],
+    ['of all but the last record, by tryMap', null, parsed, { a: MOSTLY_BAD }],
+    ['of tryRead, which tryMap cannot repair', null, repaired, { a: 'id\n1\n0x1\n', b: MOSTLY_BAD }],
     ['that are the only result', null, tried().rejected, { a: BAD }],
     ['that are the only result, within a limit', null, tried(0.5).rejected, { a: GOOD, b: BAD }],
     ['of a file of one record, beside an empty one', null, both, { a: GOOD, b: 'id\nx\n', c: 'id\n' }],
@@ -128,10 +213,20 @@ describe('rejected rows', () => {
     expect(await findStop(program, { splitBytes: 3 })).toBe(stop);
   });
 
+  test('of a whole file stop a tryMap that uses a parameter and a side file', async () => {
+    createInput({ 't/a': GOOD, 't/b': BAD, prefix: '0x' });
+    const prefix = sideFile('prefix', (bytes) => Buffer.from(bytes).toString());
+    const { rows, rejected } = texts.tryMap(({ id }, context) =>
+      BigInt(prefix.get(context) + id + context.parameter('suffix')),
+    );
+    const options = { input: 'in/t', files: { prefix: 'in/prefix' }, parameters: { suffix: '0' } };
+    await expectStop('ALL_REJECTED:t', outputs({ rows, rejected }), options);
+  });
+
   test('of a whole file are explained, since no output will have their reasons', async () => {
     createInput({ a: GOOD, b: BAD });
     await expect(run(both, { input: 'in', output: 'out' })).rejects.toThrow(
-      /^Every record of in.b is malformed, 2 records in all\. The first: .*"x".* at byte 3/,
+      /^Every record of in.b is malformed or rejected, 2 records in all\. The first: .*"x".* at byte 3/,
     );
   });
 

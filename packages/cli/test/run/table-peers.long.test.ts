@@ -34,6 +34,8 @@ const sandbox = useSandbox({
   'first.jsonl': linesOf([10, 11, 12]),
   'second.jsonl': linesOf([20, 21, 22]),
   'fixed.jsonl': linesOf([23]),
+  'complete/none.jsonl': '',
+  'complete/_SUCCESS': '',
   'third.jsonl': linesOf([30, 31]),
 });
 
@@ -136,6 +138,18 @@ table.delete('id = 11')`,
         commit: { addedFiles: 1 },
       });
       expect(await peerReads('theirs')).toEqual([...kept, 23].map(rowOf));
+    });
+
+    test('the peer reads a table with an empty partition', async () => {
+      const table = nameOf('quiet');
+      await load('create.mjs', 'first', table, ...createFlags);
+      expect(
+        await load('create.mjs', 'complete/none', table, '--overwrite-partitions', 'shop=ü'),
+      ).toMatchObject({
+        commit: { addedFiles: 1, addedRows: 0 },
+      });
+      expect(await peerReads('quiet')).toEqual([10, 11, 12].map(rowOf));
+      expect(await peerReads('quiet', "shop = 'ü'")).toEqual([]);
     });
 
     test("the peer reads and maintains Lisping's table, and an append happens once", async () => {

@@ -73,7 +73,8 @@ const CASES: Case[] = [
   ['all, without rows', ALL, 'by day', byDay(), { error: 'SHRINK', says: '`--allow-shrink`' }],
   ['an update that empties the table', { update: true, ...ITSELF }, 'flat', DELETE_ALL, { error: 'SHRINK', says: 'from 3 rows to 0' }],
   ['an update that empties a day', { update: true, ...ITSELF }, 'by day', table.deleteWhere(({ day }) => day === 1).write(format, BY_DAY), { ids: [1, 20] }],
-  ['a name without rows, with allowShrink', { ...named('day=1'), allowShrink: true }, 'by day', byDay(), { ids: [1, 20], partitions: { removed: 1, kept: 2 } }],
+  ['a name without rows, with allowShrink', { ...named('day=1'), allowShrink: true }, 'by day', byDay(), { ids: [1, 20], partitions: { replaced: 1, removed: 0, kept: 2 } }],
+  ['a range of one value without rows', { ...named('day=1..1'), allowShrink: true }, 'by day', byDay(), { ids: [1, 20], partitions: { removed: 1, kept: 2 } }],
   ['the name of null', named('day=__HIVE_DEFAULT_PARTITION__'), 'by day', byDay(2), { ids: [2, 10, 20] }],
   ['a row of another partition', named('day=1'), 'by day', byDay(11, 21), { error: 'OTHER_PARTITION', says: 'The row {"id":' }],
   ['a range', { ...named('day=2..3'), allowShrink: true }, 'by day', byDay(30), { ids: [1, 10, 30], partitions: { added: 1, removed: 1, kept: 2 } }],
@@ -147,6 +148,46 @@ export function testRules(newOutput: NewOutput): void {
     await run(fromLines, { ...into, input });
   });
 
+  test('an empty result replaces rows only with allowShrink, if one input has no record', async () => {
+    const into = { ...(await createTable('flat')), overwrite: true };
+    const program = lineRows.semiJoin(read('wanted', lines()), ({ id }) => String(id), String);
+    const load = (wanted: string, options: Omit<RunOptions, 'output'> = {}) =>
+      run(program.write(format), {
+        ...into,
+        ...options,
+        input: {
+          ids: { name: 'ids', content: '1\n' },
+          wanted: { name: 'wanted', content: wanted },
+        },
+      });
+    await expect(load('')).rejects.toThrow('The input "wanted" has no records');
+    expect(await idsIn(into.output)).toEqual(OLD);
+    await load('', { allowShrink: true });
+    expect(await idsIn(into.output)).toEqual([]);
+  });
+
+  test('a named day without rows has arrived, unless its export may have failed', async () => {
+    const into = await createTable('by day');
+    const load = (names: string, input: RunOptions['input']) =>
+      run(lineRows.write(format, BY_DAY), { ...into, ...named(names), input });
+    const readDay = async (wanted: number) => {
+      const ofDay = table.filter(({ day }) => day === wanted);
+      return await Array.fromAsync(await run(ofDay, { input: into.output }));
+    };
+    for (const _attempt of ['first', 'retry']) {
+      const { parts } = await load('day=3', { name: 'ids', content: '' });
+      expect(parts).toMatchObject([{ name: 'day=3/part-00000.parquet', records: 0 }]);
+      expect(await readDay(3)).toEqual([]);
+    }
+    await load('day=4', Readable.from([]));
+    expect(await load('day=5..7', { name: 'ids', content: '60\n' })).toMatchObject({
+      partitionsWithoutRows: ['day=5', 'day=7'],
+    });
+    for (const day of [4, 5]) await expect(readDay(day)).rejects.toThrow('INPUT_SKIPPED');
+    await load('day=3', { name: 'ids', content: '30\n' });
+    expect(await idsIn(into.output)).toEqual([...OLD, 30, 60]);
+  });
+
   test('a load replaces the rows of a member without partitions only by name', async () => {
     const into = newOutput();
     const load = (bad: number[], options: Omit<RunOptions, 'output'>) =>
@@ -177,6 +218,9 @@ export function testRules(newOutput: NewOutput): void {
     await expect(load('12\n21\n', backfill)).rejects.toThrow('/day=2 from 1 row to 0');
     await load('12\n20\n21\n', backfill);
     expect(await idsIn(memberOf(into.output, 'bad'))).toEqual([21]);
+    // An empty day of the quarantine has no rows that could be stale.
+    await load('30\n', named('bad/day=3', 'good/day=3'));
+    await load('32\n', WRITTEN);
   });
 
   test.each([

@@ -22,7 +22,8 @@ export const WARNINGS = {
   },
   LISPING_W_APPEND_SKIPPED: {
     severity: 'stop',
-    summary: 'An append would be skipped, since a run with other input has already used its name',
+    summary:
+      'An append would be skipped, since a run with other input or other rows has already used its name',
     hint: 'Pass only the files that the table lacks, with a new name for `--append`. A new name loads every file of the input again, so the rows of an old file would be there twice. If this is a retry, and only some of its files have been archived, the table lacks nothing.',
   },
   LISPING_W_ARCHITECTURE: {
@@ -87,7 +88,8 @@ export const WARNINGS = {
   },
   LISPING_W_EMPTY_INPUT: {
     severity: 'stop',
-    summary: 'An input path has no files, or a run without input records would replace rows',
+    summary:
+      'An input has no files or only files of 0 bytes, or a run would replace rows although an input has no records',
     hint: 'Check that the export has finished and has succeeded, and check the --input paths.',
   },
   LISPING_W_EMPTY_OUTPUT: {
@@ -138,7 +140,7 @@ export const WARNINGS = {
   },
   LISPING_W_INPUT_SKIPPED: {
     severity: 'stop',
-    summary: 'The filters have skipped all partitions of an input',
+    summary: 'An input lacks the partition that a filter asks for',
     hint: 'Check that the partition has arrived, and that the filter spells its value as the input does.',
   },
   LISPING_W_INTERMEDIATE_ORDER: {
@@ -228,7 +230,7 @@ export const WARNINGS = {
   LISPING_W_OUTPUT_IN_INPUT: {
     severity: 'stop',
     summary: 'An input path or pattern also matches the output, so a later run would read it',
-    hint: 'Choose an --output outside the input.',
+    hint: 'Choose an --output outside the input, or narrow the pattern. If the run is meant to read its output, pass that directory as a path of its own.',
   },
   LISPING_W_OUTSIDE_TABLE: {
     severity: 'stop',

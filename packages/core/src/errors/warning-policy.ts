@@ -1,12 +1,33 @@
 // Decides which warnings fail a run, and builds their error (ADR 128).
+import { shellQuote } from '../strings.ts';
 import { describePass, LispingError } from './lisping-error.ts';
-import type { Warning, WarningSeverity } from './warnings.ts';
+import type { Warning, WarningCode, WarningSeverity } from './warnings.ts';
+
+/** A value of the option `allow`: the code of a warning, or `CODE:INPUT` for one input only. */
+export type Allowance = WarningCode | `${WarningCode}:${string}`;
 
 /** The options of a run that decide which of its warnings fail it. */
 export interface WarningPolicy {
   readonly strict: boolean;
-  /** The codes that `--allow` accepts. */
+  /** The values of `--allow`. */
   readonly allow: readonly string[];
+}
+
+/** Returns true if `allow` accepts a warning, by its code alone or for its input. */
+export function isAllowed(
+  warning: Pick<Warning, 'code' | 'input'>,
+  allow: readonly string[],
+): boolean {
+  return allow.includes(warning.code) || allow.includes(narrowestAllowance(warning));
+}
+
+function narrowestAllowance({ code, input = '' }: Pick<Warning, 'code' | 'input'>): Allowance {
+  return input === '' ? code : `${code}:${input}`;
+}
+
+/** Returns the code in a value of `allow`, without its input. */
+export function allowedCode(allowance: string): string {
+  return allowance.replace(/:.*/s, '');
 }
 
 /**
@@ -42,7 +63,7 @@ function selectUnallowed(
   allow: readonly string[],
 ): Warning[] {
   return warnings.filter(
-    ({ code, severity }) => severities.includes(severity) && !allow.includes(code),
+    (warning) => severities.includes(warning.severity) && !isAllowed(warning, allow),
   );
 }
 
@@ -56,7 +77,7 @@ function toError(
       `${message} (${code}${pass ? ` in pass ${describePass(pass)}` : ''}${count > 1 ? `, ${count} times` : ''})`,
   );
   const hints = new Set(warnings.map(({ hint }) => hint));
-  const flags = new Set(warnings.map(({ code }) => `--allow ${code}`));
+  const flags = new Set(warnings.map((each) => `--allow ${shellQuote(narrowestAllowance(each))}`));
   return new LispingError(errorCode, messages.join('; '), {
     hint: `${[...hints].join(' ')} If this is expected, pass \`${[...flags].join(' ')}\`.`,
   });

@@ -8,8 +8,10 @@ import {
   isWarningKind,
   warningEntry,
   type Warning,
+  type WarningCode,
   type WarningKind,
 } from '../errors/warnings.ts';
+import { isAllowed } from '../errors/warning-policy.ts';
 import type { TableTarget } from '../input/table-file.ts';
 import { compareStrings } from '../strings.ts';
 import { isRowCounter } from './row-counts.ts';
@@ -63,10 +65,10 @@ export interface TaskInstructions {
   readonly lacksRows?: boolean | undefined;
   /**
    * Present if the run publishes its output. A task then fails at a warning that is a stop, unless
-   * this list has its code.
+   * this list of the run's `allow` accepts it.
    */
   readonly allowedStops?: readonly string[] | undefined;
-  /** The codes of the run's option `allow`, in every kind of run. See `FormatContext.allows`. */
+  /** The values of the run's option `allow`, in every kind of run. See `FormatContext.allows`. */
   readonly allowedWarnings?: readonly string[] | undefined;
   /** True if the caller of `run()` gets the pairs of the pass, and its parts are never read. */
   readonly returnsPairs?: boolean | undefined;
@@ -146,10 +148,13 @@ export function instructionsIn(parameters: Parameters): TaskInstructions {
   return instructionsOf({ parameter: (name, fallback) => parameters[name] ?? fallback });
 }
 
-/** Returns `FormatContext.allows` for a pass with these parameters. */
-export function createAllows(parameters: Parameters): (code: string) => boolean {
+/** Returns `FormatContext.allows` for one input of a pass with these parameters. */
+export function createAllows(
+  parameters: Parameters,
+  input: string | undefined,
+): (code: WarningCode) => boolean {
   const { allowedWarnings = [] } = instructionsIn(parameters);
-  return (code) => allowedWarnings.includes(code);
+  return (code) => isAllowed({ code, input }, allowedWarnings);
 }
 
 /** Returns the instructions of a running task, given its context. */
@@ -226,6 +231,8 @@ const PRIVATE_COUNTERS = {
   earlyTasks: 'lisping.early_tasks',
   /** The parts of files in which a task may have found no valid record. See `SuspectSlices`. */
   suspectSlices: 'lisping.suspect_slices',
+  /** The rows for which a `tryMap` that knows their file has called its function. */
+  triedRows: 'lisping.tried_rows',
   /** The parts of JSON files that lack a declared field, and have a `SimilarField`. */
   similarFields: 'lisping.similar_fields',
   /** The rows that the expectations have tested, if one of them has a `maxFailed`. */

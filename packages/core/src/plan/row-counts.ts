@@ -18,6 +18,8 @@ export interface ProgramOperator {
    * and may be the second.
    */
   readonly sides?: readonly string[];
+  /** For a read, and a `tryMap` whose rows come from one: the name of its input. */
+  readonly input?: string;
   /** True if a `maxRejected` limits its rejected rows. */
   readonly hasLimit?: boolean;
   /** That limit, if the counts can spare the pass that gives its verdict (ADR 87). */

@@ -36,6 +36,11 @@ export class CounterSet {
     this.add(counterOf(statistic), n);
   }
 
+  /** Returns the total of a built-in counter so far. */
+  totalOf(statistic: Statistic): number {
+    return this.#totals.get(counterOf(statistic)) ?? 0;
+  }
+
   delete(name: string): void {
     this.#totals.delete(name);
   }

@@ -1,7 +1,7 @@
 // Fails a task at its first warning that is a stop. The driver would also find the stop in the
 // task's counters, but only after the whole pass, and not at all on a Hadoop cluster without a
 // history server.
-import { stopError } from '../errors/warning-policy.ts';
+import { isAllowed, stopError } from '../errors/warning-policy.ts';
 import { instructionsIn } from '../plan/exchange.ts';
 import type { TaskConfig } from './config.ts';
 import type { OnWarning } from './counters.ts';
@@ -15,9 +15,9 @@ export function failOnStops(
 ): OnWarning | undefined {
   const { allowedStops } = instructionsIn(parameters);
   if (allowedStops === undefined) return undefined;
-  return (kind, { message, hint }) => {
-    const warning = createWarning(kind, message, hint);
-    if (warning.severity !== 'stop' || allowedStops.includes(warning.code)) return;
+  return (kind, { message, hint, input }) => {
+    const warning = { ...createWarning(kind, message, hint), input };
+    if (warning.severity !== 'stop' || isAllowed(warning, allowedStops)) return;
     // The message names the place. A format warns before it hands over its record, so the task's
     // current record would be an innocent one.
     throw failures.recordForTask(stopError([warning]));

@@ -5,7 +5,7 @@ import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';
 import type { Expectation } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
-import { groupsOf, isListed, isShuffle, isStep } from './properties.ts';
+import { groupsOf, isListed, isShuffle, isStep, streamedParent } from './properties.ts';
 import { listRejectionUses } from './rejection-uses.ts';
 import { nodesOf } from './traverse.ts';
 
@@ -44,7 +44,9 @@ export function listOperators(plan: Plan): Map<MethodCall, ProgramOperator> {
   return operators;
 }
 
-function describeOperator(node: Node): Pick<ProgramOperator, 'kind' | 'name' | 'sides'> | null {
+function describeOperator(
+  node: Node,
+): Pick<ProgramOperator, 'kind' | 'name' | 'sides' | 'input'> | null {
   if (node.kind === 'join') {
     const isSymmetric = node.keys !== null && ['inner', 'full', 'merge'].includes(node.type);
     const sides = (isSymmetric ? [node.left, node.other] : [node.left]).map(nameOfRows);
@@ -55,8 +57,12 @@ function describeOperator(node: Node): Pick<ProgramOperator, 'kind' | 'name' | '
     return tolerant ? { kind: 'expect', name: `expect ${describeExpectation(tolerant)}` } : null;
   }
   const name = describeNode(node);
-  if (node.kind === 'read' || node.kind === 'tryMap' || node.kind === 'filter')
-    return { kind: node.kind, name };
+  if (node.kind === 'filter') return { kind: node.kind, name };
+  if (node.kind === 'read' || node.kind === 'tryMap') {
+    let source: Node = node;
+    while (isStep(source)) source = streamedParent(source);
+    return { kind: node.kind, name, ...(source.kind === 'read' && { input: source.name }) };
+  }
   return groupsOf(node) === null ? null : { kind: 'grouping', name };
 }
 

@@ -10,12 +10,12 @@ import type { Step } from './task.ts';
  * The result for an accepted row, wrapped in an array to tell it from the object that describes a
  * rejected row.
  */
-type Outcome = [result: unknown] | RejectedRow<unknown>;
+export type Outcome = [result: unknown] | RejectedRow<unknown>;
 
 /** The result of one call of the user's function, or the reason why it threw. */
 type Attempt = { readonly result: unknown } | { readonly reason: string };
 
-export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
+export function tryMap(operator: Operator, { f, warns, needsValidRows }: TryMapNode): Step {
   const attempt: Call = (row, context): Attempt => {
     let result: unknown;
     try {
@@ -38,6 +38,7 @@ export function tryMap(operator: Operator, { f, warns }: TryMapNode): Step {
     };
     return (row) => {
       const tried = call(row, task.context) as Attempt; // `call` returns the result of `attempt`
+      if (needsValidRows) task.report('triedRows', 1);
       if ('result' in tried) return operator.pass(tried.result, pushResult);
       task.report('rejectedRecords', 1);
       task.rows.rejected++;

@@ -2,7 +2,7 @@
 //
 // If the program neither uses nor limits the rejected rows, the first of them stops the run. A
 // mistake in a schema or a function could otherwise drop most rows silently. If the program uses
-// the valid records of a `tryRead`, each file must also have one, unless `maxRejected` is 1.
+// the accepted rows, each file must also have one, unless `maxRejected` is 1.
 //
 // The first stop would be wrong if the program handled the rejected rows. So the rule needs the
 // whole plan, and does not apply to a preview of one output.
@@ -20,7 +20,9 @@ export function warnOfDroppedRows(plan: Plan, { isPreview }: RuleContext): Plan 
     const use = uses.get(node.call);
     if (use === undefined) return node;
     if (node.kind === 'read') return guardRead(node, use);
-    return node.kind === 'tryMap' && isDropped(use) ? { ...node, warns: true } : node;
+    if (node.kind !== 'tryMap') return node;
+    if (isDropped(use)) return { ...node, warns: true };
+    return needsValidRows(use) ? { ...node, needsValidRows: true } : node;
   });
 }
 
@@ -28,8 +30,12 @@ function isDropped({ usesRejected, limit }: RejectionUse): boolean {
   return !usesRejected && limit === undefined;
 }
 
+function needsValidRows({ usesRows, limit }: RejectionUse): boolean {
+  return usesRows && limit !== 1;
+}
+
 function guardRead(node: ReadNode, use: RejectionUse): ReadNode {
   if (isDropped(use)) return { ...node, format: warningOfRejected(node.format) };
-  if (node.keeps === 'rejected' || !use.usesRows || use.limit === 1) return node;
+  if (node.keeps === 'rejected' || !needsValidRows(use)) return node;
   return { ...node, format: needingValidRecords(node.format, node.keeps === 'outcomes') };
 }

@@ -1,6 +1,15 @@
 // Tells a directory that is meant to have no files from one whose files have not arrived yet.
 import { posix } from 'node:path';
-import { escapeName, isPattern, splitOrigin, type InputFinder } from '@lisping/io';
+import {
+  childOf,
+  escapeName,
+  isPattern,
+  splitOrigin,
+  type FileRef,
+  type InputFinder,
+} from '@lisping/io';
+
+type Statuses = Pick<InputFinder, 'status'>;
 
 /** The marker that a writer leaves in a directory once it has finished. */
 export const SUCCESS = '_SUCCESS';
@@ -8,28 +17,52 @@ export const SUCCESS = '_SUCCESS';
 /** Returns true if a writer has marked the directory, or the output that it is a member of. */
 export async function isMarkedComplete(glob: string, finder: InputFinder): Promise<boolean> {
   if ((await finder.expand(`${glob}/**/${SUCCESS}`)).length > 0) return true;
-  // A member of outputs() has the marker of the whole output beside it. That says nothing about a
-  // partition, which another load may write, or about a directory that is newer than the marker.
-  const [origin, path] = splitOrigin(glob);
+  // A marker beside a partition says nothing about it, since another load may write it.
+  const [, path] = splitOrigin(glob);
   if (posix.basename(path).includes('=') || isPattern(path)) return false;
-  const marker = await finder.status(origin + posix.join(path, '..', SUCCESS));
-  const directory = await finder.status(glob);
-  return marker !== null && (marker.modifiedMs ?? Infinity) >= (directory?.modifiedMs ?? 0);
+  return await isCompleteMember(glob, finder);
 }
 
 /**
- * Returns true if one of these partitions, which have no data files, seems meant to be empty. A
- * hidden entry such as `_temporary` without `_SUCCESS` says that a writer has not finished.
+ * Returns true if a partition without data files seems meant to be empty. A hidden entry such as
+ * `_temporary` without `_SUCCESS` says that a writer has not finished.
  */
-export async function hasEmptyPartition(
-  locations: readonly string[],
-  finder: InputFinder,
-): Promise<boolean> {
-  for (const location of locations) {
-    const [origin, path] = splitOrigin(location);
-    const entries = await finder.expand(`${origin}${escapeName(path)}/*`);
-    const names = entries.map((entry) => posix.basename(entry));
-    if (names.length === 0 || names.includes(SUCCESS)) return true;
-  }
-  return false;
+export async function isEmptyPartition(location: string, finder: InputFinder): Promise<boolean> {
+  const [origin, path] = splitOrigin(location);
+  const entries = await finder.expand(`${origin}${escapeName(path)}/*`);
+  const names = entries.map((entry) => posix.basename(entry));
+  return names.length === 0 || names.includes(SUCCESS);
+}
+
+/**
+ * Returns true if a writer has finished each of these files: the file belongs to a table, or its
+ * directory or the output above that has the marker.
+ */
+export async function areComplete(files: readonly FileRef[], system: Statuses): Promise<boolean> {
+  const plain = files.filter(({ base }) => base?.table === undefined);
+  for (const directory of new Set(plain.map(({ location }) => parentOf(location))))
+    if (!(await isInCompleteOutput(directory, system))) return false;
+  return true;
+}
+
+async function isInCompleteOutput(directory: string, system: Statuses): Promise<boolean> {
+  if ((await system.status(childOf(directory, SUCCESS))) !== null) return true;
+  return posix.basename(directory).includes('=')
+    ? await isInCompleteOutput(parentOf(directory), system)
+    : await isCompleteMember(directory, system);
+}
+
+/**
+ * A member of outputs() has the marker of the whole output beside it. That says nothing about a
+ * directory that is newer than the marker.
+ */
+async function isCompleteMember(directory: string, system: Statuses): Promise<boolean> {
+  const marker = await system.status(childOf(parentOf(directory), SUCCESS));
+  if (marker === null) return false;
+  return (marker.modifiedMs ?? Infinity) >= ((await system.status(directory))?.modifiedMs ?? 0);
+}
+
+function parentOf(location: string): string {
+  const [origin, path] = splitOrigin(location);
+  return origin + posix.join(path, '..');
 }

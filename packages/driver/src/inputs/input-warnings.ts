@@ -117,9 +117,7 @@ export async function outputWarnings(
     for (const part of earlier ? [earlier[1], ...parts] : parts) {
       if (!(await wouldRead(glob, part, depth, resolver))) continue;
       const message = `The output ${output} is inside the input ${unescapeName(glob)}, so its rows would be read as input`;
-      const hint =
-        'Choose an --output outside the input, or narrow the pattern. If the run is meant to read its output, pass that directory as a path of its own.';
-      return [createWarning('LISPING_W_OUTPUT_IN_INPUT', message, hint)];
+      return [createWarning('LISPING_W_OUTPUT_IN_INPUT', message)];
     }
   }
   return [];

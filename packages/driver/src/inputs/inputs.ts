@@ -15,6 +15,8 @@ import {
   sideFileError,
   splitPathList,
   type InputOutline,
+  type InputDirectory,
+  type MissingPartition,
   type ProgramOutline,
   type SkipObstacle,
   type Warning,
@@ -45,7 +47,7 @@ import { otherTimeZone } from '@lisping/host';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { compressedCopyWarnings, outputWarnings, withoutDuplicates } from './input-warnings.ts';
-import { emptyPathWarnings } from './missing-input.ts';
+import { emptyPathWarnings, listInputsWithoutBytes } from './missing-input.ts';
 import { findMixedInput, mixedInputWarnings, type MixedInput } from './mixed-input.ts';
 import { NewTables, type NewTable } from './new-tables.ts';
 import type { Program } from '../program.ts';
@@ -69,6 +71,13 @@ export interface ResolvedInputs {
    * The input paths that are read as empty, because they name an output that this run will create.
    */
   readonly newTables?: readonly NewTable[];
+  /** The days and times that the filters of an input ask for in vain, by the name of the input. */
+  readonly missing?: ReadonlyMap<string, readonly MissingPartition[]>;
+  /**
+   * The inputs that have only files of 0 bytes, and no `_SUCCESS`, as after an export that has
+   * failed. A stream counts as such a file until it has been stored.
+   */
+  readonly withoutBytes?: readonly string[];
   /** The inputs with a missing path. See `OutputKind.duplicate`. */
   readonly archived?: readonly string[];
   /** Present if the only input is a directory that seems to hold other tables too. */
@@ -80,7 +89,10 @@ export interface ResolvedInputs {
 
 /** The inputs of a run, apart from its side files. */
 interface FoundInputs extends Required<
-  Omit<ResolvedInputs, 'sideFiles' | 'mixed' | 'warnings' | 'asRunInput'>
+  Omit<
+    ResolvedInputs,
+    'sideFiles' | 'mixed' | 'missing' | 'withoutBytes' | 'warnings' | 'asRunInput'
+  >
 > {
   /** What the search has found, by the name of the input. */
   readonly byInput: ReadonlyMap<string, FoundInput>;
@@ -101,10 +113,13 @@ interface FoundInput {
   readonly skipped?: SkippedPartitions;
   /** Why the input's filters have skipped no partition. */
   readonly obstacle?: SkipObstacle | undefined;
+  /** All partitions that have arrived, if the input has filters. */
+  readonly arrived?: readonly InputDirectory[];
 }
 
 /** A program whose inputs can be found. Without `filterPartitions`, nothing is skipped. */
-export interface InputProgram extends ProgramOutline {
+export interface InputProgram
+  extends ProgramOutline, Partial<Pick<Program, 'findMissingPartitions'>> {
   readonly filterPartitions?: Program['filterPartitions'] | undefined;
 }
 
@@ -156,6 +171,8 @@ export async function resolveInputs(
     tables,
     newTables,
     archived,
+    missing: await findMissing(byInput, program),
+    withoutBytes: await listInputsWithoutBytes(files, fileSystems),
     warnings: await listInputWarnings(byInput, program, request),
     asRunInput: {
       paths,
@@ -203,6 +220,18 @@ async function assertClosed(
  */
 function hasFooter({ location, size, blockSize }: FileRef): boolean {
   return location.endsWith('.parquet') && size % (blockSize ?? Infinity) > 0;
+}
+
+async function findMissing(
+  byInput: FoundInputs['byInput'],
+  { findMissingPartitions }: InputProgram,
+): Promise<Map<string, readonly MissingPartition[]>> {
+  const missing = new Map<string, readonly MissingPartition[]>();
+  for (const [input, { arrived: directories = [] }] of byInput) {
+    if (findMissingPartitions !== undefined && directories.length > 0)
+      missing.set(input, await findMissingPartitions({ input, directories }));
+  }
+  return missing;
 }
 
 /** Lists the warnings about all inputs, each with the name of its input. */
@@ -371,12 +400,15 @@ class InputSearch {
     });
 
     if (filter === undefined) return await describe(withoutCopies(await find()));
-    const { unskipped, partitions, obstacle } = await findUnskipped(filter, {
+    const { unskipped, partitions, obstacle, arrived } = await findUnskipped(filter, {
       find,
       withoutCopies,
       finder,
     });
-    const found = await describe(unskipped);
+    const found = {
+      ...(await describe(unskipped)),
+      arrived: [...arrived, ...scans.values().flatMap(({ judged }) => judged)],
+    };
     const inTables = found.tables.flatMap((scan) => scan.partitions?.skipped ?? []);
     const locations = [...partitions.locations, ...inTables];
     if (locations.length === 0) return { ...found, obstacle };

@@ -1,9 +1,10 @@
 // Warns of an input whose files may not have arrived. A run on such an input would publish a total
 // of 0, for example, so the warning is a stop.
-import { createWarning, type Warning } from '@lisping/core';
-import { contains, unescapeName, type InputFinder } from '@lisping/io';
-import { isMarkedComplete, SUCCESS } from './complete-directories.ts';
+import { createWarning, type ProgramOutline, type Warning } from '@lisping/core';
+import { contains, unescapeName, type FileSystems, type InputFinder } from '@lisping/io';
+import { areComplete, isMarkedComplete, SUCCESS } from './complete-directories.ts';
 import type { InputRequest } from './input-request.ts';
+import type { ResolvedInputs } from './inputs.ts';
 
 /**
  * Warns of each plain path that has no files. `globs` are the locations of these paths. A path may
@@ -23,4 +24,44 @@ export async function emptyPathWarnings(
     warnings.push(createWarning('LISPING_W_EMPTY_INPUT', `The input ${path} has no files`, hint));
   }
   return warnings;
+}
+
+/** Returns `ResolvedInputs.withoutBytes`. Rows that a test passes in memory are complete. */
+export async function listInputsWithoutBytes(
+  inputs: ResolvedInputs['files'],
+  fileSystems: FileSystems,
+): Promise<string[]> {
+  const names: string[] = [];
+  for (const [name, files] of inputs) {
+    const isEmpty = files.every((file) => file.size === 0 && !fileSystems.memory.holds(file));
+    if (!isEmpty) continue;
+    // A stream has no version, and no directory.
+    const hasStream = files.some(({ version }) => version === '');
+    if (hasStream || !(await areComplete(files, fileSystems))) names.push(name);
+  }
+  return names;
+}
+
+/** Lists the inputs whose export may have failed. Their streams must have been stored. */
+export function listFailedExports({ files, withoutBytes = [] }: ResolvedInputs): string[] {
+  return withoutBytes.filter((name) => files.get(name)?.every(({ size }) => size === 0));
+}
+
+/**
+ * Warns of each such input of a program with several. The other inputs still give rows, so the
+ * result would look complete: an empty list of opt-outs, for example, lets every customer pass.
+ */
+export function failedExportWarnings(
+  { facts }: ProgramOutline,
+  inputs: ResolvedInputs,
+  ownInputs: readonly string[] = [],
+): Warning[] {
+  if (inputs.files.size < 2) return [];
+  return listFailedExports(inputs)
+    .filter((input) => !facts.optionalInputs.includes(input) && !ownInputs.includes(input))
+    .map((input) => {
+      const message = `The input "${input}" has only files of 0 bytes, such as ${inputs.files.get(input)?.[0]?.path}`;
+      const hint = `Check that the export has finished and has succeeded. To mark an export without records as complete, create a file called ${SUCCESS} beside it. A CSV file with only its header is complete too.`;
+      return { ...createWarning('LISPING_W_EMPTY_INPUT', message, hint), input };
+    });
 }

@@ -1,26 +1,54 @@
-// Warns of an input of which the program's filters have left nothing to read.
-import { createWarning, type Warning } from '@lisping/core';
+// Warns of an input that lacks the partitions which the program's filters ask for.
+import { createWarning, describeLine, type ProgramOutline, type Warning } from '@lisping/core';
 import type { ResolvedInputs } from './inputs.ts';
 
 /**
- * Warns of each input whose partitions the filters have all skipped, as they do if today's
- * partition is late. The `ownInputs` read the table that the run loads, which is expected to lack
- * the new partition.
+ * Warns of each input in which the filters have not found their partition, as if today's is late.
+ * The `ownInputs` read the table that the run loads, which is expected to lack the new partition.
  */
 export function skippedInputWarnings(
-  { files, skipped = [], tables = [] }: ResolvedInputs,
+  program: ProgramOutline,
+  inputs: ResolvedInputs,
   ownInputs: readonly string[] = [],
 ): Warning[] {
-  const skipping = [...skipped, ...tables.filter((scan) => scan.skipsAllPartitions)];
-  const acceptsEmptyPartition = (input: string): boolean =>
-    skipped.some((each) => each.input === input && each.acceptsEmptyPartition) ||
-    tables.some((scan) => scan.input === input && (scan.partitions?.read ?? 0) > 0);
-  return [...new Set(skipping.map(({ input }) => input))]
-    .filter((input) => files.get(input)?.length === 0 && !ownInputs.includes(input))
-    .map((input) =>
-      createWarning(
-        acceptsEmptyPartition(input) ? 'LISPING_W_INPUT_SKIPPED.empty' : 'LISPING_W_INPUT_SKIPPED',
-        `The input "${input}" has no partition with files that the filters accept, so it gives no rows`,
-      ),
-    );
+  return [...inputs.files.keys()]
+    .filter((input) => !ownInputs.includes(input))
+    .flatMap((input) => {
+      const ofAll = warnIfAllSkipped(input, inputs);
+      const warning =
+        ofAll?.severity === 'stop' ? ofAll : (warnIfDayMissing(input, inputs, program) ?? ofAll);
+      return warning === null ? [] : { ...warning, input };
+    });
+}
+
+function warnIfAllSkipped(
+  input: string,
+  { files, skipped = [], tables = [] }: ResolvedInputs,
+): Warning | null {
+  const plain = skipped.find((each) => each.input === input);
+  const scans = tables.filter((scan) => scan.input === input);
+  const hasSkipped = plain !== undefined || scans.some((scan) => scan.skipsAllPartitions);
+  const hasFiles = files.get(input)?.length !== 0 || scans.some((scan) => scan.hasEmptyFiles);
+  if (!hasSkipped || hasFiles) return null;
+  const acceptsEmptyPartition =
+    plain?.acceptsEmptyPartition === true || scans.some((scan) => (scan.partitions?.read ?? 0) > 0);
+  return createWarning(
+    acceptsEmptyPartition ? 'LISPING_W_INPUT_SKIPPED.empty' : 'LISPING_W_INPUT_SKIPPED',
+    `The input "${input}" has no partition with files that the filters accept, so it gives no rows`,
+  );
+}
+
+function warnIfDayMissing(
+  input: string,
+  inputs: ResolvedInputs,
+  { facts }: ProgramOutline,
+): Warning | null {
+  const [missing] = inputs.missing?.get(input) ?? [];
+  if (missing === undefined) return null;
+  const where = facts.operators.find(({ site }) => site === missing.site)?.where;
+  const filter = where === undefined ? 'a filter' : `the filter at ${describeLine(where)}`;
+  return createWarning(
+    'LISPING_W_INPUT_SKIPPED',
+    `The input "${input}" has no partition with the "${missing.column}" that ${filter} asks for`,
+  );
 }

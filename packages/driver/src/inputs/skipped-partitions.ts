@@ -4,6 +4,8 @@
 import { posix } from 'node:path';
 import { isUrl, type InputDirectory, type SkipObstacle } from '@lisping/core';
 import {
+  prefixesOf,
+  requestAll,
   resolveLinks,
   toAbsolute,
   type FileRef,
@@ -11,7 +13,7 @@ import {
   type PartitionSkipper,
 } from '@lisping/io';
 import type { Program } from '../program.ts';
-import { hasEmptyPartition } from './complete-directories.ts';
+import { isEmptyPartition } from './complete-directories.ts';
 
 /** The partition directories that were skipped while listing one input. */
 export interface SkippedPartitions {
@@ -23,7 +25,7 @@ export interface SkippedPartitions {
    * reads them.
    */
   readonly parametersRead: readonly string[];
-  /** True if the input has no files, but has an empty partition that the filters accept. */
+  /** True if the input has an empty partition that the filters accept. */
   readonly acceptsEmptyPartition: boolean;
 }
 
@@ -53,6 +55,10 @@ export class InputJudge {
    * The paths of the directories that the filters accept, as opposed to not being able to decide.
    */
   readonly accepted: Set<string> = new Set();
+  /** The directories that the filters reject. */
+  readonly rejected: InputDirectory[] = [];
+  /** All partitions that the filters were asked about. */
+  readonly judged: InputDirectory[] = [];
   readonly #filter: InputFilter;
 
   constructor(filter: InputFilter) {
@@ -65,9 +71,12 @@ export class InputJudge {
     const { filterPartitions, input } = this.#filter;
     const { verdicts, parametersRead } = await filterPartitions({ input, directories });
     this.parametersRead = parametersRead;
-    for (const [at, { path }] of directories.entries()) {
+    for (const [at, directory] of directories.entries()) {
       const verdict = verdicts[at];
-      if (verdict !== 'skip' && verdict?.cause === 'accepts') this.accepted.add(path);
+      // A file of a lake table has ranges, and its partition has been judged before.
+      if (directory.ranges === undefined) this.judged.push(directory);
+      if (verdict === 'skip') this.rejected.push(directory);
+      else if (verdict?.cause === 'accepts') this.accepted.add(directory.path);
     }
     // Directories are listed from the top down. A filter on `day` cannot decide at `year=2026`, but
     // can at the level below. So the reason from a later call replaces the earlier one.
@@ -97,31 +106,53 @@ export async function findUnskipped(
   unskipped: FileRef[];
   partitions: SkippedPartitions;
   obstacle?: SkipObstacle | undefined;
+  /** The directories that have arrived, whether they are read or not. */
+  arrived: InputDirectory[];
 }> {
   const locations = new Set<string>();
-  const accepted: string[] = [];
+  const kept = new Map<string, InputDirectory>();
   const judge = new InputJudge(filter);
   const found = await find({
     rejects: (directories) => judge.rejects(directories),
     onSkipped: (location) => void locations.add(location),
-    onKept({ path }, location) {
-      if (judge.accepted.has(path)) accepted.push(location);
-    },
+    onKept: (directory, location) => void kept.set(location, directory),
   });
+  const filled = listDirectories(found);
+  const empty = await selectEmptyPartitions(kept, filled, finder);
   const { parametersRead, obstacle } = judge;
   const partitions = {
     input: filter.input,
     locations: [...locations],
     parametersRead,
-    acceptsEmptyPartition: found.length === 0 && (await hasEmptyPartition(accepted, finder)),
+    acceptsEmptyPartition: empty.some(({ path }) => judge.accepted.has(path)),
   };
+  const arrived = [...filled, ...empty, ...judge.rejected];
   if (locations.size === 0 || !found.some(isBehindLink))
-    return { unskipped: withoutCopies(found), partitions, obstacle };
+    return { unskipped: withoutCopies(found), partitions, obstacle, arrived };
   // If `day=latest` is a link to `day=5`, its files belong to `day=5`, even if `day=5` is skipped.
   // So remove the duplicates from an unfiltered listing first, and then apply the filter.
   const wanted = new Set(found.map(({ location }) => location));
   const unskipped = withoutCopies(await find()).filter(({ location }) => wanted.has(location));
-  return { unskipped, partitions };
+  return { unskipped, partitions, arrived };
+}
+
+/** Lists the directories of the files that belong to no table. */
+function listDirectories(files: readonly FileRef[]): InputDirectory[] {
+  const plain = files.filter(({ base }) => base?.table === undefined);
+  const directories = plain.map(({ path, base }) => ({ path: `${posix.dirname(path)}/`, base }));
+  return [...new Map(directories.map((directory) => [directory.path, directory])).values()];
+}
+
+/** Returns those of the `kept` directories, by location, that have no files and need none. */
+async function selectEmptyPartitions(
+  kept: ReadonlyMap<string, InputDirectory>,
+  filled: readonly InputDirectory[],
+  finder: InputFinder,
+): Promise<InputDirectory[]> {
+  const withFiles = new Set(filled.flatMap(({ path }) => prefixesOf(path)));
+  const others = [...kept].filter(([, { path }]) => !withFiles.has(path.slice(0, -1)));
+  const areEmpty = await requestAll(others, ([location]) => isEmptyPartition(location, finder));
+  return others.filter((_, at) => areEmpty[at]).map(([, directory]) => directory);
 }
 
 function isBehindLink({ location, base }: FileRef): boolean {

@@ -1,7 +1,7 @@
 // Finds the files of the inputs that are tables (Delta Lake, Iceberg or Hive). Another writer may
 // commit at any time, so each path is opened only once. If two inputs both name `sales`, or the run
 // lists its inputs again, they get the same version.
-import type { InputOutline, SkipObstacle } from '@lisping/core';
+import type { InputDirectory, InputOutline, SkipObstacle } from '@lisping/core';
 import { unescapeName, type FileSystems, type InputFinder, type TableLocation } from '@lisping/io';
 import type {
   InputTable,
@@ -51,6 +51,8 @@ export interface TableScan
   readonly parametersRead: readonly string[];
   /** Why the filters have kept a file, if they have. */
   readonly obstacle: SkipObstacle | undefined;
+  /** All partitions of the table, if the input has filters. */
+  readonly judged: readonly InputDirectory[];
 }
 
 export type LakeScan = TableScan & TableSource;
@@ -124,9 +126,19 @@ export class TableInputs {
     for (const reader of readers) assertReadsTable(reader, table, location);
     const judge = filter && new InputJudge(filter);
     const listFiles = await opened.select(judge);
-    const { parametersRead = [], obstacle } = judge ?? {};
+    const { parametersRead = [], obstacle, judged = [] } = judge ?? {};
     const isCurrent = version === undefined;
-    return { input: name, given, location, table, isCurrent, parametersRead, obstacle, listFiles };
+    return {
+      input: name,
+      given,
+      location,
+      table,
+      isCurrent,
+      parametersRead,
+      obstacle,
+      judged,
+      listFiles,
+    };
   }
 
   async #open(found: TableLocation, pinned: string | undefined): Promise<InputTable> {

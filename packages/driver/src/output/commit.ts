@@ -30,6 +30,7 @@ import {
   type TableCommits,
 } from '@lisping/io';
 import type { TaskPart } from '../engine.ts';
+import type { OutputPlan } from './output-target.ts';
 import type { PassOutput } from './pass-output.ts';
 
 /**
@@ -43,6 +44,8 @@ export const CONCURRENCY = 4;
  */
 const SMALL_FILES = { concurrency: 32, bytesMax: 256 * 1024 };
 const CHUNK_BYTES = 1024 * 1024;
+/** Limits `partitionsWithoutRows`, since a range of integers may be huge. */
+const GAPS_MAX = 1000;
 
 /** Changes the files of parts, so that their data need not be on the disk twice. */
 export interface TemporaryParts {
@@ -66,6 +69,7 @@ export interface CommitOptions {
 export interface CommitResult<P> extends TableCommits {
   readonly parts: readonly P[];
   readonly partitions?: PartitionChanges;
+  readonly partitionsWithoutRows?: readonly string[];
   readonly warnings: readonly Warning[];
 }
 
@@ -76,13 +80,17 @@ export interface CommitResult<P> extends TableCommits {
 export async function commitJob<P extends { readonly name: string }>(
   committer: Committer,
   parts: readonly P[],
+  { named = [] }: Pick<OutputPlan, 'named'>,
 ): Promise<CommitResult<P>> {
+  const names = parts.map(({ name }) => name);
+  const gaps = named.flatMap((each) => [...each.findGaps(names).take(GAPS_MAX)]);
   const partitions = await committer.commitJob();
   const { commit, commits, metastore, warnings = [] } = committer;
   const skipped = Object.entries(commits ?? { '': commit }).filter(([, each]) => each?.isDuplicate);
   return {
     parts: parts.filter(({ name }) => !skipped.some(([member]) => isWithin(name, member))),
     ...(partitions && { partitions }),
+    ...(gaps.length > 0 && { partitionsWithoutRows: gaps }),
     ...(commit && { commit }),
     ...(commits && { commits }),
     ...(metastore && { metastore }),

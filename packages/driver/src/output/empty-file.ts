@@ -1,8 +1,13 @@
-// Provides the file for a binary output that has no rows. A task without rows writes no binary
-// file, but readers take a table's schema from its files, and fail on an empty directory.
-import { partName } from '@lisping/core';
-import type { OutputFile } from '@lisping/io';
-import type { PassPlan } from '../engine.ts';
+// Provides the files without rows that a commit adds to what the tasks have written, in two cases:
+//
+// - A task without rows writes no binary file. But readers take a table's schema from its files,
+//   and fail on an empty directory.
+// - A load names a partition, and has no rows for it. Without a file, the next job could not tell
+//   that empty day from one that has not arrived.
+import { gzipSync } from 'node:zlib';
+import { partName, type PassOutline, type TableTarget } from '@lisping/core';
+import { respell, type NamedPartitions, type OutputFile, type PartNaming } from '@lisping/io';
+import type { Program } from '../program.ts';
 
 export interface EmptyFile {
   /** The file's path within the output. */
@@ -10,23 +15,57 @@ export interface EmptyFile {
   readonly bytes: Uint8Array;
 }
 
-/**
- * Returns the file to commit if a pass writes no rows. Returns null for text, whose tasks write
- * empty parts, for a partitioned output, which has no partition to hold the file, and for a lake
- * table, whose metadata has the schema.
- */
-export function emptyFileOf(
-  { fileFormat, partitionBy = [], target }: Pick<PassPlan, 'fileFormat' | 'partitionBy' | 'target'>,
-  directory: string,
-): EmptyFile | null {
-  if (fileFormat.kind === 'text' || partitionBy.length > 0 || target !== undefined) return null;
-  const name = [directory, partName(0) + fileFormat.suffix].filter(Boolean).join('/');
-  return { name, bytes: fileFormat.emptyFile };
+/** The empty files that the output of one pass may need. */
+export interface EmptyFilePlan {
+  /** A binary file without rows, or null if the output is text. */
+  readonly binary: { readonly suffix: string; readonly bytes: Uint8Array } | null;
+  /** True if the output itself needs a file, so that readers find its schema. */
+  readonly needsSchema: boolean;
+  /** The partitions that get a file even if they get no rows. */
+  readonly named: readonly NamedPartitions[];
+  readonly alphabet: TableTarget['alphabet'];
+}
+
+export async function planEmptyFiles(
+  program: Program,
+  { index, fileFormat, partitionBy = [] }: PassOutline,
+  target: TableTarget | undefined,
+  named: readonly NamedPartitions[],
+): Promise<EmptyFilePlan> {
+  const alphabet = target && (target.alphabet ?? 'ascii');
+  // The tasks of a text output write empty parts.
+  if (fileFormat.kind === 'text') return { binary: null, needsSchema: false, named, alphabet };
+  const bytes =
+    target !== undefined && named.length > 0
+      ? await program.createEmptyFile({ pass: index, target })
+      : fileFormat.emptyFile;
+  // A table's metadata has its schema.
+  const needsSchema = partitionBy.length === 0 && target === undefined;
+  return { binary: { suffix: fileFormat.suffix, bytes }, needsSchema, named, alphabet };
+}
+
+/** Returns the files to add to the output of one pass, given the paths of its `parts`. */
+export function listEmptyFiles(
+  { directory, emptyFiles }: { readonly directory: string; readonly emptyFiles: EmptyFilePlan },
+  parts: readonly string[],
+  naming: PartNaming,
+): EmptyFile[] {
+  const { binary, needsSchema, named, alphabet } = emptyFiles;
+  const partitions = named.flatMap((each) => each.listEmpty(directory, parts, alphabet));
+  if (needsSchema && parts.length === 0) partitions.push('');
+  return partitions.map((partition) => {
+    const path = [directory, respell(partition, naming), partName(0)].filter(Boolean).join('/');
+    if (binary !== null) return { name: path + binary.suffix, bytes: binary.bytes };
+    return naming.compress === undefined
+      ? { name: path + naming.suffix, bytes: new Uint8Array() }
+      : { name: `${path}${naming.suffix}.gz`, bytes: gzipSync('') };
+  });
 }
 
 export function asOutputFile({ name, bytes }: EmptyFile): OutputFile {
   return {
     name,
+    records: 0,
     async *content() {
       yield bytes;
     },

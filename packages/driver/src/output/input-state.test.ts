@@ -1,5 +1,5 @@
 // When the driver knows that no input of a run has a record.
-import { compileJobs, job, outlineProgram } from '@lisping/core';
+import { compileJobs, counterOf, job, outlineProgram } from '@lisping/core';
 import { expect, test } from 'vitest';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 import { InputState } from './input-state.ts';
@@ -24,10 +24,11 @@ test.each([
   ['a stream with records', READING, inputsOf([0], ''), 1, [false, false]],
   ['partitions that are all skipped', READING, { ...inputsOf([]), skipped: SKIPPED }, 0, [false, false]],
   ['a job with a source', GENERATING, inputsOf([]), 0, [false, false]],
-])('%s', (_title, program, inputs, inputRecords, expected) => {
-  const state = new InputState(program);
-  state.noteFiles(inputs);
-  const before = state.isEmpty;
-  state.noteCounts({ inputRecords, operators: [], counters: {} });
-  expect([before, state.isEmpty]).toEqual(expected);
+])('%s', async (_title, program, inputs, records, expected) => {
+  const state = new InputState(program, { status: async () => null });
+  await state.noteFiles(inputs);
+  const before = state.emptyInputs.length > 0;
+  const counters = records === null ? {} : { [counterOf('mapInputRecords')]: records };
+  await state.noteCounts([{ plan: program.passes[0], result: { counters } } as never]);
+  expect([before, state.emptyInputs.length > 0]).toEqual(expected);
 });

@@ -1,64 +1,93 @@
-// Finds out whether a run's input has no records at all, as after an export that has failed. Such a
-// run may not replace rows (`io/src/load-rules/stops.ts`).
-import {
-  statisticsOf,
-  type Counters,
-  type ProgramOperator,
-  type ProgramOutline,
-} from '@lisping/core';
+// Finds out whether a run's result may be what a failed export has left of the real one. That is so
+// if no input has a record, or if one has none and the result is empty. Such a run may not replace
+// rows (`io/src/load-rules/stops.ts`).
+import { recordsWritten, statisticsOf, type ProgramOutline } from '@lisping/core';
+import type { FileSystem } from '@lisping/io';
+import { areComplete } from '../inputs/complete-directories.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-
-/** What a run has counted, as in its `RunSummary`. */
-export interface RecordCounts {
-  /** Null if Hadoop has returned no counters. */
-  readonly inputRecords: number | null;
-  readonly skippedRecords?: number;
-  readonly operators: readonly (Pick<ProgramOperator, 'kind' | 'name'> & { rowsIn: number })[];
-  readonly counters: Counters;
-}
+import { summarizeOperator, tallyOperators } from '../summary/operator-rows.ts';
+import type { FinishedPass } from '../summary/summary.ts';
 
 export class InputState {
-  /** True once it is known that the program has inputs, and that none of them has a record. */
-  isEmpty = false;
+  /** The inputs without records, once it is known that they keep the run from replacing rows. */
+  emptyInputs: readonly string[] = [];
   readonly #program: ProgramOutline;
-  #mayBeEmpty = false;
+  readonly #files: Pick<FileSystem, 'status'>;
+  #inputs: ResolvedInputs | undefined;
 
-  constructor(program: ProgramOutline) {
+  constructor(program: ProgramOutline, files: Pick<FileSystem, 'status'>) {
     this.#program = program;
+    this.#files = files;
   }
 
   /** Decides before the first task, and so without counters, if no file has a byte. */
-  noteFiles({ files, skipped = [], tables = [] }: ResolvedInputs): void {
-    const readers = this.#program.passes
-      .flatMap(({ inputs }) => inputs)
-      .filter(({ origin }) => origin?.input !== undefined);
-    const all = [...files.values()].flat();
-    // If the filters have rejected every file, the input has records, although no task reads one.
-    const skips = skipped.length > 0 || tables.some(({ skippedFiles }) => skippedFiles > 0);
-    this.#mayBeEmpty = readers.length > 0 && !(skips && all.length === 0);
-    // A stream has no version, and no size yet. A format that cannot be split, such as
-    // `wholeFiles()`, may give a record for an empty file.
-    const hasNoBytes = all.every(({ size, version }) => size === 0 && version !== '');
-    const needsBytes = all.length === 0 || readers.every(({ splitting }) => splitting !== 'none');
-    this.isEmpty = this.#mayBeEmpty && hasNoBytes && needsBytes;
+  async noteFiles(inputs: ResolvedInputs): Promise<void> {
+    this.#inputs = inputs;
+    const all = await this.#selectEmpty(inputs, (name) => this.#lacksBytes(name, inputs));
+    if (all.length === inputs.files.size) this.emptyInputs = all;
   }
 
   /** Decides after the last task. */
-  noteCounts({ inputRecords, skippedRecords = 0, operators, counters }: RecordCounts): void {
-    if (!this.#mayBeEmpty || inputRecords === null) return;
-    const { malformedRecords = 0 } = statisticsOf(counters);
-    if (skippedRecords > 0 || malformedRecords > 0) return;
-    this.isEmpty ||= inputRecords === 0 || this.#areReadsEmpty(operators);
+  async noteCounts(finished: readonly FinishedPass[]): Promise<void> {
+    const inputs = this.#inputs;
+    // Hadoop returns no counters without a history server.
+    const hasCounters = finished.some(
+      ({ result }) => statisticsOf(result.counters).mapInputRecords !== undefined,
+    );
+    if (inputs === undefined || !hasCounters || this.emptyInputs.length > 0) return;
+    const empty = await this.#selectEmpty(
+      inputs,
+      (name) => this.#countRecords(name, finished) === 0,
+    );
+    const isResultEmpty = finished.every(
+      ({ plan, result }) =>
+        plan.destination.kind !== 'output' || recordsWritten(result.counters) === 0,
+    );
+    if (isResultEmpty || empty.length === inputs.files.size) this.emptyInputs = empty;
   }
 
-  /**
-   * `inputRecords` includes the rows of `fromRows`, which the counts of the reads leave out. Of
-   * several reads of one input, only one has a count.
-   */
-  #areReadsEmpty(counted: RecordCounts['operators']): boolean {
-    const reads = this.#program.facts.operators.filter(({ kind }) => kind === 'read');
-    const counts = counted.filter(({ kind }) => kind === 'read');
-    const areCounted = reads.every(({ name }) => counts.some((count) => count.name === name));
-    return reads.length > 0 && areCounted && counts.every(({ rowsIn }) => rowsIn === 0);
+  /** Returns the inputs for which `isEmpty` holds, apart from the empty days of larger inputs. */
+  async #selectEmpty(
+    { files, skipped = [], tables = [] }: ResolvedInputs,
+    isEmpty: (name: string) => boolean,
+  ): Promise<string[]> {
+    const skipping = [...skipped, ...tables.filter(({ skippedFiles }) => skippedFiles > 0)];
+    const selected: string[] = [];
+    for (const [name, read] of files) {
+      if (!isEmpty(name)) continue;
+      const hasOtherRecords = skipping.some(({ input }) => input === name);
+      if (!hasOtherRecords || !(await areComplete(read, this.#files))) selected.push(name);
+    }
+    return selected;
+  }
+
+  #lacksBytes(name: string, inputs: ResolvedInputs): boolean {
+    const files = inputs.files.get(name) ?? [];
+    const readers = this.#program.passes
+      .flatMap((pass) => pass.inputs)
+      .filter(({ origin }) => origin?.input === name);
+    if (readers.length === 0) return false;
+    // A format that cannot be split, such as `wholeFiles()`, may give a record for an empty file.
+    const needsBytes = readers.every(({ splitting }) => splitting !== 'none');
+    // A stream has no version, and no size yet.
+    return files.every(({ size, version }) => needsBytes && size === 0 && version !== '');
+  }
+
+  /** Returns the records of an input, with the malformed ones, or null if none were counted. */
+  #countRecords(name: string, finished: readonly FinishedPass[]): number | null {
+    const { kind, facts } = this.#program;
+    const readers = finished
+      .filter(({ plan }) => plan.inputs.some(({ origin }) => origin?.input === name))
+      .map(({ result }) => statisticsOf(result.counters));
+    if (readers.some(({ malformedRecords = 0 }) => malformedRecords > 0)) return null;
+    if (kind === 'job') return readers[0]?.mapInputRecords ?? null;
+    // Of several reads of one input, only one has a count.
+    const tallies = tallyOperators(finished);
+    const counts = facts.operators.flatMap((operator, index) =>
+      operator.kind === 'read' && operator.input === name
+        ? (summarizeOperator(operator, index, tallies)?.rowsIn ?? [])
+        : [],
+    );
+    return counts.length === 0 ? null : Math.max(...counts);
   }
 }

@@ -14,7 +14,9 @@ import {
   createReplacementTest,
   isLoad,
   isTableName,
+  listForRanges,
   locateTable,
+  namedPartitionsOf,
   mayShrink,
   OutputCommitter,
   type Committer,
@@ -23,6 +25,7 @@ import {
   type FileSystem,
   type Location,
   type Metastore,
+  type NamedPartitions,
   type OutputLayout,
   type OverwriteOptions,
   type TableCommits,
@@ -39,7 +42,8 @@ import {
   findOwnPaths,
   listKeptInputs,
 } from './old-rows.ts';
-import { InputState, type RecordCounts } from './input-state.ts';
+import { InputState } from './input-state.ts';
+import type { RunHistory } from '../summary/summary.ts';
 import { loadLayouts, outputLayouts } from '../output-layouts.ts';
 import { digestRun } from './run-digest.ts';
 import type { RunSettings } from '../settings.ts';
@@ -85,8 +89,10 @@ export interface OutputPlan {
   readonly update?: UpdateSummary;
   /** True if the run may leave no rows, as its flags say, or since it repeats an append. */
   readonly mayBeEmpty?: boolean;
-  /** Tells the commit what the tasks have read. Call it after the last pass. */
-  readonly noteCounts?: (summary: RecordCounts & { readonly warnings: readonly Warning[] }) => void;
+  /** Tells the commit what the passes have found, such as an input without records. */
+  readonly noteResult?: (result: Pick<RunHistory, 'finished' | 'warnings'>) => Promise<void>;
+  /** The partitions that the flags name. Each table has its own, and a directory has one. */
+  readonly named?: readonly NamedPartitions[];
   /** Present if an update rewrites only these files, and keeps the table's others. */
   readonly changedFiles?: ChangedFiles;
   /** Present if the output decides the files of each map task, as a compaction does. */
@@ -151,7 +157,7 @@ export async function prepareRun(
   const appendInput = new AppendRun({ ...options, files, program, findInputs });
   const members = outputLayouts(program.passes).map(({ directory }) => directory);
   assertMembersExist(members, options);
-  const inputState = new InputState(program);
+  const inputState = new InputState(program, files);
   const rules = { appendInput, inputState, warningPolicy: options.settings };
   const target = await openOutput(files, output, program, { ...options, ...rules });
   const { duplicate, earlierAppends = [] } = target;
@@ -173,13 +179,13 @@ export async function prepareRun(
   const inputs = asEarlier ?? (await findInputs());
   // An interrupted run must stop here, since planning creates a new Iceberg table in its catalog.
   options.signal?.throwIfAborted();
-  inputState.noteFiles(inputs);
+  await inputState.noteFiles(inputs);
   const plan: OutputPlan = {
     ...(await target.plan(inputs)),
     mayBeEmpty: comparesRows || members.every((member) => mayShrink({ member }, options)),
-    noteCounts(summary) {
-      inputState.noteCounts(summary);
-      appendInput.noteWarnings(summary.warnings);
+    async noteResult({ finished, warnings }) {
+      await inputState.noteCounts(finished);
+      appendInput.noteWarnings(warnings);
     },
   };
   options.signal?.throwIfAborted();
@@ -380,14 +386,19 @@ async function planDirectory(
   { files, location, mode, program, inputs }: PlanContext,
 ): Promise<OutputPlan> {
   const root = committer.location;
-  const rewrittenInputs = inputsWith(
-    inputs,
-    await createReplacementTest(files, root, mode, layouts),
-  );
+  const named = namedPartitionsOf(mode, layouts, await listForRanges(files, root, mode, layouts));
+  const rewrittenInputs = inputsWith(inputs, createReplacementTest(root, mode, layouts, named));
   const own = isLoad(mode) ? findOwnPaths(inputs, root) : [];
   assertDirectoryFitsMode(program, own, mode, location);
   const ownInputs = [...new Set(own.map(({ input }) => input))];
-  const plan = { root, warnings: [], ownInputs, rewrittenInputs, createCommitter: () => committer };
+  const plan = {
+    root,
+    warnings: [],
+    ownInputs,
+    rewrittenInputs,
+    named: named ? [named] : [],
+    createCommitter: () => committer,
+  };
   if (mode.kind !== 'update') return plan;
   return { ...plan, update: { rewritesAll: true, reason: 'the table is a plain directory' } };
 }

@@ -1,12 +1,12 @@
 // Stages the parts of a run's output, a few at a time, while later tasks run. Readers see no staged
 // file before the job's commit, and its abort removes them all.
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { compareStrings, LispingError } from '@lisping/core';
 import type { Part } from '@lisping/io';
 import type { TaskPart } from '../engine.ts';
 import type { PassOutput } from './pass-output.ts';
 import { commitPart, CONCURRENCY, type CommitOptions } from './commit.ts';
-import { asOutputFile } from './empty-file.ts';
+import { asOutputFile, listEmptyFiles } from './empty-file.ts';
 
 /**
  * Call `start` for any parts that are ready early, and then `finish`. Call `stop` before the job is
@@ -82,11 +82,14 @@ export class PartStager {
     for (const [task, part] of output.parts.entries()) await this.start(output, part, task);
     await this.flush();
     const files = output.parts.flatMap((part) => this.#files.get(part) ?? []);
-    if (files.length > 0 || output.emptyFile === null) return files;
-    const { name, bytes } = output.emptyFile;
-    await this.#options.committer.commitTask([asOutputFile(output.emptyFile)]);
-    const sha256 = createHash('sha256').update(bytes).digest('hex');
-    return [{ name, bytes: bytes.length, records: 0, sha256 }];
+    const { committer } = this.#options;
+    const names = files.map(({ name }) => name);
+    const empty = listEmptyFiles(output, names, committer.namingOf(output.directory));
+    await committer.commitTask(empty.map(asOutputFile));
+    const described = empty.map(({ name, bytes }) => {
+      return { name, bytes: bytes.length, records: 0, sha256: hash('sha256', bytes) };
+    });
+    return [...files, ...described];
   }
 }
 

@@ -18,7 +18,7 @@ import {
   type PassRef,
   type Warning,
 } from '@lisping/core';
-import { emptyFileOf } from '../output/empty-file.ts';
+import { planEmptyFiles } from '../output/empty-file.ts';
 import type { PassOutput } from '../output/pass-output.ts';
 import type {
   Engine,
@@ -29,6 +29,7 @@ import type {
   RunProgress,
 } from '../engine.ts';
 import { sampleHeaders } from '../inputs/headers.ts';
+import { failedExportWarnings, listFailedExports } from '../inputs/missing-input.ts';
 import { withMixedInputHint } from '../inputs/mixed-input.ts';
 import { skippedInputWarnings } from '../inputs/skipped-input.ts';
 import { CsvScans } from '../planning/csv-scans.ts';
@@ -83,13 +84,14 @@ export async function runPasses(
     ...request.warnings,
     ...(request.output?.warnings ?? []),
     ...(request.inputs.warnings ?? []),
-    ...skippedInputWarnings(request.inputs, request.output?.ownInputs),
+    ...failedExportWarnings(program, request.inputs, request.output?.ownInputs),
+    ...skippedInputWarnings(program, request.inputs, request.output?.ownInputs),
     ...program.facts.warnings,
   ];
   applyPolicy(before, request);
   assertPartsApply(program, request.settings);
   assertSideFilesBound(program, request);
-  const run = new Run(program, request, engine);
+  const run = new Run(program, request, engine, mayLackInput(request, before));
   const isComplete = await run.runAll().catch((error: unknown) => {
     throw withMixedInputHint(error, request.inputs.mixed);
   });
@@ -103,7 +105,15 @@ export async function runPasses(
   applyPolicy(summary.warnings, request);
   applyPolicy(await invalidInputWarnings(program, request, finished), request);
   applyPolicy(await renamedFieldWarnings(program, request, finished), request);
+  await request.output?.noteResult?.({ finished, warnings: summary.warnings });
   return { summary, outputs: run.outputs };
+}
+
+/** Returns true if an export may have failed, or the user has allowed an input to be late. */
+function mayLackInput({ inputs }: RunRequest, warnings: readonly Warning[]): boolean {
+  const isLate = ({ code, severity }: Warning): boolean =>
+    severity === 'stop' && ['LISPING_W_EMPTY_INPUT', 'LISPING_W_INPUT_SKIPPED'].includes(code);
+  return listFailedExports(inputs).length > 0 || warnings.some(isLate);
 }
 
 function applyPolicy(warnings: readonly Warning[], { settings, publishes }: RunRequest): void {
@@ -149,7 +159,11 @@ class Run {
   /** The largest fraction of the run that has been reported. */
   #fraction = 0;
 
-  constructor(program: Program, request: RunRequest, engine: Engine) {
+  /** If true, a day without rows must not look as if it had arrived. */
+  readonly #mayLackInput: boolean;
+
+  constructor(program: Program, request: RunRequest, engine: Engine, lacksInput: boolean) {
+    this.#mayLackInput = lacksInput;
     this.#program = program;
     this.#request = request;
     this.#engine = engine;
@@ -187,7 +201,7 @@ class Run {
         // read that list again, so the list is not given to the cursor, which would delete it.
         if (outline.destination.kind === 'search')
           await this.#request.output?.changedFiles?.readSearch(result.parts);
-        else stored = this.#keep(outline, { ...result, parts: result.parts });
+        else stored = await this.#keep(outline, { ...result, parts: result.parts });
       }
       await cursor.advance(stored, this.#request.endsLoop);
       if (!(await this.#enforceLimits(this.finished.slice(firstStep)))) return false;
@@ -213,16 +227,18 @@ class Run {
    * Records the output of the pass that has just run. Returns that output if the pass is
    * intermediate.
    */
-  #keep(outline: PassOutline, result: PassResult & Pick<PassOutput, 'parts'>): Stored | undefined {
+  async #keep(
+    outline: PassOutline,
+    result: PassResult & Pick<PassOutput, 'parts'>,
+  ): Promise<Stored | undefined> {
     const { index, destination, writesArchives } = outline;
     const step = this.#cursor.step - 1;
     if (destination.kind === 'output') {
       const { directory } = destination;
-      const emptyFile = emptyFileOf(
-        { ...outline, target: this.#request.output?.targets?.[directory] },
-        directory,
-      );
-      this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFile });
+      const { targets = {}, named = [] } = this.#request.output ?? {};
+      const arrived = this.#mayLackInput ? [] : named;
+      const emptyFiles = await planEmptyFiles(this.#program, outline, targets[directory], arrived);
+      this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFiles });
       return undefined;
     }
     const stored = storedOutput(step, result);

@@ -140,14 +140,15 @@ export function allRejectedWarnings(
   passes: readonly CountedPass[],
 ): Warning[] {
   const tallies = tallyOperators(passes);
-  return operators.flatMap(({ name, hasLimit = false, usesOnlyRejected = false }, index) => {
+  return operators.flatMap(({ name, input, hasLimit = false, usesOnlyRejected = false }, index) => {
     const counts = countsOf(index, tallies) ?? [];
     const rejected = sumOf(counts, (each) => each.rejected);
     if (hasLimit || rejected === 0 || rejected < sumOf(counts, (each) => each.in)) return [];
-    return createWarning(
+    const warning = createWarning(
       usesOnlyRejected ? 'LISPING_W_ALL_REJECTED.unused' : 'LISPING_W_ALL_REJECTED',
       `${name} has rejected every row: ${plural(rejected, 'row')} in all`,
     );
+    return input === undefined ? warning : { ...warning, input };
   });
 }
 

@@ -3,7 +3,13 @@
 //
 // No task can decide that, since the field may be rare, and occur only in another split. So a task
 // only counts its suspicion, and the driver then reads the files itself.
-import { createWarning, statisticsOf, type SimilarField, type Warning } from '@lisping/core';
+import {
+  createWarning,
+  isAllowed,
+  statisticsOf,
+  type SimilarField,
+  type Warning,
+} from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { PlanRequest } from '../planning/plan.ts';
 import type { Program } from '../program.ts';
@@ -15,12 +21,13 @@ export async function renamedFieldWarnings(
   { publishes, settings }: PlanRequest,
   finished: readonly FinishedPass[],
 ): Promise<Warning[]> {
-  if (publishes !== true || settings.allow.includes('LISPING_W_MISSING_COLUMN')) return [];
+  if (publishes !== true) return [];
   const warnings = new Map<string, Warning>();
   for (const { plan } of finished.filter(mayHaveRenamedField)) {
     for (const [at, { origin }] of plan.inputs.entries()) {
       const input = origin?.input;
       if (input === undefined || warnings.has(input)) continue;
+      if (isAllowed({ code: 'LISPING_W_MISSING_COLUMN', input }, settings.allow)) continue;
       const files = plan.files.filter((file) => file.input === at);
       const warning = judge(files, await program.findSimilarFields({ pass: plan.index, files }));
       if (warning !== undefined) warnings.set(input, { ...warning, input });

@@ -195,7 +195,10 @@ function collectWarnings(
 ): Warning[] {
   const warnings = [...earlier];
   for (const pass of finished) {
-    const found = [...ignoredReducesWarnings(program, request, pass.plan), ...taskWarnings(pass)];
+    const found = [
+      ...ignoredReducesWarnings(program, request, pass.plan),
+      ...taskWarnings(pass).map((each) => withAllowedInput(each, pass.plan, request)),
+    ];
     for (const warning of found) {
       if (!isRepeated(warning, warnings)) warnings.push(inPass(warning, pass.plan));
     }
@@ -225,6 +228,17 @@ function isRepeated({ code, message }: Warning, earlier: readonly Warning[]): bo
 
 function inPass(warning: Warning, { pass }: PassPlan): Warning {
   return pass === undefined ? warning : { ...warning, pass };
+}
+
+/**
+ * Names the input for which `allow` has accepted a task's stop. Counters do not say which input a
+ * stop is about, but the tasks of any other input would have failed at it.
+ */
+function withAllowedInput(warning: Warning, plan: PassPlan, { settings }: PlanRequest): Warning {
+  const input = plan.inputs
+    .map(({ origin }) => origin?.input)
+    .find((name) => settings.allow.includes(`${warning.code}:${name}`));
+  return warning.severity === 'stop' && input !== undefined ? { ...warning, input } : warning;
 }
 
 function taskWarnings(pass: FinishedPass): Warning[] {

@@ -61,7 +61,7 @@ export function* firstRecords<R>(
 }
 
 /** Each function returns whether to go on. */
-interface RecordVisitor<R> extends Pick<FormatContext, 'warn' | 'onSimilarFields'> {
+interface RecordVisitor<R> extends Pick<FormatContext, 'warn' | 'onSimilarFields' | 'sideFile'> {
   readonly chunkBytes: number;
   onRecord(record: R): boolean;
   /** `isBlock` means that the format has asked for the range. */
@@ -74,7 +74,7 @@ export function* visitRecords<R>(
   { path, size, base }: InputFile,
   visitor: RecordVisitor<R>,
 ): RangeReader<void> {
-  const { chunkBytes, warn, onSimilarFields } = visitor;
+  const { chunkBytes, warn, onSimilarFields, sideFile } = visitor;
   const compression = compressionOf(path);
   const length = compression === null ? size : Infinity;
   const inner = format.open(
@@ -82,7 +82,7 @@ export function* visitRecords<R>(
     (record) => {
       if (!visitor.onRecord(record)) throw ENOUGH;
     },
-    { decode: createDecoder(), base, count() {}, warn, onSimilarFields },
+    { decode: createDecoder(), base, count() {}, warn, onSimilarFields, sideFile },
   );
   const parser = compression === null ? inner : createDecompressingParser(path, compression, inner);
   try {

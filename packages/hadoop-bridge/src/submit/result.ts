@@ -36,12 +36,20 @@ export interface SubmitResult extends TableCommits, Omit<RunSummary, 'inputRecor
   readonly isOfEarlierRun: boolean;
   /** Present if the output has partitions, or if `overwritePartitions` is set. */
   readonly partitions?: PartitionChanges | undefined;
+  /** Present if a range of `overwritePartitions` has partitions without rows: the first 1,000. */
+  readonly partitionsWithoutRows?: readonly string[] | undefined;
 }
 
 /** The members of a result that do not describe the output. */
 export type SubmitSummary = Omit<
   SubmitResult,
-  'output' | 'via' | 'parts' | 'partitions' | 'isOfEarlierRun' | keyof TableCommits
+  | 'output'
+  | 'via'
+  | 'parts'
+  | 'partitions'
+  | 'partitionsWithoutRows'
+  | 'isOfEarlierRun'
+  | keyof TableCommits
 >;
 
 /**

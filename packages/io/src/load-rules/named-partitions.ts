@@ -10,7 +10,7 @@ import {
 } from '@lisping/formats/partitions';
 import type { ListedFile } from '../file-system.ts';
 import { childOf, isWithin, prefixesOf } from '../location.ts';
-import { locateInRange, parseRange, type PartitionRange } from './partition-range.ts';
+import { listRange, locateInRange, parseRange, type PartitionRange } from './partition-range.ts';
 
 /**
  * One text for each level of a table's partitions. Equal values have the same text, whichever tool
@@ -73,10 +73,13 @@ export function parsePartition(
 export function formatPartition(
   values: PartitionValues,
   { directory, levels }: Partitioning,
+  alphabet?: 'ascii' | 'unicode',
 ): string {
   const names = levels.slice(0, values.length).map(({ name }, depth) => {
     const value = values[depth] ?? null;
-    return value === null ? `${name}=${DEFAULT_PARTITION}` : createPartitionNamer({ name })(value);
+    return value === null
+      ? `${name}=${DEFAULT_PARTITION}`
+      : createPartitionNamer({ name }, alphabet)(value);
   });
   return childOf(directory, names.join('/'));
 }
@@ -87,8 +90,8 @@ type ListExisting = (output: Partitioning) => readonly PartitionValues[];
 /** What a name selects in one level. */
 type Selector = PartitionValues[number] | PartitionRange;
 
-/** A name with a range in at least one level. */
-interface RangeName {
+/** A name, with what it selects in each of its levels. */
+interface Name {
   readonly output: Partitioning;
   readonly selectors: readonly Selector[];
 }
@@ -98,7 +101,9 @@ export class NamedPartitions {
   readonly paths: string[] = [];
   readonly #outputs: readonly Partitioning[];
   readonly #keys = new Set<string>();
-  readonly #ranges: RangeName[] = [];
+  readonly #singles: (Name & { readonly selectors: PartitionValues })[] = [];
+  /** The names with a range in at least one level. */
+  readonly #ranges: Name[] = [];
 
   /**
    * The existing partitions decide whether `p=10..19` is a range, or the name of one of them.
@@ -150,6 +155,46 @@ export class NamedPartitions {
     return [...others.values()];
   }
 
+  /**
+   * Lists the partitions of one output that are named with a value for every column, and hold none
+   * of these files. The paths are relative to that output's `directory`.
+   */
+  listEmpty(directory: string, files: readonly string[], alphabet?: 'ascii' | 'unicode'): string[] {
+    const filled = this.#keysOf(files);
+    const paths = this.#singles
+      .filter(({ output }) => output.directory === directory)
+      .filter(({ output, selectors }) => selectors.length === output.levels.length)
+      .filter(({ selectors }) => !filled.has(keyOf(directory, selectors)))
+      .map(({ output, selectors }) =>
+        formatPartition(selectors, { ...output, directory: '' }, alphabet),
+      );
+    return [...new Set(paths)];
+  }
+
+  /** Yields the paths of the partitions in the ranges that hold none of these files. */
+  *findGaps(files: readonly string[]): Generator<string> {
+    const filled = this.#keysOf(files);
+    for (const { output, selectors } of this.#ranges) {
+      for (const values of enumerate(selectors, output.levels))
+        if (!filled.has(keyOf(output.directory, values))) yield formatPartition(values, output);
+    }
+  }
+
+  /** Returns the keys of the partitions that hold these files, at every level. */
+  #keysOf(files: readonly string[]): Set<string> {
+    const directories = new Set(files.flatMap((file) => prefixesOf(posix.dirname(file))));
+    const keys = new Set<string>();
+    for (const path of directories) {
+      const output = this.#outputOf(path);
+      if (output === undefined) continue;
+      const values = parsePartition(path, output);
+      if ('problem' in values) continue;
+      // A range of integers also selects the text `03`.
+      keys.add(keyOf(output.directory, values)).add(keyOf(output.directory, values.map(unpad)));
+    }
+    return keys;
+  }
+
   #outputOf(path: string): Partitioning | undefined {
     return this.#outputs.find(({ directory }) => isWithin(path, directory));
   }
@@ -183,6 +228,7 @@ export class NamedPartitions {
     }
     if (selectors.every(isValue)) {
       this.paths.push(path);
+      this.#singles.push({ output, selectors });
       this.#keys.add(keyOf(directory, selectors));
     } else this.#ranges.push({ output, selectors });
   }
@@ -219,6 +265,24 @@ export class NamedPartitions {
     const message = `Cannot use --overwrite-partitions ${shellQuote(path)}: ${problem}`;
     return new LispingError('LISPING_E_USAGE', message, { hint });
   }
+}
+
+/** Yields every combination of the values that the selectors select. */
+function* enumerate(
+  [first, ...inner]: readonly Selector[],
+  [level, ...innerLevels]: readonly PartitionLevel[],
+): Generator<PartitionValues> {
+  if (first === undefined) return yield [];
+  const values = isValue(first)
+    ? [first]
+    : listRange(first).map((text) => level?.normalize(text) ?? text);
+  for (const value of values) {
+    for (const rest of enumerate(inner, innerLevels)) yield [value, ...rest];
+  }
+}
+
+function unpad(value: string | null): string | null {
+  return value?.replace(/^0+(?=\d+$)/, '') ?? null;
 }
 
 function isValue(selector: Selector): selector is string | null {

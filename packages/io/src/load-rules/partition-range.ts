@@ -54,3 +54,11 @@ export function locateInRange(
   if (ranked?.kind !== kind) return 'incomparable';
   return first <= ranked.rank && ranked.rank <= last ? 'inside' : 'outside';
 }
+
+const DAY_MS = 86_400_000n;
+
+/** Yields the values of a range in order. */
+export function* listRange({ kind, first, last }: PartitionRange): Generator<string> {
+  for (let rank = first; rank <= last; rank += kind === 'day' ? DAY_MS : 1n)
+    yield kind === 'day' ? new Date(Number(rank)).toISOString().slice(0, 10) : String(rank);
+}

@@ -141,7 +141,7 @@ async function measure({ before, after }: Comparison, footersMax: number) {
   if (rowsBefore !== null && rowsAfter !== null)
     return { unit: 'row', before: rowsBefore, after: rowsAfter };
   const countBytes = (files: readonly MeasuredFile[]) => ({
-    count: files.reduce((sum, { size }) => sum + size, 0),
+    count: files.reduce((sum, { size, rows }) => sum + (rows === 0 ? 0 : size), 0),
     isEstimate: false,
   });
   return { unit: 'byte', before: countBytes(before), after: countBytes(after) };

@@ -18,8 +18,8 @@ import { mayShrink, type ReplacedTable, type ShrinkOptions } from './shrink.ts';
 export interface LoadRuleOptions extends ShrinkOptions {
   /** [default: no stop is allowed] */
   readonly warningPolicy?: WarningPolicy | undefined;
-  /** `isEmpty` becomes true once it is known that no input of the run has a record. */
-  readonly inputState?: { readonly isEmpty: boolean } | undefined;
+  /** Lists the inputs without records, once they are known to have emptied the run's result. */
+  readonly inputState?: { readonly emptyInputs: readonly string[] } | undefined;
 }
 
 type StoppableTable = Pick<ReplacedTable, 'name' | 'member' | 'hasPartitions' | 'listRemoved'>;
@@ -57,7 +57,12 @@ export async function findStops(
     (table) => replacesWithoutInput(options) && !mayShrink(table, options),
   );
   const unnamed = await select((table) => isUnnamedMember(table, options.mode));
-  return [...emptied.slice(0, 1).map(emptyInputWarning), ...unnamed.map(memberWarning)];
+  const [first] = emptied;
+  const { emptyInputs = [] } = options.inputState ?? {};
+  return [
+    ...(first === undefined ? [] : emptyInputs.map((input) => emptyInputWarning(input, first))),
+    ...unnamed.map(memberWarning),
+  ];
 }
 
 function assertNamedAreWhole(tables: readonly StoppableTable[], mode: WriteMode): void {
@@ -73,7 +78,7 @@ function assertNamedAreWhole(tables: readonly StoppableTable[], mode: WriteMode)
 
 /** An update is exempt, since it keeps every row that its program does not delete. */
 export function replacesWithoutInput({ mode, inputState }: LoadRuleOptions): boolean {
-  return inputState?.isEmpty === true && mode.kind !== 'update';
+  return (inputState?.emptyInputs.length ?? 0) > 0 && mode.kind !== 'update';
 }
 
 /** Returns true for a member that a load of some partitions replaces whole, without naming it. */
@@ -86,18 +91,20 @@ export function isUnnamedMember(
 }
 
 /** A Parquet file may have only a footer. The largest file is the most likely to have a row. */
-async function holdsRows(files: readonly CountableFile[]): Promise<boolean> {
+export async function holdsRows(files: readonly CountableFile[]): Promise<boolean> {
   for (const file of files.toSorted((a, b) => b.size - a.size))
     if ((file.rows ?? (await file.readRows())) !== 0) return true;
   return false;
 }
 
-function emptyInputWarning({ name }: StoppableTable): Warning {
-  return createWarning(
+function emptyInputWarning(input: string, { name }: StoppableTable): Warning {
+  const subject = input === '' ? 'The input' : `The input "${input}"`;
+  const warning = createWarning(
     'LISPING_W_EMPTY_INPUT',
-    `The input has no records, and the run would replace rows of ${name}`,
+    `${subject} has no records, and the run would replace rows of ${name}`,
     'Nothing was changed. Check that the export has finished and has succeeded, and check the --input paths. If the input is meant to be empty, pass `--allow-shrink`, which deletes the old rows.',
   );
+  return input === '' ? warning : { ...warning, input };
 }
 
 function memberWarning({ name, member = '' }: StoppableTable): Warning {

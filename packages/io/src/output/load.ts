@@ -28,7 +28,6 @@ import {
   assertKeepsPartitioning,
   assertNotInOwnPartition,
   layoutOf,
-  listForRanges,
   listPartitions,
   namedPartitionsOf,
   partitionKey,
@@ -339,19 +338,14 @@ export class Load {
 }
 
 /** Returns a test for the input files that a load into the directory `location` may replace. */
-export async function createReplacementTest(
-  files: FileSystem,
+export function createReplacementTest(
   location: string,
   mode: WriteMode,
   layouts: readonly OutputLayout[],
-): Promise<(file: FileRef) => boolean> {
+  named: NamedPartitions | null,
+): (file: FileRef) => boolean {
   if (!isLoad(mode)) return () => false;
   const relativize = createRelativizer(location);
-  const named = namedPartitionsOf(
-    mode,
-    layouts,
-    await listForRanges(files, location, mode, layouts),
-  );
   return (file) => {
     const path = relativize(file.location);
     if (path === null) return false;

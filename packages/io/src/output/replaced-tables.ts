@@ -114,6 +114,6 @@ export function describeMembers(
 }
 
 /** Returns the paths of the partitions in which one of these files has data. */
-export function listFilledPartitions(files: readonly ListedFile[]): string[] {
+function listFilledPartitions(files: readonly ListedFile[]): string[] {
   return [...new Set(files.filter(holdsData).flatMap(({ path }) => partitionOfFile(path) ?? []))];
 }

@@ -29,11 +29,17 @@ export function createRequestHandler(host: TaskHost, files: FileSystem): HandleR
       case 'filter-partitions':
         host.markProbed();
         return await (await program()).filterPartitions(request);
+      case 'find-missing-partitions':
+        host.markProbed();
+        return await (await program()).findMissingPartitions(request);
+      case 'create-empty-file':
+        return await (await program()).createEmptyFile(request);
       case 'plan-splits':
         return await (await program()).planSplits(request);
       case 'read-headers':
         return await (await program()).readHeaders(request);
       case 'find-invalid-files':
+        host.markProbed();
         return await (await program()).findInvalidFiles(request);
       case 'find-similar-fields':
         return await (await program()).findSimilarFields(request);

@@ -142,6 +142,9 @@ export function programIn(worker: Pick<TaskWorker, 'call'>, outline: ProgramOutl
   return {
     ...outline,
     filterPartitions: (request) => worker.call({ kind: 'filter-partitions', ...request }),
+    findMissingPartitions: (request) =>
+      worker.call({ kind: 'find-missing-partitions', ...request }),
+    createEmptyFile: (request) => worker.call({ kind: 'create-empty-file', ...request }),
     planSplits: (request) => worker.call({ kind: 'plan-splits', ...request }),
     readHeaders: (request) => worker.call({ kind: 'read-headers', ...request }),
     findInvalidFiles: (request) => worker.call({ kind: 'find-invalid-files', ...request }),

@@ -12,7 +12,8 @@ import {
   type PackedBase,
   type TableColumn,
   WARNINGS,
-  type WarningCode,
+  allowedCode,
+  type Allowance,
 } from '@lisping/core';
 import type { IdentifyingSettings } from '@lisping/driver';
 import type { EvaluationConditions } from '@lisping/host';
@@ -60,7 +61,7 @@ export interface ReplayRecord extends Partial<IdentifyingSettings> {
   /** Present if the job file has read the clock or drawn a random number while it was evaluated. */
   readonly loading?: EvaluationConditions;
   /** The option `allow`, which can change the records that a format gives. Absent if empty. */
-  readonly allow?: readonly WarningCode[];
+  readonly allow?: readonly Allowance[];
   /** Whether task results were cached and reused. */
   readonly memo: boolean;
   /** `all` reads the whole input. */
@@ -153,7 +154,9 @@ const Packed = v.object({
   replicas: v.pipe(Positive, v.maxValue(100_000)),
   latency: v.optional(v.string()),
   ...SETTINGS,
-  allow: v.exactOptional(v.array(v.picklist(Object.keys(WARNINGS) as WarningCode[]))),
+  allow: v.exactOptional(
+    v.array(v.custom<Allowance>((each) => Object.hasOwn(WARNINGS, allowedCode(String(each))))),
+  ),
   files: v.optional(v.record(v.string(), File)),
   loading: v.exactOptional(v.object({ time: NonNegative, seed: v.string() })),
   memo: v.boolean(),

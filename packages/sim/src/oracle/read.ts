@@ -8,6 +8,7 @@
  */
 import {
   createAllows,
+  inputNameOf,
   runParser,
   SOURCE_FILE,
   type AnyJob,
@@ -150,7 +151,7 @@ function readFile(
   const parser = inputFormatOf(job).open(
     { file: path, fileSize: bytes.length, start: 0, length: bytes.length },
     (record, offset) => records.push({ record, offset }),
-    { ...FORMAT_CONTEXT, base, allows: createAllows(parameters) },
+    { ...FORMAT_CONTEXT, base, allows: createAllows(parameters, inputNameOf(job)) },
   );
   for (let range; (range = parser.nextRange?.());)
     parser.write(bytes.subarray(range.start, range.start + range.length));

@@ -141,7 +141,8 @@ export async function listDirectories(
       files.map(({ location }) => location),
     ),
   ];
-  return { files, skippedFiles: 0, ...(partitions && { partitions }), warnings };
+  const hasEmptyFiles = listings.some((listing) => listing?.some(({ size }) => size === 0));
+  return { files, skippedFiles: 0, hasEmptyFiles, ...(partitions && { partitions }), warnings };
 }
 
 function warnOfMissing(table: HiveTable, missing: readonly HiveDirectory[]): Warning[] {

@@ -45,7 +45,7 @@ interface Member {
 }
 
 /** The plans of all members together. Each member has been checked against its table. */
-interface MembersPlan {
+interface MembersPlan extends Pick<TablePlan, 'named'> {
   /** By the name of each member. */
   readonly targets: Readonly<Record<string, TableTarget>>;
   /** The locations of the tables' directories. */
@@ -152,6 +152,7 @@ export class MemberTables {
     plans.sort((a, b) => compareStrings(a.name, b.name));
     return {
       targets: Object.fromEntries(plans.map(({ name, target }) => [name, target])),
+      named: plans.flatMap(({ named }) => named),
       tableRoots: plans.map(({ root }) => root),
       warnings: plans.flatMap(({ warnings }) => warnings),
       createCommitter: (runId = randomUUID()) =>

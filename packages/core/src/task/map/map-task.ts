@@ -20,6 +20,7 @@ import { createMapContext } from '../context.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
 import { surplusEmitError } from '../../errors/surplus-arguments.ts';
 import type { FileBase } from '../../input/table-file.ts';
+import { inputNameOf } from '../../job/any-job.ts';
 import { createAllows, instructionsIn, type Counters } from '../../plan/exchange.ts';
 
 /** The result of a map attempt. */
@@ -132,18 +133,16 @@ export function beginMapTask(
   };
   attachRangeEmitter(emit, emitRange);
   const suspects = validRecordsOf(job.input) && new SuspectSlices(counters);
+  const input = inputNameOf(job);
 
   return {
     config,
     formatContext: {
       decode,
       isRewrite: rewrittenInputs.includes(job.selectedInput ?? 0),
-      allows: createAllows(config.parameters),
-      count(counter, n) {
-        suspects?.noteCount(counter, n);
-        counters.add(counter, n);
-      },
-      warn: (kind, describe) => counters.warn(kind, describe),
+      allows: createAllows(config.parameters, input),
+      count: (counter, n) => counters.add(counter, n),
+      warn: (kind, describe) => counters.warn(kind, () => ({ ...describe(), input })),
     },
     start() {
       if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));

@@ -79,8 +79,7 @@ export async function setUpOutput(
         ...empty.map(({ name }) => planPart(name)),
       ];
       report = { summary, parts };
-      plan.noteCounts?.(summary);
-      return await commitJob(committer, parts);
+      return await commitJob(committer, parts, plan);
     },
     async abort() {
       for (const destination of destinations.values()) await destination.beforeAbort();
