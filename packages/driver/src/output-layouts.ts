@@ -4,7 +4,7 @@ import type { OutputLayout } from '@lisping/io';
 
 /** Describes the directories that the passes of a program write. */
 export function outputLayouts(passes: readonly PassOutline[]): OutputLayout[] {
-  return passes.flatMap(({ destination, partitionBy = [], fileSchema, kind }) =>
+  return passes.flatMap(({ destination, partitionBy = [], fileSchema, fileFormat, kind }) =>
     destination.kind !== 'output'
       ? []
       : [
@@ -12,6 +12,8 @@ export function outputLayouts(passes: readonly PassOutline[]): OutputLayout[] {
             directory: destination.directory,
             partitionBy,
             schema: fileSchema,
+            ...(fileFormat.kind === 'text' &&
+              partitionBy.length > 0 && { header: fileFormat.header }),
             isOfJob: kind === 'job',
           },
         ],

@@ -1,6 +1,8 @@
 // Each rule of a load once, on Delta Lake. load-rules.long.test.ts has the same cases for a
 // directory and Iceberg.
-import { fromRows, outputs, parquet, read, run } from 'lisping';
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { csv, fromRows, outputs, parquet, read, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
 import { useSandbox } from '../support/lisping.ts';
@@ -76,3 +78,22 @@ describe('Iceberg', () => {
     expect(await idsIn(output)).toEqual([30]);
   });
 });
+
+test.each([undefined, 'gzip'] as const)(
+  'an empty day of CSV has its header, which counts as no row, with compress: %s',
+  async (compress) => {
+    const output = sandbox.file(`header-${compress}`);
+    const format = csv({ header: true, schema: { identifier: 'int', day: 'int' } });
+    const program = read('rows', format).write(format, { partitionBy: ['day'] });
+    const load = (records: string) => {
+      const input = { name: 'rows', content: `identifier,day\n${records}` };
+      return run(program, { input, output, compress, overwritePartitions: ['day=1'] });
+    };
+    await load('');
+    const [part] = (await load('')).parts;
+    const bytes = readFileSync(`${output}/${part?.name}`);
+    expect(String(compress ? gunzipSync(bytes) : bytes)).toBe('identifier\n');
+    await load('7,1\n');
+    await expect(load('')).rejects.toThrow('would replace rows');
+  },
+);

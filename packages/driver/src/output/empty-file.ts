@@ -17,8 +17,10 @@ export interface EmptyFile {
 
 /** The empty files that the output of one pass may need. */
 export interface EmptyFilePlan {
-  /** A binary file without rows, or null if the output is text. */
-  readonly binary: { readonly suffix: string; readonly bytes: Uint8Array } | null;
+  /** The content of a file without rows, such as the header of CSV, which other readers expect. */
+  readonly bytes: Uint8Array;
+  /** The suffix of a binary file, or null if the output is text. */
+  readonly binarySuffix: string | null;
   /** True if the output itself needs a file, so that readers find its schema. */
   readonly needsSchema: boolean;
   /** The partitions that get a file even if they get no rows. */
@@ -33,15 +35,18 @@ export async function planEmptyFiles(
   named: readonly NamedPartitions[],
 ): Promise<EmptyFilePlan> {
   const alphabet = target && (target.alphabet ?? 'ascii');
-  // The tasks of a text output write empty parts.
-  if (fileFormat.kind === 'text') return { binary: null, needsSchema: false, named, alphabet };
+  if (fileFormat.kind === 'text') {
+    // Without partitions, the tasks of a text output write empty parts.
+    const bytes = Buffer.from(fileFormat.header);
+    return { bytes, binarySuffix: null, needsSchema: false, named, alphabet };
+  }
   const bytes =
     target !== undefined && named.length > 0
       ? await program.createEmptyFile({ pass: index, target })
       : fileFormat.emptyFile;
   // A table's metadata has its schema.
   const needsSchema = partitionBy.length === 0 && target === undefined;
-  return { binary: { suffix: fileFormat.suffix, bytes }, needsSchema, named, alphabet };
+  return { bytes, binarySuffix: fileFormat.suffix, needsSchema, named, alphabet };
 }
 
 /** Returns the files to add to the output of one pass, given the paths of its `parts`. */
@@ -50,15 +55,15 @@ export function listEmptyFiles(
   parts: readonly string[],
   naming: PartNaming,
 ): EmptyFile[] {
-  const { binary, needsSchema, named, alphabet } = emptyFiles;
+  const { bytes, binarySuffix, needsSchema, named, alphabet } = emptyFiles;
   const partitions = named.flatMap((each) => each.listEmpty(directory, parts, alphabet));
   if (needsSchema && parts.length === 0) partitions.push('');
   return partitions.map((partition) => {
     const path = [directory, respell(partition, naming), partName(0)].filter(Boolean).join('/');
-    if (binary !== null) return { name: path + binary.suffix, bytes: binary.bytes };
+    if (binarySuffix !== null) return { name: path + binarySuffix, bytes };
     return naming.compress === undefined
-      ? { name: path + naming.suffix, bytes: new Uint8Array() }
-      : { name: `${path}${naming.suffix}.gz`, bytes: gzipSync('') };
+      ? { name: path + naming.suffix, bytes }
+      : { name: `${path}${naming.suffix}.gz`, bytes: gzipSync(bytes) };
   });
 }
 

@@ -271,7 +271,7 @@ export class NamedPartitions {
 function* enumerate(
   [first, ...inner]: readonly Selector[],
   [level, ...innerLevels]: readonly PartitionLevel[],
-): Generator<PartitionValues> {
+): Generator<PartitionValues, void, void> {
   if (first === undefined) return yield [];
   const values = isValue(first)
     ? [first]

@@ -1,5 +1,6 @@
 // Describes a directory to the rules of a load, which are the same for every kind of table.
 import { posix } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import {
   fileAt,
   runRangeReader,
@@ -51,6 +52,7 @@ export function describeTables(
   return [...new Set(directories)].map((directory) => {
     const layout = layouts.find((each) => each.directory === directory);
     const isParquet = layout?.schema?.format === 'parquet';
+    const isWithoutRows = createEmptinessTest(layout?.header);
     const list = async (
       all: readonly (StagedFile & Partial<StoredFile>)[],
     ): Promise<MeasuredFile[]> =>
@@ -62,7 +64,7 @@ export function describeTables(
             key: partitionKey(partition, layouts),
             directory: posix.relative(directory, partition),
             size,
-            rows: path.endsWith('.gz') && size <= EMPTY_GZIP_BYTES ? 0 : records,
+            rows: isWithoutRows({ path, size }) ? 0 : records,
             readRows: async () =>
               isParquet ? await readRows(files, ref ?? (await findStaged(path))) : null,
           };
@@ -77,6 +79,15 @@ export function describeTables(
       listAdded: () => list(staged),
     };
   });
+}
+
+/** Returns a test for the text files that have no content, or only the header of an empty day. */
+function createEmptinessTest(header = ''): (file: ListedFile) => boolean {
+  const gzipBytes = header === '' ? EMPTY_GZIP_BYTES : gzipSync(header).length;
+  return ({ path, size }) =>
+    path.endsWith('.gz')
+      ? size <= EMPTY_GZIP_BYTES || size === gzipBytes
+      : size === Buffer.byteLength(header);
 }
 
 async function readRows(files: FileSystem, file: FileRef | null): Promise<number | null> {

@@ -41,7 +41,13 @@ function hdfsWith(names: readonly string[], broken?: string): Files {
 
 const PARTS = Array.from({ length: 12 }, (_, n) => `part-${String(n).padStart(5, '0')}`);
 const format = { kind: 'text', header: '', quote: undefined } as const;
-const emptyFiles = { binary: null, needsSchema: false, named: [], alphabet: undefined };
+const emptyFiles = {
+  bytes: new Uint8Array(),
+  binarySuffix: null,
+  needsSchema: false,
+  named: [],
+  alphabet: undefined,
+};
 const outputs = [{ directory: '', count: PARTS.length, records: 0, emptyFiles }];
 const fetching = async () => ({
   fetch: await OutputCommitter.open(localFileSystem, toLocation(join(here, 'out')), {
