@@ -74,11 +74,13 @@ function asksByEquality(
   judge: Judge,
 ): boolean {
   const others = [...values].filter(([name]) => name !== column);
+  // If the filter decides without the column, something else is the reason.
   if (judge.rejects(filter, new Map(others))) return false;
   // A filter may test the type of a value before it orders it. It then accepts one of the extremes.
+  // A filter that accepts null looks for the rows without a day, and hopes to find none.
   const extremes =
     typeof values.get(column) === 'number' ? [-1, 2 ** 40] : ['0001-01-02', '9998-12-30'];
-  return [NO_VALUE, ...extremes].every((value) =>
+  return [NO_VALUE, null, ...extremes].every((value) =>
     judge.rejects(filter, new Map([...others, [column, value]])),
   );
 }

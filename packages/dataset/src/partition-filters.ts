@@ -33,6 +33,8 @@ import { branchesOf, type Pass } from './planner/pass.ts';
  */
 const DISQUALIFYING: readonly Unknown['cause'][] = ['clock', 'random', 'context'];
 
+const ALL_NUMBERS = { min: -Infinity, max: Infinity, mayBeNull: true };
+
 /**
  * Returns a partition filter, by input name, for each input whose rows are filtered first in some
  * use. It skips partitions only if that is so in every use.
@@ -117,7 +119,10 @@ class DirectoryJudge {
 
   /** Returns true if a filter drops every row that has these values. */
   rejects(filter: LeadingFilter, constants: KnownValues['constants']): boolean {
-    return this.#judgeRows([filter], { constants, ranges: new Map() }) === 'skip';
+    // With a range of all numbers, `row.id > 0 && row.day === today` gets as far as the day.
+    const ordered = filter.compares.filter((each) => each.constants.length === 0);
+    const ranges = new Map(ordered.map(({ column }) => [column, ALL_NUMBERS]));
+    return this.#judgeRows([filter], { constants, ranges }) === 'skip';
   }
 
   /**

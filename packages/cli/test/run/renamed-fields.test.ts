@@ -44,6 +44,7 @@ test.each<[string, Parameters<typeof run>[0], Files, string]>([
 test.each<[string, Parameters<typeof run>[0], Files]>([
   ['a field that only a late record has', rows, { long: LONG + KEPT }],
   ['a field that another file has beside the similar one', rows, { a: RENAMED, b: RENAMED + KEPT }],
+  ['a detail of another field', read('in', jsonLines({ schema: { temp_error: 'int?', temp2: 'int?' } })), { a: KEPT }],
   ['values of another type', rows, { a: `${RENAMED}{"temperature":"warm"}\n` }],
   ['only null values', rows, { a: '{"temperature":null}\n' }],
   ['an unrelated name', rows, { a: '{"wind":3}\n' }],

@@ -100,6 +100,7 @@ describe('an input of 0 bytes beside others', () => {
     ['a member of its own', 'EMPTY_INPUT:t', outputs({ ids, others: a.union(b) })],
     ['both a union and a join', 'EMPTY_INPUT:t', a.union(ids).union(b.antiJoin(ids, 'id', 'id'))],
     ['the rows that a delete keeps', 'EMPTY_INPUT:t', a.deleteMatching(b.antiJoin(ids, 'id', 'id'), 'id', 'id')],
+    ['an empty gzip file', 'EMPTY_INPUT:t', a.union(b).antiJoin(ids, 'id', 'id'), { 't/f.gz': gzipSync('') }],
     ['a union', null, a.union(ids.distinct()).semiJoin(b, 'id', 'id')],
     ['a union, after a join with itself', null, ids.semiJoin(ids, 'id', 'id').union(a).union(b)],
     ['a union, and its rejected rows', null, outputs({ all: rejecting.rows.union(a).union(b), bad: rejecting.rejected })],
@@ -113,6 +114,15 @@ describe('an input of 0 bytes beside others', () => {
     createInput({ a: GOOD, b: GOOD, ...files });
     await expectStop(stop, program, { input: { a: 'in/a', b: 'in/b', t: 'in/t' } });
   });
+});
+
+test('the marker of an earlier export does not vouch for a new file of 0 bytes', async () => {
+  createInput({ a: GOOD, 't/_SUCCESS': '', 't/day=2/f': '' });
+  utimesSync('in/t/_SUCCESS', 0, 0);
+  const input = { a: 'in/a', t: 'in/t' };
+  expect(await findStop(read('a', format).antiJoin(ids, 'id', 'id'), { input })).toBe(
+    'EMPTY_INPUT:t',
+  );
 });
 
 test.each([
@@ -144,6 +154,8 @@ describe('a second filter that finds no partition', () => {
     ['for one of some days', 'INPUT_SKIPPED:t', days.filter((row) => row.kind === 'a' && new Set([late]).has(row.dt))],
     ['for a day that is being written', 'INPUT_SKIPPED:t', days.filter((row) => row.dt === '2026-03-02')],
     ['for a day, beside a use without a filter', 'INPUT_SKIPPED:t', days.semiJoin(days.filter((row) => row.dt === late), 'id', 'id')],
+    ['for a day, after another column', 'INPUT_SKIPPED:t', days.filter((row) => row.id > 0 && row.dt === late)],
+    ['for rows without a day', null, days.filter((row) => (row.dt as string | null) === null)],
     ['for an empty day', null, days.filter((row) => row.dt === '2026-02-28')],
     ['for some days, of which one exists', null, days.filter((row) => [late, '2026-03-01'].includes(row.dt))],
     ['for later days', null, days.filter((row) => typeof row.dt === 'string' && row.dt >= late)],

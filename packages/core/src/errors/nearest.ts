@@ -64,6 +64,15 @@ export function isMisspelling(typed: string, name: string): boolean {
   return areSimilarNames(typed, name) && !extendsByWords(typed, name);
 }
 
+/**
+ * Like {@link areSimilarNames}, but false if the declared name adds whole words or a number to the
+ * key. A field such as `status_reason` or `address2` is rare beside `status` or `address`.
+ */
+export function mayBeRenamed(declared: string, key: string): boolean {
+  const extendsKey = extendsByWords(declared, key) || declared.replace(/\d+$/, '') === key;
+  return areSimilarNames(declared, key) && !(extendsKey && declared.length > key.length);
+}
+
 function toLetters(name: string): string {
   return name.toLowerCase().replaceAll(/[\s_.-]/g, '');
 }

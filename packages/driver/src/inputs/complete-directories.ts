@@ -13,6 +13,8 @@ type Statuses = Pick<InputFinder, 'status'>;
 
 /** The marker that a writer leaves in a directory once it has finished. */
 export const SUCCESS = '_SUCCESS';
+/** A copy of a directory may write the marker first, and a file this much later. */
+const COPY_MS = 3_600_000;
 
 /** Returns true if a writer has marked the directory, or the output that it is a member of. */
 export async function isMarkedComplete(glob: string, finder: InputFinder): Promise<boolean> {
@@ -35,20 +37,29 @@ export async function isEmptyPartition(location: string, finder: InputFinder): P
 }
 
 /**
- * Returns true if a writer has finished each of these files: the file belongs to a table, or its
- * directory or the output above that has the marker.
+ * Returns true if a writer has finished these files: each belongs to a table, or its directory or
+ * the output above that has the marker.
  */
 export async function areComplete(files: readonly FileRef[], system: Statuses): Promise<boolean> {
   const plain = files.filter(({ base }) => base?.table === undefined);
-  for (const directory of new Set(plain.map(({ location }) => parentOf(location))))
-    if (!(await isInCompleteOutput(directory, system))) return false;
+  const byDirectory = new Map(plain.map(({ location }) => [parentOf(location), location]));
+  for (const [directory, file] of byDirectory) {
+    const writtenMs = (await system.status(file))?.modifiedMs ?? 0;
+    if (!(await isMarkedSince(directory, writtenMs - COPY_MS, system))) return false;
+  }
   return true;
 }
 
-async function isInCompleteOutput(directory: string, system: Statuses): Promise<boolean> {
-  if ((await system.status(childOf(directory, SUCCESS))) !== null) return true;
+/** A marker from before `sinceMs` belongs to an earlier export. */
+async function isMarkedSince(
+  directory: string,
+  sinceMs: number,
+  system: Statuses,
+): Promise<boolean> {
+  const marker = await system.status(childOf(directory, SUCCESS));
+  if (marker !== null) return (marker.modifiedMs ?? Infinity) >= sinceMs;
   return posix.basename(directory).includes('=')
-    ? await isInCompleteOutput(parentOf(directory), system)
+    ? await isMarkedSince(parentOf(directory), sinceMs, system)
     : await isCompleteMember(directory, system);
 }
 

@@ -28,7 +28,7 @@ import {
   fileAt,
   findConsistently,
   isDesktopFile,
-  isListed,
+  isVisibleOrUpload,
   isTableName,
   requestAll,
   StrayFiles,
@@ -306,7 +306,7 @@ class InputSearch {
     const given = await bindInputs(program, this.#request, {
       expand: async (glob) =>
         (await finder.expand(this.#locate(glob))).filter(
-          (path) => isListed(path) && !isDesktopFile(path),
+          (path) => isVisibleOrUpload(path) && !isDesktopFile(path),
         ),
       toGlobs: (input) => this.#toGlobs(input, finder),
       isNewTable: (path) => newTables.includes(path),

@@ -1,7 +1,14 @@
 // Warns of an input whose files may not have arrived. A run on such an input would publish a total
 // of 0, for example, so the warning is a stop.
 import { createWarning, type ProgramOutline, type Warning } from '@lisping/core';
-import { contains, unescapeName, type FileSystems, type InputFinder } from '@lisping/io';
+import {
+  contains,
+  EMPTY_GZIP_BYTES,
+  unescapeName,
+  type FileRef,
+  type FileSystems,
+  type InputFinder,
+} from '@lisping/io';
 import { areComplete, isMarkedComplete, SUCCESS } from './complete-directories.ts';
 import type { InputRequest } from './input-request.ts';
 import type { ResolvedInputs } from './inputs.ts';
@@ -26,14 +33,17 @@ export async function emptyPathWarnings(
   return warnings;
 }
 
-/** Returns `ResolvedInputs.withoutBytes`. Rows that a test passes in memory are complete. */
+/**
+ * Lists the inputs that have only files of 0 bytes, and that nothing marks as complete. Rows that a
+ * test passes in memory are complete.
+ */
 export async function listInputsWithoutBytes(
   inputs: ResolvedInputs['files'],
   fileSystems: FileSystems,
 ): Promise<string[]> {
   const names: string[] = [];
   for (const [name, files] of inputs) {
-    const isEmpty = files.every((file) => file.size === 0 && !fileSystems.memory.holds(file));
+    const isEmpty = files.every((file) => lacksBytes(file) && !fileSystems.memory.holds(file));
     if (!isEmpty) continue;
     // A stream has no version, and no directory.
     const hasStream = files.some(({ version }) => version === '');
@@ -42,13 +52,18 @@ export async function listInputsWithoutBytes(
   return names;
 }
 
+/** `export | gzip` leaves an empty gzip file if the export fails. */
+function lacksBytes({ path, size }: FileRef): boolean {
+  return size <= (path.endsWith('.gz') ? EMPTY_GZIP_BYTES : 0);
+}
+
 /** Lists the inputs whose export may have failed. Their streams must have been stored. */
 export function listFailedExports({ files, withoutBytes = [] }: ResolvedInputs): string[] {
-  return withoutBytes.filter((name) => files.get(name)?.every(({ size }) => size === 0));
+  return withoutBytes.filter((name) => files.get(name)?.every(lacksBytes));
 }
 
 /**
- * Warns of each such input of a program with several. The other inputs still give rows, so the
+ * Warns of each failed export in a program with several inputs. The other inputs still give rows, so the
  * result would look complete: an empty list of opt-outs, for example, lets every customer pass.
  */
 export function failedExportWarnings(

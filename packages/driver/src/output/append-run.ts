@@ -58,7 +58,7 @@ const DIFFERENCES = {
 } as const;
 
 const OTHER_ROWS_HINT =
-  'The program, a variable or a range of versions may have changed. If the table lacks all these rows, pass a new name for `--append`. If they correct the earlier rows, use `--overwrite-partitions`, or a merge() with `--update`. If this is a retry whose rows differ in each run, as random ids do, the table lacks nothing.';
+  'If this is a retry, the table lacks nothing. Its rows then differ in each run: derive ids from the input, and read the clock only once, at the top of the job file. If the program, a variable or a range of versions has changed, and the table lacks all these rows, pass a new name for `--append`. If they correct the earlier rows, use `--overwrite-partitions`, or a merge() with `--update`.';
 
 export interface AppendOptions {
   readonly files: FileSystem;
@@ -117,9 +117,10 @@ export class AppendRun implements AppendInput {
   }
 
   /**
-   * Returns null unless the program must run, so that its rows can be compared with those of the
-   * `earlier` appends. A retry gives the same rows only under the same conditions. So this restarts
-   * the run with their time, and returns the versions to read of the tables that have changed.
+   * Prepares a run whose rows must be compared with those of the `earlier` appends. A retry gives
+   * the same rows only under the same conditions. So this restarts the run with their time, and
+   * returns the versions to read of the tables that have changed. It returns null if no comparison
+   * is needed.
    *
    * @throws The errors of `checkSkipped`, if the input already shows that the run is no retry.
    */

@@ -1,6 +1,5 @@
-// Finds out whether a run's result may be what a failed export has left of the real one. That is so
-// if no input has a record, or if one has none and the result is empty. Such a run may not replace
-// rows (`io/src/load-rules/stops.ts`).
+// Detects a run that may not replace rows because an input has no records, as after a failed export
+// (`io/src/load-rules/stops.ts`). That applies if all inputs have none, or the result is empty too.
 import { recordsWritten, statisticsOf, type ProgramOutline } from '@lisping/core';
 import type { FileSystem } from '@lisping/io';
 import { areComplete } from '../inputs/complete-directories.ts';

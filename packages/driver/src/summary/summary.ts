@@ -17,6 +17,7 @@ import {
 } from '@lisping/core';
 import type { PassPlan, PassResult } from '../engine.ts';
 import { warningsWithHeaders } from '../inputs/headers.ts';
+import { listFailedExports } from '../inputs/missing-input.ts';
 import type { JoinSummary } from '../planning/joins/chooser.ts';
 import { allRejectedWarnings, summarizeOperators, type OperatorSummary } from './operator-rows.ts';
 import { listPassOperators, type PassOperator } from './pass-operators.ts';
@@ -212,7 +213,7 @@ function collectWarnings(
     ...warnings,
     ...unusedOptionWarnings(program, request, finished),
     ...allRejectedWarnings(program.facts.operators, finished),
-    ...(mayBeEmpty ? [] : emptyOutputWarnings(program, finished)),
+    ...(mayBeEmpty ? [] : emptyOutputWarnings(program, request, finished)),
   ];
 }
 
@@ -306,6 +307,7 @@ function unusedOptionWarnings(
  */
 function emptyOutputWarnings(
   { kind }: ProgramOutline,
+  { inputs, output }: PlanRequest,
   finished: readonly FinishedPass[],
 ): Warning[] {
   const isEmpty = ({ result }: FinishedPass): boolean => recordsWritten(result.counters) === 0;
@@ -314,5 +316,9 @@ function emptyOutputWarnings(
   if (firstEmpty === undefined || !outputs.every(isEmpty)) return [];
   if (kind === 'job')
     return [inPass(emptyOutputWarning(firstEmpty.result.counters), firstEmpty.plan)];
-  return [createWarning('LISPING_W_EMPTY_OUTPUT', 'The output has no rows')];
+  const [failed] = output?.named?.length ? listFailedExports(inputs) : [];
+  const hint =
+    failed &&
+    `The input "${failed}" has only files of 0 bytes, so its export may have failed. The load has left no empty partition, and the next job will wait for it. If the export is complete, create a file called _SUCCESS beside it.`;
+  return [createWarning('LISPING_W_EMPTY_OUTPUT', 'The output has no rows', hint)];
 }

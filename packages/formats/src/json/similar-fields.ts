@@ -1,7 +1,7 @@
 // Finds the undeclared fields of a file that may be declared ones under a new name. With the schema
 // `{ temp: 'number?' }`, the record `{"temperature":3}` has such a field. The driver decides
 // whether that stops the run (driver/src/summary/renamed-fields.ts).
-import { areSimilarNames, isLispingError, type FileBase } from '@lisping/core';
+import { isLispingError, mayBeRenamed, type FileBase } from '@lisping/core';
 import type { Column } from '../schema/column.ts';
 import { includesName, namesOf } from '../schema/name-index.ts';
 import { mayBeAbsent, MismatchError } from '../schema/read-row.ts';
@@ -74,7 +74,7 @@ export class SimilarFields {
         .filter((field) => isWanted(field) && isExpected(field))
         .flatMap((field) =>
           [...undeclared]
-            .filter(([key, values]) => areSimilarNames(key, field.name) && this.#fit(values, field))
+            .filter(([key, values]) => mayBeRenamed(field.name, key) && this.#fit(values, field))
             .map(([key]) => ({ field, key })),
         ),
     );

@@ -23,7 +23,7 @@ export function isUpload(path: string): boolean {
 }
 
 /** Returns true for a name that a search must look at: a visible one, or the upload of one. */
-export function isListed(path: string): boolean {
+export function isVisibleOrUpload(path: string): boolean {
   return !isHidden(path.replace(/\._COPYING_$/, ''));
 }
 

@@ -24,7 +24,7 @@ import {
 } from './partitions.ts';
 
 /** The size of a gzip file without content, as a task without rows leaves under `--compress`. */
-const EMPTY_GZIP_BYTES = 20;
+export const EMPTY_GZIP_BYTES = 20;
 
 /** Returns each member of `outputs()`, or else the whole output. The commit removes `oldFiles`. */
 export function describeTables(
