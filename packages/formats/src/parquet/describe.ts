@@ -14,7 +14,7 @@ import { ifDeclarable } from '../columnar/describe-column.ts';
 import { mapOf, orNull } from '../types/declaration.ts';
 import { leavesOf, readFooter } from './footer.ts';
 import { HIVE_ROOT_NAME } from './stored-times.ts';
-import { isText, isLocalTime, kindOf, scaleOf, shapeOf } from './values.ts';
+import { isText, isLocalTime, kindOf, scaleOf, shapeOf, type ColumnElement } from './values.ts';
 
 type Statistics = ColumnMetaData['statistics'];
 
@@ -89,7 +89,10 @@ function describeValue(node: SchemaTree, evidence: Evidence): Describe {
 }
 
 /** Names a logical type that the reader ignores, so that a copy has only the underlying type. */
-function lostAnnotation({ logical_type: logical }: SchemaElement): string | undefined {
+function lostAnnotation(element: ColumnElement): string | undefined {
+  const { logical_type: logical, invalidAnnotation: invalid, type } = element;
+  if (invalid !== undefined)
+    return `without the logical type ${invalid}, which its ${type} cannot hold`;
   if (logical === undefined) return undefined;
   // hyparquet gives no name to a logical type that it does not know.
   if (!Object.hasOwn(logical, 'type')) return 'without its unknown logical type';

@@ -4,6 +4,7 @@ import type { ColumnMetaData, RowGroup, SchemaElement, SchemaTree } from 'hyparq
 import { assertWithin, LIMITS } from '../columnar/limits.ts';
 import { fetchFooter } from '../columnar/row-groups.ts';
 import { hyparquet } from '../libraries.ts';
+import { withoutInvalidAnnotation } from './annotations.ts';
 import { ThriftScanner } from './thrift.ts';
 
 /** Most footers are shorter, and then take one request. */
@@ -82,7 +83,8 @@ function parseFooter(tail: Uint8Array, size: number): Footer {
   new ThriftScanner(tail).skipStruct();
   const metadata = hyparquet().parquetMetadata(tail, { geoparquet: false, parsers: EXACT_TIMES });
   assertSchema(metadata.schema);
-  const columns = hyparquet().parquetSchema(metadata).children;
+  const schema = metadata.schema.map(withoutInvalidAnnotation);
+  const columns = hyparquet().parquetSchema({ schema }).children;
   const leaves = columns.map(leavesOf);
   const groups: Omit<Group, 'length'>[] = [];
   let firstRow = 0;

@@ -76,9 +76,10 @@ export function adjustTimes(
     return values.map((days) => adjustDay(days, adjust));
   if (unit !== undefined && values instanceof BigInt64Array)
     return values.map((time) => adjustFineTime(time, unit, adjust));
-  if (kind === 'INT96' && Array.isArray(values))
-    return values.map((value: bigint) => adjustInt96(value, adjust));
-  throw new Error(`column "${element.name}" stores its times in a wrong type`);
+  // The other times have 12 bytes, and are decoded to an array of bigints.
+  return (values as bigint[]).map((time) =>
+    unit === undefined ? adjustInt96(time, adjust) : adjustFineTime(time, unit, adjust),
+  );
 }
 
 /**

@@ -66,7 +66,12 @@ test('the exact name is preferred to one in another case', () => {
 });
 
 test('the table marks the bytes of a UUID', () => {
-  expect(kindOf(rename(node({ name: 'id', type_length: 16 }), column('id', 'uuid')).element)).toBe(
-    'UUID',
-  );
+  expect(
+    kindOf(
+      rename(
+        node({ name: 'id', type: 'FIXED_LEN_BYTE_ARRAY', type_length: 16 }),
+        column('id', 'uuid'),
+      ).element,
+    ),
+  ).toBe('UUID');
 });

@@ -81,7 +81,8 @@ class Renamer {
 
   #renameWithin(node: ColumnNode, { type, children = [] }: TableColumn): ColumnNode {
     // Arrow does not mark the bytes of a UUID.
-    if (type === 'uuid' && node.element.type_length === UUID_BYTES)
+    const { type: physical, type_length: length } = node.element;
+    if (type === 'uuid' && physical === 'FIXED_LEN_BYTE_ARRAY' && length === UUID_BYTES)
       return { ...node, element: { ...node.element, logical_type: { type: 'UUID' } } };
     const [first, second] = children;
     if (first === undefined) return node;

@@ -30,6 +30,8 @@ const SCALE_MAX = 1000;
 export interface ColumnElement extends SchemaElement {
   /** Present for a leaf whose days or times must be adjusted as its pages are decoded. */
   readonly adjustTime?: AdjustTime;
+  /** The annotation that the reader ignores, because the leaf's physical type cannot hold it. */
+  readonly invalidAnnotation?: string;
 }
 
 /** A column of a file, or a part of a nested one. */

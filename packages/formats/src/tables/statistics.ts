@@ -1,9 +1,9 @@
 // Reads what a table's metadata records about a Parquet file that Lisping has written.
 import type { RangeReader } from '@lisping/core';
 import type { SchemaElement, Statistics } from 'hyparquet';
-import { hyparquet } from '../libraries.ts';
-import { readFooterBytes } from '../parquet/footer.ts';
+import { readFooter } from '../parquet/footer.ts';
 import { ROW_DIGEST_KEY } from '../parquet/row-digest.ts';
+import { kindOf } from '../parquet/values.ts';
 
 export interface FileStatistics {
   readonly rows: number;
@@ -22,31 +22,22 @@ export interface ColumnStatistics {
   readonly bounds: { readonly min: bigint; readonly max: bigint } | null;
 }
 
-/** The library's own parsers would round microseconds. */
-const UNPARSED = { dateFromDays: BigInt, timestampFromMicroseconds: BigInt };
-
 export function* readStatistics(size: number): RangeReader<FileStatistics> {
-  const footer = yield* readFooterBytes(size);
-  const metadata = hyparquet().parquetMetadata(footer, { geoparquet: false, parsers: UNPARSED });
-  const statisticsByColumn = new Map<string | undefined, Statistics[]>();
-  for (const chunk of metadata.row_groups.flatMap((group) => group.columns)) {
-    const { path_in_schema: [name] = [], statistics = {} } = chunk.meta_data ?? {};
-    const ofColumn = statisticsByColumn.get(name) ?? [];
-    ofColumn.push(statistics);
-    statisticsByColumn.set(name, ofColumn);
-  }
+  const { columns: nodes, groups, writer } = yield* readFooter(size);
   const columns = new Map<string, ColumnStatistics>();
-  for (const { element } of hyparquet().parquetSchema(metadata).children) {
+  for (const [at, { element }] of nodes.entries()) {
     if (!holdsIntegers(element)) continue;
-    columns.set(element.name, combine(statisticsByColumn.get(element.name) ?? []));
+    const statistics = groups.map(({ chunks }) => chunks[at]?.[0]?.meta.statistics ?? {});
+    columns.set(element.name, combine(statistics));
   }
-  const digest = metadata.key_value_metadata?.find(({ key }) => key === ROW_DIGEST_KEY)?.value;
-  const rows = Number(metadata.num_rows);
+  const digest = writer.properties.get(ROW_DIGEST_KEY);
+  const rows = groups.reduce((sum, group) => sum + group.rows, 0);
   return { rows, columns, ...(digest !== undefined && { rowDigest: BigInt(digest) }) };
 }
 
-function holdsIntegers({ type, converted_type: converted }: SchemaElement): boolean {
-  return (type === 'INT32' || type === 'INT64') && converted !== 'DECIMAL';
+function holdsIntegers(element: SchemaElement): boolean {
+  const isInteger = element.type === 'INT32' || element.type === 'INT64';
+  return isInteger && /^(INT|DATE|TIMESTAMP_MICROS)/.test(kindOf(element));
 }
 
 function combine(groups: readonly Statistics[]): ColumnStatistics {
