@@ -153,9 +153,11 @@ export class IcebergWriter implements TableWriter {
   ): Promise<string | null> {
     const hasSnapshot = ({ snapshots }: Metadata): boolean =>
       snapshots.some((snapshot) => snapshot['snapshot-id'] === id);
-    const isNumberTaken = ({ lastSequenceNumber }: Metadata): boolean =>
-      lastSequenceNumber >= sequenceNumber;
-    if (await sendCommit(this.#catalog, request, hasSnapshot, isNumberTaken)) return String(id);
+    // A catalog checks the sequence number only of a snapshot that has a parent. So the first
+    // snapshot of the main branch can still be committed as long as that branch is empty.
+    const isSuperseded = ({ lastSequenceNumber, currentSnapshotId }: Metadata): boolean =>
+      lastSequenceNumber >= sequenceNumber && currentSnapshotId !== null;
+    if (await sendCommit(this.#catalog, request, hasSnapshot, isSuperseded)) return String(id);
     await requestAll(written, (location) => this.#files.delete(location).catch(() => undefined));
     return null;
   }
