@@ -1,6 +1,6 @@
 // One commit to a lake table, with a fault or another writer's commit at each of its steps, and
 // what the commit stores. commits.test.ts combines faults at random, in racing writers.
-import { errorCode, LispingError } from '@lisping/core';
+import { errorCode, LispingError, type TableColumn } from '@lisping/core';
 import { contentOf, type FileSystem, type WriteMode } from '@lisping/io';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { treeOf } from '../../io/test/support/contract.ts';
@@ -124,9 +124,11 @@ async function write(lake: Lake, row: Row, options: RunOptions = {}): Promise<Ru
   return run;
 }
 
-async function prepareNewColumn(lake: Lake): Promise<PreparedCommit> {
-  const columns = [{ name: 'note', type: 'string', isNullable: true }];
-  const table = (await loadTable(lake)).withColumnsOf(columns) ?? expect.unreachable();
+async function prepareNewColumn(
+  lake: Lake,
+  column: TableColumn = { name: 'note', type: 'string', isNullable: true },
+): Promise<PreparedCommit> {
+  const table = (await loadTable(lake)).withColumnsOf([column]) ?? expect.unreachable();
   const change = { runId: 'other', program: undefined, appendName: undefined, removedRows: 0 };
   return await table.writer('add').prepare({ ...change, mode: 'append', added: [], removed: [] });
 }
@@ -351,6 +353,18 @@ describe.each(FORMATS)('the upkeep of %s', (format) => {
     expect(await idsIn(lake)).toEqual(ids);
   });
 
+  test('a compaction refuses a column that is too deep to copy', async () => {
+    const lake = await createLake(format);
+    let column: TableColumn = { name: 'deep', type: 'string', isNullable: true };
+    for (let level = 0; level <= 100; level++)
+      column = { ...column, type: 'struct', children: [column] };
+    await (await prepareNewColumn(lake, column)).send();
+    await write(lake, monday(3), { mode: append('a') });
+    await expect(compactRows(connect(lake, 'compact', (_, effect) => effect()))).rejects.toThrow(
+      '"deep", which is nested too deeply',
+    );
+  });
+
   test('a compaction tells the readers of changes that its rows are not new', async () => {
     const lake = await createLake(format);
     await write(lake, monday(3), { mode: append('a') });
@@ -377,6 +391,19 @@ describe('Iceberg', () => {
     expect(await run.commit()).toBe('committed');
     expect(Number(lake.catalog.snapshots.at(-1)?.['sequence-number'])).toBe(3);
     expect(await idsIn(lake)).toEqual([2, 3]);
+  });
+
+  test('a taken sequence number does not rule out a first snapshot that has timed out', async () => {
+    const lake = new Lake('Iceberg');
+    const run = await Run.stage(lake, monday(3));
+    const commit = lake.catalog.commit.bind(lake.catalog);
+    const spy = vi.spyOn(lake.catalog, 'commit').mockImplementationOnce(() => {
+      lake.catalog.metadata['last-sequence-number'] = 1;
+      throw networkError();
+    });
+    expect(await run.commit()).toBe(UNKNOWN);
+    expect(await commit(spy.mock.calls[0]![0])).toBe('committed');
+    expect(await idsIn(lake)).toEqual([3]);
   });
 
   test.each([

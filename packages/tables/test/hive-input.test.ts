@@ -200,6 +200,15 @@ test('an Avro schema that is too deep, or that expands too much, is refused', as
   }
 });
 
+test('a type that is too deep leaves the other columns readable', async () => {
+  const deep = `${'array<'.repeat(1e4)}int${'>'.repeat(1e4)}`;
+  const { read, preview } = createTable({ columns: { id: 'int', deep } });
+  expect((await preview()).columns).toEqual(['id']);
+  await expect(read({ deep: ['int'] })).rejects.toMatchObject(
+    failure('TABLE_MISMATCH', /^.{0,400}$/),
+  );
+});
+
 test("Spark's schema replaces its placeholder", async () => {
   const json = JSON.stringify({
     type: 'struct',

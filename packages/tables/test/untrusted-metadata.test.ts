@@ -18,7 +18,9 @@ import {
   type ClientSettings,
   warnOfOutsideFiles,
 } from '../src/metadata/trust.ts';
+import { parseMetadata } from '../src/iceberg/metadata.ts';
 import { openTable } from '../src/read/open.ts';
+import { previewTable } from '../src/read/preview.ts';
 import { scanTable } from '../src/read/scan.ts';
 
 const PROTOCOL = { protocol: { minReaderVersion: 1, minWriterVersion: 2 } };
@@ -215,6 +217,49 @@ test.each<[string, object, RegExp]>([
   await expect(openTable(files, { kind: 'iceberg-metadata', location })).rejects.toMatchObject({
     code: 'LISPING_E_TABLE_FORMAT',
     message: expect.stringMatching(message),
+  });
+});
+
+describe('a deep schema', () => {
+  const TOO_DEEP = { code: 'LISPING_E_LIMIT', message: expect.stringMatching(/\/t.* 255 levels/) };
+  const nest = (start: string, inner: string, end: string, levels: number): string =>
+    start.repeat(levels) + inner + end.repeat(levels);
+  const structOf = (type: string): string =>
+    `{"type":"struct","fields":[{"id":1,"name":"id","type":"long","nullable":true,"required":false},{"id":2,"name":"deep","nullable":true,"required":false,"type":${type}}]}`;
+  const deepSchema = (levels: number): string => {
+    const [start = '', end = ''] = structOf('@').split('@');
+    return nest(start, '"long"', end, levels + 1);
+  };
+  const icebergJson = (schema: string, properties: object = {}): string =>
+    JSON.stringify({ ...ICEBERG, schemas: ['@'], properties }).replace('"@"', schema);
+
+  async function previewDelta(schemaString: string): Promise<unknown> {
+    const files = await createDelta([[PROTOCOL, { metaData: { ...METADATA, schemaString } }]]);
+    return await previewTable(files, await openTable(files, { kind: 'delta', location: '/t' }), 1);
+  }
+
+  async function previewIceberg(schema: string, properties?: object): Promise<unknown> {
+    const files = new MemoryFileSystem();
+    const location = '/t/metadata/v1.metadata.json';
+    await files.create(location, contentOf(icebergJson(schema, properties)));
+    const table = await openTable(files, { kind: 'iceberg-metadata', location });
+    return await previewTable(files, table, 1);
+  }
+
+  test.each([previewDelta, previewIceberg])('has a limit in %o', async (preview) => {
+    // No program can declare the deep column, but the other one is readable.
+    expect(await preview(deepSchema(255))).toMatchObject({ columns: ['id'] });
+    await expect(preview(deepSchema(256))).rejects.toMatchObject(TOO_DEEP);
+    await expect(preview(deepSchema(10_000))).rejects.toMatchObject(TOO_DEEP);
+  });
+
+  test("has a limit in a catalog's reply, and in a name mapping", async () => {
+    const reply = parseExactJson(icebergJson(deepSchema(10_000)));
+    expect(() => parseMetadata(reply, '/t')).toThrow(expect.objectContaining(TOO_DEEP));
+    const mapping = nest('[{"names":[],"fields":', '[]', '}]', 10_000);
+    await expect(
+      previewIceberg(deepSchema(0), { 'schema.name-mapping.default': mapping }),
+    ).rejects.toMatchObject(TOO_DEEP);
   });
 });
 

@@ -1,5 +1,6 @@
 // Converts between the schema of a program and the columns of a table.
 import { type TableColumn } from '@lisping/core';
+import { ifDeclarable } from '../columnar/describe-column.ts';
 import { childrenOf, isScalar, type ColumnType, type Field } from '../types/column-type.ts';
 import {
   byTypeName,
@@ -59,9 +60,13 @@ export function toTableColumn(name: string, declaration: unknown): TableColumn {
 
 /**
  * Returns the declaration with which a schema reads a column of a table, or null if no type holds
- * its values.
+ * its values, or if it is deeper than a schema allows.
  */
 export function toDeclaration(column: TableColumn): Declaration | null {
+  return ifDeclarable(() => declareColumn(column))(column.name, { widened: [], omitted: [] });
+}
+
+function declareColumn(column: TableColumn): Declaration | null {
   const declared = declareType(column);
   return declared === null ? null : orNull(declared, column.isNullable);
 }
@@ -73,7 +78,7 @@ function declareType({ type, children }: TableColumn): Declaration | null {
   }
   const fields = new Map<string, Declaration>();
   for (const child of children) {
-    const declared = toDeclaration(child);
+    const declared = declareColumn(child);
     if (declared === null) return null;
     fields.set(child.name, declared);
   }

@@ -11,6 +11,7 @@ import {
   validate,
   type Schema,
 } from '../metadata/json.ts';
+import { assertWithinLimits } from '../metadata/limits.ts';
 import { logDirectoryOf, type Snapshot } from './log.ts';
 
 /** Delta Lake's name for each scalar type of a schema. A decimal has the same name in both. */
@@ -103,7 +104,7 @@ interface DeltaSchema {
   readonly annotations: ReadonlySet<string>;
 }
 
-/** @throws `LISPING_E_TABLE_FORMAT`. */
+/** @throws `LISPING_E_TABLE_FORMAT` or `LISPING_E_LIMIT`. */
 export function parseSchema(snapshot: Snapshot): DeltaSchema {
   const file = logDirectoryOf(snapshot.root);
   const mapping = columnMappingOf(snapshot);
@@ -140,6 +141,7 @@ export function parseSchema(snapshot: Snapshot): DeltaSchema {
     return { name, isNullable, type: 'map', children };
   };
   const columns = parseSparkFields(snapshot.metadata.schemaString, file).map(convertField);
+  assertWithinLimits(columns, file);
   const partitionColumns = snapshot.metadata.partitionColumns.map((wanted) => {
     const column = columns.find(({ name }) => name.toLowerCase() === wanted.toLowerCase());
     if (column === undefined)

@@ -1,10 +1,11 @@
 // Finds the columns of a table that has `avro.schema.literal` or `avro.schema.url`. Hive takes them
 // from that schema, and the metastore's own list may be empty or out of date.
-import { formatCount, LispingError, type TableColumn } from '@lisping/core';
+import type { TableColumn } from '@lisping/core';
 import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
 import { readBytes, resolveUrl, type ReadableFiles } from '../metadata/files.ts';
 import { parseJsonAs, validate } from '../metadata/json.ts';
+import { assertWithinLimits } from '../metadata/limits.ts';
 import type { HiveTable } from './table.ts';
 
 const Field = v.object({
@@ -37,11 +38,6 @@ const SCALARS: ReadonlyMap<string, string> = new Map([
   ['timestamp-micros', 'datetime'],
 ]);
 
-/** The levels of a column, as for the schema in an Avro file. */
-const DEPTH_MAX = 255;
-/** The fields at all levels. Named types that are used more than once can expand to billions. */
-const FIELDS_MAX = 1_000_000;
-
 type Type = Pick<TableColumn, 'type' | 'children'>;
 
 /**
@@ -64,26 +60,6 @@ export async function readAvroColumns(
   return children;
 }
 
-function assertWithinLimits(columns: readonly TableColumn[], source: string): void {
-  let fields = 0;
-  const visit = (children: readonly TableColumn[], depth: number): void => {
-    fields += children.length;
-    if (fields > FIELDS_MAX) throw limitError(source, `${formatCount(FIELDS_MAX)} fields`);
-    if (depth > DEPTH_MAX) throw depthError(source);
-    for (const child of children) if (child.children) visit(child.children, depth + 1);
-  };
-  visit(columns, 0);
-}
-
-function depthError(source: string): LispingError {
-  return limitError(source, `${DEPTH_MAX} levels of nesting`);
-}
-
-function limitError(source: string, limit: string): LispingError {
-  const message = `Cannot read ${source}: it exceeds the limit of ${limit}`;
-  return new LispingError('LISPING_E_LIMIT', message, { hint: 'Give the table a simpler schema.' });
-}
-
 async function readSchema(
   files: ReadableFiles,
   { definition, root }: HiveTable,
@@ -104,21 +80,11 @@ class Converter {
   /** The named types that have been defined so far, without their namespaces. */
   readonly #named = new Map<string, Type>();
 
-  #calls = 0;
-
   constructor(source: string) {
     this.#source = source;
   }
 
   convert(schema: unknown): Type {
-    // A level takes two calls if it allows null. This only keeps the recursion within the stack.
-    if (++this.#calls > 3 * DEPTH_MAX) throw depthError(this.#source);
-    const type = this.#convertPart(schema);
-    this.#calls--;
-    return type;
-  }
-
-  #convertPart(schema: unknown): Type {
     if (typeof schema === 'string')
       return this.#named.get(withoutNamespace(schema)) ?? { type: SCALARS.get(schema) ?? schema };
     if (Array.isArray(schema)) {

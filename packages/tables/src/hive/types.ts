@@ -1,6 +1,6 @@
 // Parses the types of a Hive table's columns. For example, `map<string,array<int>>` becomes a map
 // with two children: a key of the type `string`, and a value that is a list of `int32`.
-import type { TableColumn } from '@lisping/core';
+import { shorten, type TableColumn } from '@lisping/core';
 import type { MetastoreColumn } from '@lisping/io';
 
 /**
@@ -26,13 +26,13 @@ const TOKEN = /`[^`]*`|[<>,:]|[^<>,:(]+(?:\([^()]*\))?/g;
 const DEPTH_MAX = 100;
 
 /**
- * A column whose type cannot be parsed, or has a union in it, keeps that type's text. No schema can
- * read it.
+ * A column whose type cannot be parsed, or has a union in it, keeps the start of that type's text
+ * for messages. No schema can read it.
  */
 export function parseColumn({ name, type }: MetastoreColumn): TableColumn {
   const tokens = (type.match(TOKEN) ?? []).map((token) => token.trim()).filter(Boolean);
   const column = parseType(name, tokens.reverse(), 0);
-  return column !== null && tokens.length === 0 ? column : createColumn(name, type);
+  return column !== null && tokens.length === 0 ? column : createColumn(name, shorten(type, 200));
 }
 
 function createColumn(name: string, type: string, children?: readonly TableColumn[]): TableColumn {

@@ -7,6 +7,7 @@ import { corruptError, unsupportedError } from '../errors.ts';
 import { JSON_BYTES_MAX, tooLargeError } from '../metadata/budget.ts';
 import { readBytes, type ReadableFiles } from '../metadata/files.ts';
 import { Count, Long, mapOf, parseJsonAs, Time, validate } from '../metadata/json.ts';
+import { assertShallowJson } from '../metadata/limits.ts';
 import { SchemaJson, type IcebergSchema } from './schema.ts';
 
 const FORMAT_VERSION_MAX = 3;
@@ -187,6 +188,7 @@ export async function readMetadata(
  * partition spec.
  */
 export function parseMetadata(value: unknown, source: string): Metadata {
+  assertShallowJson(value, source);
   const { 'format-version': formatVersion, 'encryption-keys': keys } = validate(
     Header,
     value,

@@ -6,6 +6,7 @@ import { corruptError, missingVersionError, unsupportedError } from '../errors.t
 import { resolveUrl, type ReadableFiles } from '../metadata/files.ts';
 import { warnOfOutsideFiles } from '../metadata/trust.ts';
 import { hasRanges, integerText, isTime } from '../metadata/values.ts';
+import { assertWithinLimits } from '../metadata/limits.ts';
 import type { DataFile, PartitionValues, LakeTable } from '../lake-table.ts';
 import { DeleteIndex, type PartitionedEntry } from './deletes.ts';
 import {
@@ -101,6 +102,7 @@ export class SnapshotReader {
     const mapping = metadata.properties.get(NAME_MAPPING);
     const names = mapping === undefined ? null : parseNameMapping(mapping, metadata.source);
     const columns = columnsOf(schemaOf(metadata, schemaId), names);
+    assertWithinLimits(columns, metadata.source);
 
     const entries = manifests.flatMap((manifest) => entriesOf(manifest, metadata, columns));
     const isData = ({ entry }: PartitionedEntry): boolean =>

@@ -3,6 +3,7 @@
 import { errorMessage, JSON_STRING_OR_NUMBER, replaceJsonTokens, shorten } from '@lisping/core';
 import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
+import { assertShallowJson } from './limits.ts';
 
 const MAY_HAVE_UNSAFE_INTEGER = /\d{16}/;
 const INTEGER = /^-?\d+$/;
@@ -51,7 +52,11 @@ export function validate<T>(schema: Schema<T>, value: unknown, file: string): T 
   );
 }
 
-/** Parses and validates JSON from `file`. @throws `LISPING_E_TABLE_FORMAT`. */
+/**
+ * Parses and validates JSON from `file`.
+ *
+ * @throws `LISPING_E_TABLE_FORMAT`, or `LISPING_E_LIMIT` if it is too deep.
+ */
 export function parseJsonAs<T>(schema: Schema<T>, text: string, file: string): T {
   let value: unknown;
   try {
@@ -59,6 +64,7 @@ export function parseJsonAs<T>(schema: Schema<T>, text: string, file: string): T
   } catch (error) {
     throw corruptError(file, errorMessage(error), error);
   }
+  assertShallowJson(value, file);
   return validate(schema, value, file);
 }
 

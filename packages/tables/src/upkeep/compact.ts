@@ -4,6 +4,7 @@
 import { randomUUID } from 'node:crypto';
 import { LispingError, type TableColumn, type TableTarget, type Warning } from '@lisping/core';
 import type { Schema } from '@lisping/formats';
+import { toDeclaration } from '@lisping/formats/tables';
 import { requestAll, type FileRef, type TableCommit } from '@lisping/io';
 import type { DataFile, WritableTable } from '../lake-table.ts';
 import { createCopyTest } from '../metadata/trust.ts';
@@ -168,12 +169,17 @@ async function planCompaction(
 function assertAllWritable(table: string, columns: readonly TableColumn[], prefix: string): void {
   for (const column of columns) {
     const path = prefix + column.name;
-    if (!isWritable(column) || column.children?.length === 0) {
-      const message = `Cannot compact the table ${table}: Lisping cannot write the type ${column.type} of its column "${path}"`;
-      throw new LispingError('LISPING_E_TABLE_FORMAT', message, {
-        hint: "Use the table's own tools, such as Spark's OPTIMIZE or rewrite_data_files.",
-      });
-    }
+    if (!isWritable(column) || column.children?.length === 0)
+      throw unwritableError(table, `the type ${column.type} of its column "${path}"`);
     assertAllWritable(table, column.children ?? [], `${path}.`);
+    if (prefix === '' && toDeclaration(column) === null)
+      throw unwritableError(table, `its column "${path}", which is nested too deeply`);
   }
+}
+
+function unwritableError(table: string, subject: string): LispingError {
+  const message = `Cannot compact the table ${table}: Lisping cannot write ${subject}`;
+  return new LispingError('LISPING_E_TABLE_FORMAT', message, {
+    hint: "Use the table's own tools, such as Spark's OPTIMIZE or rewrite_data_files.",
+  });
 }
