@@ -5,7 +5,7 @@
 const NOT_BUILT = `Lisping was installed from git without its build, because the package manager did not run its script.
 Install a tarball instead, which needs no scripts. With your URL, these commands make and install one:
 
-  npm pack --ignore-scripts=false git+URL
+  npm pack --ignore-scripts=false --allow-git=all git+URL
   npm install --ignore-scripts ./lisping-*.tgz
 `;
 

@@ -20,7 +20,9 @@ function isTemporaryClone() {
 
 /** Returns the reason why this run cannot give a working package, and the command that does. */
 function findProblem() {
-  const tarball = isTemporaryClone() ? 'npm pack --silent git+URL' : 'npm run -s pack';
+  const tarball = isTemporaryClone()
+    ? 'npm pack --silent --allow-git=all git+URL'
+    : 'npm run -s pack';
   // npm passes --global on to its own install in the clone, which then skips the build tools.
   if (env.npm_config_global === 'true' || env.npm_config_location === 'global') {
     return [
@@ -34,7 +36,7 @@ function findProblem() {
   if (project === undefined || /^(pnpm|yarn|bun)\//.test(env.npm_config_user_agent ?? '')) {
     return [
       'Only npm can build Lisping. Make its tarball, which any package manager can install:',
-      'npm pack git+URL',
+      'npm pack --allow-git=all git+URL',
     ];
   }
   if (env.npm_command === 'pack')
@@ -42,7 +44,7 @@ function findProblem() {
   if (followLinks(project) !== ROOT) {
     return [
       "This directory has Lisping's sources. To install its last commit, run:",
-      `npm install git+${pathToFileURL(ROOT).href}`,
+      `npm install --allow-git=root git+${pathToFileURL(ROOT).href}`,
     ];
   }
   return null;

@@ -35,32 +35,35 @@ function expectVersion(directory: string, command: string): void {
 
 describe('an install from git', { timeout: 2 * INSTALL_TIMEOUT_MS }, () => {
   test('is repeated by `npm ci`', () => {
-    const lock = 'npm install --package-lock-only git+URL';
+    const lock = `npm config set allow-git=root --location=project
+      npm install --package-lock-only git+URL`;
     expectVersion('locked', `${lock}\nnpm ci\nnode_modules/.bin/lisping --version`);
   });
 
   test('works through npx', () => {
-    expectVersion('elsewhere', 'npx --yes git+URL --version');
+    expectVersion('elsewhere', 'npx --yes --allow-git=root git+URL --version');
   });
 
   test('fails with --global, and names a command that works', () => {
-    const refused = run('elsewhere', 'npm install --global git+URL');
+    const refused = run('elsewhere', 'npm install --global --allow-git=all git+URL');
     expect(refused.status).not.toBe(0);
     const version = '../global/bin/lisping --version';
     expectVersion('elsewhere', `${listSuggestedCommands(refused.stderr)}\n${version}`);
   });
 
-  // npm 10 runs `prepare` in spite of the flag.
-  test('without scripts gives a command that works, or that says how to get one', () => {
+  test('without scripts gives a command that says how to get a working one', () => {
     const version = 'node_modules/.bin/lisping --version';
-    const { stderr } = run('unbuilt', `npm install --ignore-scripts git+URL\n${version}`);
+    const { stderr } = run(
+      'unbuilt',
+      `npm install --ignore-scripts --allow-git=root git+URL\n${version}`,
+    );
     expectVersion('unbuilt', `${listSuggestedCommands(stderr)}\n${version}`);
   });
 });
 
 describe("a user's clone", () => {
   test.each([
-    ['linked', 'npm install ../repository', 'npm install git+URL'],
+    ['linked', 'npm install ../repository', 'npm install --allow-git=root git+URL'],
     ['repository', 'npm install --global .', 'npm install --global "$(npm run -s pack)"'],
     ['repository', 'npm pack', 'npm run -s pack'],
   ])('is left as it is when, in %s, `%s` fails', (directory, command, suggestion) => {

@@ -12,7 +12,7 @@ const project = sandbox.file('project');
 beforeAll(() => {
   const { status, stderr } = runShell(
     project,
-    `npm install ${commitWorkingTree(sandbox.file('repository'))}`,
+    `npm install --allow-git=root ${commitWorkingTree(sandbox.file('repository'))}`,
   );
   if (status !== 0) throw new Error(stderr);
 }, INSTALL_TIMEOUT_MS);

@@ -22,7 +22,7 @@ const isRewriting = process.env['REWRITE'] === '1';
 
 /** The commands allowed in `checkout` blocks. They are not executed, so this catches typos. */
 const checkoutCommands =
-  /^(git clone URL lisping && cd lisping|npm install git\+URL|npm (start|cit)|npm run -s [a-z:]+( -- .*)?|npm install --global --ignore-scripts "\$\(npm run -s pack\)"|lisping init \S+)( *#.*)?$/;
+  /^(git clone URL lisping && cd lisping|npm install --allow-git=root git\+URL|npm config set allow-git=root --location=project|npm (start|cit)|npm run -s [a-z:]+( -- .*)?|npm install --global --ignore-scripts "\$\(npm run -s pack\)"|lisping init \S+)( *#.*)?$/;
 
 /** Makes the shell report its final directory on descriptor 3. */
 const REPORT_DIRECTORY = "trap 'pwd >&3' EXIT\n";
