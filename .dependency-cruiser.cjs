@@ -200,7 +200,7 @@ module.exports = {
       'The HTTP client knows no service.',
       core,
       builtin,
-      npm('http-proxy-agent', 'https-proxy-agent', 'proxy-from-env'),
+      npm('http-proxy-agent', 'https-proxy-agent'),
     ),
     only(
       'hdfs',

@@ -4,20 +4,12 @@ import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import https from 'node:https';
 import { TLSSocket, type ConnectionOptions } from 'node:tls';
 import { LispingError } from '@lisping/core';
-import { getProxyForUrl } from 'proxy-from-env';
 import { awaitResponse, type Timeouts } from './exchange.ts';
+import { findProxy, type Server } from './proxy.ts';
 import { upload, type Body } from './upload.ts';
 
 /** The default high-water mark is less than one socket read, so every chunk would pause. */
 const SOCKETS = { keepAlive: true, highWaterMark: 256 * 1024 };
-
-/** A URL fits, but cannot hold the zone of an IPv6 address. */
-interface Server {
-  readonly protocol: string;
-  /** An IPv6 address may be in brackets. */
-  readonly hostname: string;
-  readonly port: string | number;
-}
 
 export interface HttpRequest {
   readonly method: string;
@@ -65,7 +57,7 @@ export class HttpClient {
     const { method, server, target, timeouts, signal, tls } = request;
     const body = typeof request.body === 'string' ? Buffer.from(request.body) : request.body;
     const isSecure = server.protocol === 'https:';
-    const proxy = this.#options.usesProxy === true ? getProxyForUrl(originOf(server)) : '';
+    const proxy = this.#options.usesProxy === true ? findProxy(server) : '';
     const agent = await this.#agentFor(server, proxy);
     const length = body instanceof Uint8Array && { 'content-length': body.length };
     const headers = { ...length, ...request.headers };

@@ -26,7 +26,20 @@ export class HttpError extends Error {
   }
 }
 
+export const TLS_HINT =
+  "Check that the port serves HTTPS under this host name. The certificate of a private authority must be in the PEM file that NODE_EXTRA_CA_CERTS names, since Java's trust store is not read. The server's administrator must replace a certificate that has expired or is too weak, such as one with an RSA key of less than 2,048 bits.";
+
+/**
+ * Returns true if Node has refused a certificate. The pattern covers the "X509 certificate error
+ * codes" of `node:tls`. Any other reason, such as a weak key, has the code UNSPECIFIED.
+ */
+export function isRefusedCertificate(error: unknown): boolean {
+  return /CERT|CRL|^UNABLE_TO_|^(INVALID_(CA|PURPOSE)|PATH_LENGTH_EXCEEDED|HOSTNAME_MISMATCH|UNSPECIFIED)$/.test(
+    errorCode(error),
+  );
+}
+
 /** Returns true if the error of a connection comes from the TLS handshake. */
 export function isTlsFailure(error: unknown): boolean {
-  return /CERT|SELF_SIGNED|UNABLE_TO_|ERR_TLS|ERR_SSL|EPROTO/.test(errorCode(error));
+  return isRefusedCertificate(error) || /ERR_TLS|ERR_SSL|EPROTO/.test(errorCode(error));
 }

@@ -1,6 +1,6 @@
 // The exports of @lisping/http.
 export { Backoff, growBackoff, withJitter, type Pause } from './backoff.ts';
 export { HttpClient, type HttpRequest, type HttpResponse } from './client.ts';
-export { HttpError, isTlsFailure } from './errors.ts';
+export { HttpError, isTlsFailure, TLS_HINT } from './errors.ts';
 export { readAtMost } from './exchange.ts';
 export { Transport } from './transport.ts';

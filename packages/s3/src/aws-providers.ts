@@ -3,7 +3,7 @@
 // `process.env`. A task gets its keys from the client, so this module is left out of the tasks'
 // bundles.
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
-import { LispingError, shellQuote } from '@lisping/core';
+import { isLispingError, LispingError, shellQuote } from '@lisping/core';
 import { Backoff, Transport } from '@lisping/http';
 import { getProfileName, parseKnownFiles } from '@smithy/core/config';
 
@@ -29,7 +29,7 @@ interface SdkRequest {
  * Returns the members of an `Access`, with the profile's region and endpoint. The caller validates
  * them.
  *
- * @throws `LISPING_E_CONFIG`.
+ * @throws `LISPING_E_CONFIG`, or `LISPING_E_NETWORK` for a refused certificate.
  */
 export async function askProviders(
   chooseRegion: (ofProfile: string | undefined) => string,
@@ -39,9 +39,17 @@ export async function askProviders(
   const region = chooseRegion(profiles[name]?.['region']);
   const services = profiles[`services.${profiles[name]?.['services']}`];
   const transport = new Transport(IDLE_TIMEOUT_MS, new Backoff());
+  // The SDK may replace the error for a certificate or a proxy with one of its own.
+  let transportError: LispingError | undefined;
   // The metadata of an instance or a container does not go through this handler, and so never
   // through a proxy.
-  const requestHandler = { handle: (request: SdkRequest) => send(transport, request) };
+  const requestHandler = {
+    handle: (request: SdkRequest) =>
+      send(transport, request).catch((error: unknown) => {
+        if (isLispingError(error)) transportError = error;
+        throw error;
+      }),
+  };
   try {
     const keys = await defaultProvider({
       ...FILES,
@@ -57,7 +65,7 @@ export async function askProviders(
       endpoint: services?.['s3.endpoint_url'] ?? profiles[name]?.['endpoint_url'],
     };
   } catch (error) {
-    throw credentialsError(error, name, profiles);
+    throw transportError ?? credentialsError(error, name, profiles);
   } finally {
     transport.close();
   }

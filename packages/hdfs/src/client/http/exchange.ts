@@ -1,9 +1,11 @@
 // The response to one request, and the failures of getting one.
-import { isTlsFailure, type HttpError, type HttpResponse as AnyResponse } from '@lisping/http';
+import {
+  isTlsFailure,
+  TLS_HINT,
+  type HttpError,
+  type HttpResponse as AnyResponse,
+} from '@lisping/http';
 import { HdfsFailure, invalidResponse } from '../failure.ts';
-
-export const TLS_HINT =
-  "Check that the port serves HTTPS under this host name. The certificate of a private authority must be in the PEM file that NODE_EXTRA_CA_CERTS names, since Java's trust store is not read.";
 
 export interface HttpResponse extends AnyResponse {
   /** The responding server, as `host:port`. */
