@@ -81,7 +81,8 @@ test.each([true, false])(
     const origin = url.replace('http', 'webhdfs');
     const files = connect(isNamed ? [origin] : []);
     expect(await files.status(`${origin}/a`)).toBeNull();
-    expect(requests.map((request) => request.includes(TOKEN))).toEqual([false, isNamed]); // The first is for /isActive.
+    // The first two are for /isActive and /jmx.
+    expect(requests.map((request) => request.includes(TOKEN))).toEqual([false, false, isNamed]);
     expect((await files.delegate([`${origin}/a`])) !== null).toBe(isNamed);
   },
 );

@@ -45,7 +45,7 @@ export function createPackageRequester(
   };
   const assertActive = createActiveCheck(async (_, target) => {
     const { response } = await send(client, 'GET', urlOf(server, target).href);
-    return response?.statusCode ?? null;
+    return response ? { status: response.statusCode, text: readBody(response) } : null;
   });
   return {
     chooseMode: createModeChooser(umask),
@@ -58,12 +58,15 @@ export function createPackageRequester(
       const url = client['_getOperationEndpoint'](op, encodePath(path), Object.fromEntries(given));
       const { error, response } = await send(client, method, url);
       if (error) throw toFailure(error, `${op} ${path}`);
-      // The package has parsed the body if it is JSON.
-      const body = response?.body ?? '';
-      const text = typeof body === 'string' ? body : JSON.stringify(body);
-      return read({ from: 'the npm package webhdfs', text });
+      return read({ from: 'the npm package webhdfs', text: readBody(response) });
     },
   };
+}
+
+/** Returns the text of a body, which the package has parsed if it is JSON. */
+function readBody(response: PackageResponse | undefined): string {
+  const body = response?.body ?? '';
+  return typeof body === 'string' ? body : JSON.stringify(body);
 }
 
 function send(

@@ -16,7 +16,7 @@ import { encodePath, encodeQueryValue } from '../hdfs-path.ts';
 import { createNameNodes, type NameNodes } from './name-nodes.ts';
 import { createModeChooser, type ChooseMode } from '../modes.ts';
 import { DEFAULT_RETRY_CONFIG, type HdfsOptions, type RetryConfig } from '../options.ts';
-import { createActiveCheck } from './observers.ts';
+import { createActiveCheck, type Page } from './observers.ts';
 import { remoteFailure } from './remote-exception.ts';
 import { parseRedirect, type DataLocation } from './redirect.ts';
 import { parseServer, urlOf, type Server } from './server.ts';
@@ -72,7 +72,7 @@ export function createClient(options: HdfsOptions): Client {
   const { isUntrusted = false } = options;
   const auth = authParameters(options);
   const assertActive = createActiveCheck((server, target) =>
-    fetchPageStatus(transport, options, server, target),
+    fetchPage(transport, options, server, target),
   );
   const sendWithoutCredentials = async (
     server: Server,
@@ -143,22 +143,24 @@ export function createClient(options: HdfsOptions): Client {
  * Requests a page outside WebHDFS, which a cluster may protect separately, and where a delegation
  * token is not valid. Returns null if the user cannot log in there.
  */
-async function fetchPageStatus(
+async function fetchPage(
   transport: Transport,
   { isUntrusted, token, user }: HdfsOptions,
   server: Server,
   path: string,
-): Promise<number | null> {
-  const get = async (credentials: Readonly<Record<string, string>>): Promise<HttpResponse> => {
+): Promise<Page> {
+  const get = async (
+    credentials: Readonly<Record<string, string>>,
+  ): Promise<HttpResponse & TextResponse> => {
     const isNamed = user !== undefined && Object.keys(credentials).length === 0;
-    const target = isNamed ? `${path}?user.name=${encodeQueryValue(user)}` : path;
+    const separator = path.includes('?') ? '&' : '?';
+    const target = isNamed ? `${path}${separator}user.name=${encodeQueryValue(user)}` : path;
     const response = await transport.call({ method: 'GET', server, target, credentials });
-    response.body.destroy();
-    return response;
+    return { ...response, text: await readText(response) };
   };
-  if (isUntrusted === true || token !== undefined) return (await get({})).status;
+  if (isUntrusted === true || token !== undefined) return await get({});
   try {
-    return (await sendAuthenticated(urlOf(server, path), get)).status;
+    return await sendAuthenticated(urlOf(server, path), get);
   } catch (error) {
     if (isKerberosError(error)) return null;
     throw error;

@@ -1,12 +1,13 @@
 // Detects a file that a writer has not closed. The NameNode's length of such a file covers only the
 // finished blocks and what a flush has reported (Hadoop's INodeFile.computeFileSize), so it can be
 // 0, or end within a row.
+import { errorCode } from '@lisping/core';
 import { readChunks } from '../http/body.ts';
 import type { Client, Requester } from '../http/client.ts';
-import { parseIsOpen } from '../http/schemas.ts';
+import { isSameFile, parseIsOpen } from '../http/schemas.ts';
 import { openFileError } from '../failure.ts';
 import type { FileVersion } from '../hdfs.ts';
-import { readOperation, requestIfSupported } from './metadata.ts';
+import { readOperation, requestIfSupported, statusOf } from './metadata.ts';
 import { assertUnchanged, openAt } from './read.ts';
 
 /** Reads a range of the file, also beyond the length that the NameNode reports. */
@@ -14,9 +15,10 @@ type ReadUnchecked = (offset: number, length: number) => AsyncIterable<Uint8Arra
 
 export async function assertClosed(
   client: Requester,
-  file: FileVersion,
+  listed: FileVersion,
   read: ReadUnchecked,
 ): Promise<void> {
+  const file = await findOriginal(client, listed);
   const offset = Math.max(0, file.length - 1);
   const operation = readOperation('GET_BLOCK_LOCATIONS', file.path, { offset, length: 1 });
   const state = await requestIfSupported(client, operation, parseIsOpen);
@@ -24,6 +26,23 @@ export async function assertClosed(
   // The writer may have closed the file since its length was requested.
   if (state?.length !== file.length) await assertUnchanged(client, file);
   if (isOpen) throw openFileError(file.path);
+}
+
+/**
+ * For a file in a snapshot, returns the file outside of it, if that is still the same version.
+ * Otherwise returns `file`. A snapshot includes open files, but the NameNode never reports one as
+ * open there (FSDirStatAndListingOp.getBlockLocations).
+ */
+async function findOriginal(client: Requester, file: FileVersion): Promise<FileVersion> {
+  const path = file.path.replace(/\/\.snapshot\/[^/]+/, '');
+  if (path === file.path) return file;
+  try {
+    const original = await statusOf(client, path);
+    return isSameFile(file, original) ? original : file;
+  } catch (error) {
+    if (['LISPING_E_HDFS_MISSING', 'LISPING_E_HDFS_DENIED'].includes(errorCode(error))) return file;
+    throw error;
+  }
 }
 
 /**
