@@ -66,7 +66,7 @@ function hasOnlyItems(value: object): value is Iterable<unknown> {
 
 /** Returns the primitive inside a Date, a boxed number or similar. */
 function primitiveOf(value: object): unknown {
-  if (Array.isArray(value) || isPlainObject(value)) return undefined; // it may lack `valueOf`
+  if (Array.isArray(value) || isPlainObject(value) || !('valueOf' in value)) return undefined;
   const primitive: unknown = value.valueOf();
   return typeof primitive === 'object' ? undefined : primitive;
 }

@@ -1,6 +1,7 @@
 // Checks that a value survives a JSON round trip. NaN, nested undefined, Date, Map and class
 // instances do not. Two changes are accepted: -0 becomes 0, and an object without a prototype gets
 // one.
+import { isRawJson } from '../errors/describe.ts';
 import { checkNesting } from './nesting.ts';
 
 /**
@@ -38,19 +39,23 @@ export function isPlainArray(array: readonly unknown[]): boolean {
 
 /**
  * Returns whether an object has no class and only enumerable string keys. It may lack a prototype.
+ * This is the definition of a plain object for jobs, rows and keys.
  */
 export function isPlainObject(object: object): boolean {
   if (Reflect.ownKeys(object).length !== Object.keys(object).length) return false;
-  const prototype = prototypeOf(object);
-  return prototype === null || isObjectPrototype(prototype);
+  return (classOf(object) ?? Object.prototype) === Object.prototype;
 }
+
+/** Stands for the class of the results of `JSON.rawJSON()`, which have no prototype. */
+const RAW_JSON = {};
 
 /**
  * Returns the prototype of an object, with `Object.prototype` for that of any realm, or a proxy of
- * it.
+ * it. Raw JSON counts as a class of its own.
  */
 export function classOf(object: object): object | null {
   const prototype = prototypeOf(object);
+  if (prototype === null) return isRawJson(object) ? RAW_JSON : null;
   return isObjectPrototype(prototype) ? Object.prototype : prototype;
 }
 

@@ -1,6 +1,6 @@
 // Explains which part of a value cannot be encoded as JSON. Runs only after the check has failed.
 import { isDecimal } from '../decimal/decimal.ts';
-import { describeValue } from '../errors/describe.ts';
+import { describeValue, isRawJson } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { isJson } from './json-check.ts';
 
@@ -32,6 +32,7 @@ function describeProblem(value: unknown): string {
 function hintFor(value: unknown): string {
   if (typeof value === 'bigint') return 'Convert it with `String(value)`.';
   if (isDecimal(value)) return 'Convert it with `value.toString()`, and back with `decimal()`.';
+  if (isRawJson(value)) return 'Emit its text as a string, which keeps every digit.';
   if (value === undefined) return 'Omit the property, or use null.';
   if (typeof value === 'number') return 'Use null or a string for NaN and Infinity.';
   const kind = Object.prototype.toString.call(value);

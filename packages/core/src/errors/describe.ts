@@ -1,4 +1,5 @@
 // Formats arbitrary user values for error messages.
+/// <reference lib="es2026.json" />
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { hasDecimalBrand } from '../decimal/brand.ts';
 import { allParts, isTangled, type PartsOf } from '../links.ts';
@@ -56,10 +57,16 @@ function describeFunction(value: object): string {
 function describeObject(value: object | null): string {
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'an array';
+  if (isRawJson(value)) return 'a result of JSON.rawJSON()';
   const name = constructorName(value);
   if (name === undefined || name === 'Object') return 'an object';
   // The U of `Uint8Array` and `URL` is spoken as "you".
   return /^(?!Uint|Ur[il]|Use|U[A-Z])[AEIOU]/.test(name) ? `an ${name}` : `a ${name}`;
+}
+
+/** Returns true for a result of `JSON.rawJSON()`. The first test is the faster one. */
+export function isRawJson(value: unknown): boolean {
+  return typeof value === 'object' && value !== null && 'rawJSON' in value && JSON.isRawJSON(value);
 }
 
 function constructorName(value: object): string | undefined {

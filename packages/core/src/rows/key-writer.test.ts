@@ -1,3 +1,4 @@
+/// <reference lib="es2026.json" />
 import { inspect } from 'node:util';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -103,6 +104,14 @@ test.each([[NaN], [undefined], [new Map()], [{ a: undefined }], [new Date(NaN)],
     expect(() => encodeKey(value)).toThrow('is not allowed in a key');
   },
 );
+
+test.each([
+  [JSON.rawJSON('1.50'), 'a result of JSON.rawJSON()'],
+  [{ a: 1, [Symbol('b')]: 2 }, 'an object with symbol keys or hidden properties'],
+  [Object.assign([1], { b: 2 }), 'an array with holes or properties'],
+])('rejects %o, whose encoding would equal that of another key', (value, what) => {
+  expect(() => encodeKey([value])).toThrow(`${what} is not allowed in a key, at [0]`);
+});
 
 test('a struct has one encoding, and its form restores the order of its fields and their types', () => {
   const key = [{ z: { y: 1n, x: '' }, ['__proto__']: {}, '': [{ b: null, a: 2 }] }, 3n];

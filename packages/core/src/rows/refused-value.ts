@@ -2,6 +2,7 @@
 // do not track where they are, which would slow down every row. Instead, the row is searched for
 // the value after an encoder has failed.
 import { projectionAt, WHOLE, type Projection } from '../codec/projection.ts';
+import { isRawJson } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { DEPTH_MAX } from '../links.ts';
 
@@ -38,6 +39,7 @@ export function withPath(error: unknown, root: unknown, projection: Projection =
 export function remedyFor(value: unknown): string | undefined {
   if (value === undefined)
     return 'Use null for a missing value: add `?? null` where it is computed. If it should not be missing, check the spelling of the name that it is read from.';
+  if (isRawJson(value)) return 'To keep every digit, use `BigInt(text)` or `decimal(text)`.';
   const kind = Object.prototype.toString.call(value);
   if (kind === '[object Promise]') return 'Compute the value synchronously, without `async`.';
   if (kind === '[object Set]' || kind === '[object Map]') return 'Convert it with `[...value]`.';
