@@ -34,3 +34,14 @@ test.each([undefined, () => {}])(
     expect(list()).toEqual(before.functions);
   },
 );
+
+test('performance.timeOrigin follows a replaced clock, and is otherwise the real one', () => {
+  const real = performance.timeOrigin;
+  const restoreOuter = replaceClock((previous) => previous());
+  const observed = performance.timeOrigin;
+  const restoreInner = replaceClock(() => 1000);
+  const replaced = performance.timeOrigin;
+  restoreInner();
+  restoreOuter();
+  expect([observed, replaced, performance.timeOrigin]).toEqual([real, 1000, real]);
+});

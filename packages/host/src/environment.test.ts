@@ -95,3 +95,8 @@ test.each<[string, (env: Variables) => unknown, stops: boolean]>([
   const hints = warnings.filter(({ severity }) => severity === 'stop').map(({ hint }) => hint);
   expect(hints).toEqual(stops ? ['Pass --env RATE="$RATE".'] : []);
 });
+
+test('navigator shows the replaced default locale', () => {
+  onTestFinished(replaceDefaultLocale(() => 'de'));
+  expect([navigator.language, navigator.languages]).toEqual(['de', ['de']]);
+});

@@ -2,19 +2,21 @@
 import { syncImports } from './sync-imports.ts';
 
 /**
- * Calls `before` ahead of each call of `owner[name]`, whose arguments it may change. Returns a
- * function that undoes this.
+ * Calls `before` ahead of each call of `owner[name]`, with or without `new`. It may change the
+ * arguments. Returns a function that undoes this.
  */
 export function intercept(
   owner: object,
   name: string,
-  before: (args: unknown[]) => void,
+  before: (args: unknown[], self: unknown) => void,
 ): () => void {
-  return replaceCalls(
-    owner,
-    name,
-    (target, self, args) => (before(args), Reflect.apply(target, self, args)),
-  );
+  return wrap(owner, name, {
+    apply: (target, self, args) => (before(args, self), Reflect.apply(target, self, args)),
+    construct: (target, args, type) => (
+      before(args, undefined),
+      Reflect.construct(target, args, type) as object
+    ),
+  });
 }
 
 /** Handles a call in place of the function `target`. */
@@ -22,10 +24,28 @@ type Apply = (target: (...args: unknown[]) => unknown, self: unknown, args: unkn
 
 /** Passes each call of `owner[name]` to `apply`. Returns a function that undoes this. */
 export function replaceCalls(owner: object, name: string, apply: Apply): () => void {
+  return wrap(owner, name, { apply });
+}
+
+/** Passes each read of the getter `owner[name]` to `apply`. Returns a function that undoes this. */
+export function replaceGetter(owner: object, name: string, apply: Apply): () => void {
+  const original = Object.getOwnPropertyDescriptor(owner, name);
+  if (original === undefined) return () => {};
+  const replaced = { ...original };
+  replaceCalls(replaced, 'get', apply);
+  Object.defineProperty(owner, name, replaced);
+  return () => Object.defineProperty(owner, name, original);
+}
+
+function wrap(
+  owner: object,
+  name: string,
+  handler: ProxyHandler<Parameters<Apply>[0]>,
+): () => void {
   const original: unknown = Reflect.get(owner, name);
   if (typeof original !== 'function') return () => {};
   const isOwn = Object.hasOwn(owner, name);
-  const wrapper = new Proxy(original, { apply });
+  const wrapper = new Proxy(original, handler);
   Reflect.set(owner, name, wrapper);
   return () => {
     if (isOwn) Reflect.set(owner, name, original);

@@ -1,8 +1,10 @@
 // Observes and blocks a job's attempts to write files, open sockets or start processes. This finds
 // mistakes; it is not a sandbox.
 import fs from 'node:fs';
+import type { DatabaseSync } from 'node:sqlite';
 import { LispingError } from '@lisping/core';
 import { intercept, replaceCalls, sharePatch } from './intercept.ts';
+import { createsDatabase, splitScript, writesFile } from './sqlite-writes.ts';
 
 /** The remedy for each kind of side effect. */
 const HINTS = {
@@ -44,7 +46,7 @@ interface Interception {
   readonly owner: object;
   readonly prefix: string;
   readonly names: readonly string[];
-  readonly isHarmless?: (args: readonly unknown[]) => boolean;
+  readonly isHarmless?: (args: readonly unknown[], self: unknown) => boolean;
 }
 
 const STREAM_WRITE = 'WriteStream.write';
@@ -61,13 +63,15 @@ const isReadOnly = (args: readonly unknown[]): boolean => {
 const withSync = (names: string): string[] =>
   names.split(' ').flatMap((name) => [name, `${name}Sync`]);
 const FILE_WRITES = withSync(
-  'writeFile appendFile write writev createWriteStream copyFile cp rename truncate ftruncate mkdir mkdtemp rm rmdir unlink link symlink chmod chown utimes',
+  'writeFile appendFile write writev createWriteStream copyFile cp rename truncate ftruncate mkdir mkdtemp mkdtempDisposable mkstemp rm rmdir unlink link symlink chmod fchmod lchmod chown fchown lchown utimes futimes lutimes',
 );
 
 /** Loads the modules on demand, since a real run needs none of them. */
 function listInterceptions(): Interception[] {
   const childProcess = process.getBuiltinModule('node:child_process');
   const dgram = process.getBuiltinModule('node:dgram');
+  const dns = process.getBuiltinModule('node:dns');
+  const v8 = process.getBuiltinModule('node:v8');
   const net = process.getBuiltinModule('node:net');
   return [
     ...[fs, fs.promises].flatMap((owner): Interception[] => [
@@ -86,6 +90,8 @@ function listInterceptions(): Interception[] {
       prefix: 'WriteStream.',
       names: ['write'],
     },
+    { action: 'writes a file', owner: v8, prefix: '', names: ['writeHeapSnapshot'] },
+    { action: 'writes a file', owner: process.report, prefix: '', names: ['writeReport'] },
     // HTTP and TLS clients all end in `Socket.connect`.
     {
       action: 'opens a socket',
@@ -100,13 +106,101 @@ function listInterceptions(): Interception[] {
       prefix: 'Socket.',
       names: ['bind', 'send'],
     },
-    { action: 'opens a socket', owner: globalThis, prefix: '', names: ['fetch'] },
+    { action: 'opens a socket', owner: globalThis, prefix: '', names: ['fetch', 'WebSocket'] },
+    ...[dns, dns.promises, dns.Resolver.prototype, dns.promises.Resolver.prototype].map(
+      (owner): Interception => ({
+        action: 'opens a socket',
+        owner,
+        prefix: 'dns.',
+        names: Object.keys(dns).filter((name) => /^(lookup|resolve|reverse)/.test(name)),
+      }),
+    ),
     {
       action: 'starts a process',
       owner: childProcess,
       prefix: '',
       names: withSync('spawn exec execFile fork'),
     },
+    // `node:cluster` keeps its own reference to `fork`, which ends here.
+    {
+      action: 'starts a process',
+      owner: childProcess.ChildProcess.prototype,
+      prefix: 'ChildProcess.',
+      names: ['spawn'],
+    },
+    { action: 'starts a process', owner: process, prefix: 'process.', names: ['execve'] },
+  ];
+}
+
+/**
+ * Blocks the calls of node:sqlite that would write to a file. The casts name the receivers and the
+ * results of Node's own methods.
+ */
+function interceptSqlite(): (() => void)[] {
+  const sqlite = process.getBuiltinModule('node:sqlite');
+  // A flag or a build of Node can leave the module out.
+  if (sqlite === undefined) return [];
+  const { prototype } = sqlite.DatabaseSync;
+  const sample = new sqlite.DatabaseSync(':memory:');
+  const tagStore = Object.getPrototypeOf(sample.createTagStore()) as object; // not exported
+  sample.close();
+  /** For each prepared statement, a function that returns true if the statement writes. */
+  const tests = new WeakMap<object, () => boolean>();
+  // `writesFile` itself runs statements, which must not be tested in turn.
+  const writes = (database: unknown, sql: string): boolean =>
+    allowSideEffects(() => writesFile(database as DatabaseSync, sql));
+  const action = 'writes a file';
+  const runs = ['run', 'get', 'all', 'iterate'];
+  const interceptions: Interception[] = [
+    { action, owner: sqlite, prefix: 'sqlite.', names: ['backup'] },
+    {
+      action,
+      owner: sqlite,
+      prefix: 'new ',
+      names: ['Database', 'DatabaseSync'],
+      isHarmless: (args) => !createsDatabase(args),
+    },
+    {
+      action,
+      owner: prototype,
+      prefix: 'DatabaseSync.',
+      names: ['applyChangeset'],
+      isHarmless: (_, self) => (self as DatabaseSync).location() === null,
+    },
+    {
+      action,
+      owner: sqlite.StatementSync.prototype,
+      prefix: 'StatementSync.',
+      names: runs,
+      isHarmless: (_, self) => tests.get(self as object)?.() !== true,
+    },
+    {
+      action,
+      owner: tagStore,
+      prefix: 'SQLTagStore.',
+      names: runs,
+      isHarmless: ([parts], self) =>
+        !writes((self as { db: unknown }).db, [parts].flat().join('?')),
+    },
+  ];
+  return [
+    ...interceptions.flatMap(install),
+    replaceCalls(prototype, 'prepare', (prepare, self, args) => {
+      const statement = Reflect.apply(prepare, self, args) as object;
+      const [sql] = args;
+      let isWrite: boolean | undefined;
+      tests.set(statement, () => (isWrite ??= writes(self, String(sql))));
+      return statement;
+    }),
+    replaceCalls(prototype, 'exec', (exec, self, args) => {
+      const [script] = args;
+      if (!isBlocking() || typeof script !== 'string') return Reflect.apply(exec, self, args);
+      for (const sql of splitScript(self as DatabaseSync, script)) {
+        if (writes(self, sql)) block(action, 'DatabaseSync.exec', [sql]);
+        exec.call(self, sql);
+      }
+      return undefined;
+    }),
   ];
 }
 
@@ -120,6 +214,24 @@ interface Blocker {
 /** While it is null, all calls are performed. */
 let blocker: Blocker | null = null;
 
+function isBlocking(): boolean {
+  return blocker !== null && blocker.applies?.() !== false;
+}
+
+function block(action: Action, name: string, args: readonly unknown[]): never {
+  const effect = new SideEffect(action, name, args);
+  blocker?.onBlocked(effect);
+  throw effect;
+}
+
+function install({ action, owner, prefix, names, isHarmless }: Interception): (() => void)[] {
+  return names.map((name) =>
+    intercept(owner, name, (args, self) => {
+      if (isBlocking() && isHarmless?.(args, self) !== true) block(action, prefix + name, args);
+    }),
+  );
+}
+
 /**
  * Wraps Node's functions, and returns a function that restores them. A job file may keep references
  * to them when it is evaluated, so a thread that only tests a job calls this before evaluating the
@@ -130,17 +242,8 @@ export const interceptSideEffects: () => () => void = sharePatch(() => [
   replaceCalls(process.getBuiltinModule('node:module').prototype, 'require', (load, self, args) =>
     allowSideEffects(() => Reflect.apply(load, self, args)),
   ),
-  ...listInterceptions().flatMap(({ action, owner, prefix, names, isHarmless }) =>
-    names.map((name) =>
-      intercept(owner, name, (args) => {
-        if (blocker === null || blocker.applies?.() === false || isHarmless?.(args) === true)
-          return;
-        const effect = new SideEffect(action, prefix + name, args);
-        blocker.onBlocked(effect);
-        throw effect;
-      }),
-    ),
-  ),
+  ...listInterceptions().flatMap(install),
+  ...interceptSqlite(),
 ]);
 
 /**

@@ -61,7 +61,7 @@ export function replaceHost(currentHost: () => Host | null): () => void {
     replaceValue(process, 'pid', () => currentHost()?.pid),
     replaceValue(process, 'ppid', () => currentHost()?.pid),
   ];
-  // Node has `navigator` since version 21.
+  // A flag of Node removes `navigator`.
   const navigator: unknown = Reflect.get(globalThis, 'navigator');
   if (typeof navigator === 'object' && navigator !== null)
     undo.push(replaceValue(navigator, 'hardwareConcurrency', () => currentHost()?.cores));
