@@ -23,7 +23,7 @@ export class ReplicaCommand extends BaseCommand {
   static override usage = 'replica --join HOST:PORT --secret-file FILE --data-dir DIR [FLAGS]';
   static override description = `A replica is a worker. Start one on each machine, at any time: it waits for the primary, and reconnects if the primary restarts. Replicas fetch map output from each other, so they must be able to reach each other's --listen port.
 
-Tasks run in child processes, with an empty environment and no access to files outside its working directory. The sandbox does not restrict the network. \`lisping logs\` shows what a program prints.
+Tasks run in child processes, with an empty environment, no network, and no access to files outside their working directory. \`lisping logs\` shows what a program prints.
 
 SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one exits at once.`;
 

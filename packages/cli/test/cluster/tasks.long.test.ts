@@ -125,6 +125,19 @@ export default job({ map: (_, emit) => emit(String(${expression})) });`;
     });
   });
 
+  test('an import of node:sqlite explains the sandbox', async () => {
+    const program = `import 'node:sqlite';
+import { job } from 'lisping';
+export default job({ map: (line, emit) => emit(line, 1) });`;
+    writeFileSync(sandbox.file('sqlite.mjs'), program);
+    expect((await run('sqlite.mjs', '--input', 'in.txt', ...cluster.flags))['error']).toMatchObject(
+      {
+        message: expect.stringContaining('The task sandbox denies access to node:sqlite'),
+        hint: expect.stringContaining('--file'),
+      },
+    );
+  });
+
   test('a denied access explains the sandbox', async () => {
     expect(await errorOf('reads', 'map', cluster.flags)).toMatchObject({
       message: expect.stringContaining(

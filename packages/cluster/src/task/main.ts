@@ -149,6 +149,16 @@ function explainSandbox(error: LispingError): LispingError {
       const denial = `The task sandbox denies access to ${subject}`;
       return error.replacing({ message: error.message.replace(cause.message, () => denial), hint });
     }
+    // The sandbox removes `node:sqlite`. Node names the missing module only in its message.
+    if (cause.code === 'ERR_UNKNOWN_BUILTIN_MODULE' && cause.message.includes('node:sqlite')) {
+      return error.replacing({
+        message: error.message.replace(
+          cause.message,
+          'The task sandbox denies access to node:sqlite',
+        ),
+        hint: 'On a cluster, a task cannot use node:sqlite. Export the table to a file, such as CSV, and join with it, or ship it with --file NAME=PATH.',
+      });
+    }
     if (cause.code === 'ENOENT' && typeof path === 'string' && !isAbsolute(path)) {
       return error.replacing({ hint });
     }
