@@ -204,10 +204,8 @@ test('Node is shipped as an archive that tar reads, once for each binary', async
   const first = await ship('one');
   expect(await ship('one')).toEqual(first);
   expect((await ship('two')).path).not.toBe(first.path);
-  const tar = (flags: string) =>
-    execFileSync('tar', [flags, '-'], { input: first.bytes! }).toString();
-  expect(tar('-tzvf')).toMatch(/^-rwxr-xr-x .* bin\/node\n$/);
-  expect(tar('-xzOf')).toBe('one');
+  const unpacked = execFileSync('tar', ['-xzOf', '-', 'bin/node'], { input: first.bytes! });
+  expect(unpacked.toString()).toBe('one');
 });
 
 test('a task uploads its part to S3, and leaves the receipt in HDFS', async () => {

@@ -1,5 +1,6 @@
-// Packs the running Node binary into an archive, for clusters that have no Node. The archive is
-// stored in HDFS under the binary's hash, so each version is uploaded only once.
+// Packs the running Node binary into an archive, for clusters that have no Node. The archive also
+// has libatomic, which Node needs and a minimal Linux lacks, and a script that starts Node. It is
+// stored in HDFS under the hash of its contents, so each version is uploaded only once.
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
@@ -9,8 +10,19 @@ import { exists, homeOf, type Hdfs } from '@lisping/hdfs';
 import type { CacheEntry } from './streaming-job.ts';
 
 const NAME = 'lisping-node';
-/** The path of the binary in a task's working directory. */
-export const SHIPPED_NODE: string = `${NAME}/bin/node`;
+/** The path of the script that starts Node, in a task's working directory. */
+export const SHIPPED_NODE: string = `${NAME}/bin/start`;
+/**
+ * Uses the shipped library only if Node cannot start without it, since the client's copy may need a
+ * newer glibc than the machine has.
+ */
+const START_SCRIPT = `#!/bin/sh
+bin=\${0%/*}
+if ! "$bin/node" --version >/dev/null 2>&1; then
+  export LD_LIBRARY_PATH="$bin/../lib\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
+fi
+exec "$bin/node" "$@"
+`;
 const BLOCK = 512;
 
 /** The parts of `process` that describe a Node binary. */
@@ -38,7 +50,7 @@ export function assertShippable({
     });
   }
   if ('node_shared' in variables && variables.node_shared === true) {
-    const message = `Cannot use --ship-node: ${execPath} needs the shared library libnode, but only the binary would be uploaded`;
+    const message = `Cannot use --ship-node: ${execPath} needs the shared library libnode, which Lisping does not upload`;
     throw new LispingError('LISPING_E_USAGE', message, {
       hint: 'Run the command with an official build from nodejs.org, which needs no libnode. Or install Node on every cluster node, and remove --ship-node.',
     });
@@ -51,12 +63,9 @@ export function assertShippable({
  * @throws LISPING_E_INTERRUPTED if `stop` is aborted during the upload.
  */
 export async function shipNode(hdfs: Hdfs, user: string, stop: AbortSignal): Promise<CacheEntry> {
-  const program = await readFile(process.execPath);
-  const hash = sha256Of(program).slice(0, 16);
-  const { version, platform, arch } = process;
-  const path = `${homeOf(user)}/.lisping/node-${version}-${platform}-${arch}-${hash}.tar.gz`;
+  const { path, tar } = await packNode(user);
   if (!(await exists(hdfs, path))) {
-    const archive = await promisify(gzip)(await packExecutable('bin/node', program), { level: 1 });
+    const archive = await promisify(gzip)(tar, { level: 1 });
     try {
       await hdfs.create(path, () => untilStopped(archive, stop));
     } catch (error) {
@@ -80,19 +89,34 @@ async function* untilStopped(
   }
 }
 
-/** Builds a reproducible ustar archive that contains one executable file. */
-async function packExecutable(path: string, bytes: Uint8Array): Promise<Buffer> {
+/** Builds a reproducible tar archive of the running Node, and returns it with its path in HDFS. */
+export async function packNode(user: string): Promise<{ path: string; tar: Buffer }> {
+  const { version, platform, arch, execPath } = process;
+  const files = new Map([
+    ['bin/start', Buffer.from(START_SCRIPT)],
+    ['bin/node', await readFile(execPath)],
+  ]);
+  const libatomic = await findLibatomic();
+  if (libatomic !== undefined) files.set('lib/libatomic.so.1', await readFile(libatomic));
+  const tar = await packExecutables(files);
+  const hash = sha256Of(tar).slice(0, 16);
+  const path = `${homeOf(user)}/.lisping/node-${version}-${platform}-${arch}-${hash}.tar.gz`;
+  return { path, tar };
+}
+
+/** Returns the path of the libatomic that this process has loaded. Some builds of Node need none. */
+async function findLibatomic(): Promise<string | undefined> {
+  const mappings = await readFile('/proc/self/maps', 'utf8').catch(() => '');
+  return /\/.*\/libatomic\.so[.\d]*$/m.exec(mappings)?.[0];
+}
+
+async function packExecutables(files: ReadonlyMap<string, Uint8Array>): Promise<Buffer> {
   const { Header } = await import('tar');
-  const header = Buffer.alloc(BLOCK);
-  new Header({
-    path,
-    type: 'File',
-    mode: 0o755,
-    uid: 0,
-    gid: 0,
-    size: bytes.length,
-    mtime: new Date(0),
-  }).encode(header);
-  const padding = Buffer.alloc((BLOCK - (bytes.length % BLOCK)) % BLOCK);
-  return Buffer.concat([header, bytes, padding, Buffer.alloc(2 * BLOCK)]);
+  const fields = { type: 'File', mode: 0o755, uid: 0, gid: 0, mtime: new Date(0) } as const;
+  const entries = [...files].flatMap(([path, bytes]) => {
+    const header = Buffer.alloc(BLOCK);
+    new Header({ ...fields, path, size: bytes.length }).encode(header);
+    return [header, bytes, Buffer.alloc((BLOCK - (bytes.length % BLOCK)) % BLOCK)];
+  });
+  return Buffer.concat([...entries, Buffer.alloc(2 * BLOCK)]);
 }

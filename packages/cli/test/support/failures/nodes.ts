@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { at, ONE_ATTEMPT, type FailureCase } from './failure-case.ts';
 import { findMasterPid } from './processes.ts';
-import { nodeArchive, foreignBinary, shippedNodePath } from './shipped-node.ts';
+import { foreignBinary, plantNode } from './shipped-node.ts';
 import { poll, type Fixture } from './fixture.ts';
 
 const ONE_MASTER = ['--property', 'mapreduce.am.max-attempts=1'];
@@ -102,7 +102,7 @@ export const NODE_FAILURES: readonly FailureCase[] = [
     name: 'the shipped Node is for another architecture',
     flags: ONE_ATTEMPT,
     before: async (fixture) => {
-      await fixture.hdfs.create(shippedNodePath(fixture.user), await nodeArchive(foreignBinary()));
+      await plantNode(fixture, foreignBinary());
       return { flags: ['--ship-node'] };
     },
     expected: {
@@ -116,7 +116,7 @@ export const NODE_FAILURES: readonly FailureCase[] = [
     name: 'the shipped Node is not executable',
     flags: ONE_ATTEMPT,
     before: async (fixture) => {
-      await fixture.hdfs.create(shippedNodePath(fixture.user), await nodeArchive('directory'));
+      await plantNode(fixture, 'directory');
       return { flags: ['--ship-node'] };
     },
     expected: {

@@ -1,6 +1,5 @@
 // Builds broken Node archives to plant in the HDFS cache of --ship-node.
-import { execFile } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { execFile, execFileSync } from 'node:child_process';
 import {
   closeSync,
   mkdirSync,
@@ -14,24 +13,24 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { packNode } from '../../../../hadoop-bridge/src/submit/node-archive.ts';
+import type { Fixture } from './fixture.ts';
 
-/** Returns the HDFS path at which --ship-node caches the running Node binary. */
-export function shippedNodePath(user: string): string {
-  const hash = createHash('sha256').update(readFileSync(process.execPath)).digest('hex');
-  const { version, platform, arch } = process;
-  return `/user/${user}/.lisping/node-${version}-${platform}-${arch}-${hash.slice(0, 16)}.tar.gz`;
-}
-
-/** Returns a tar.gz archive in which `bin/node` is `program`, or is a directory. */
-export async function nodeArchive(program: Uint8Array | 'directory'): Promise<Uint8Array> {
+/** Caches an archive of the running Node in which `bin/node` is `program`, or is a directory. */
+export async function plantNode(
+  { hdfs, user }: Fixture,
+  program: Uint8Array | 'directory',
+): Promise<void> {
+  const { path, tar } = await packNode(user);
   const directory = mkdtempSync(join(tmpdir(), 'lisping-node-'));
   try {
+    execFileSync('tar', ['-xf', '-', '-C', directory, 'bin/start'], { input: tar });
     const node = join(directory, 'bin', 'node');
-    mkdirSync(program === 'directory' ? node : join(directory, 'bin'), { recursive: true });
-    if (program !== 'directory') writeFileSync(node, program, { mode: 0o755 });
+    if (program === 'directory') mkdirSync(node);
+    else writeFileSync(node, program, { mode: 0o755 });
     const archive = join(directory, 'archive.tar.gz');
     await promisify(execFile)('tar', ['-czf', archive, '-C', directory, 'bin']);
-    return readFileSync(archive);
+    await hdfs.create(path, readFileSync(archive));
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -65,7 +65,7 @@ test.each([
   [
     127,
     'lisping-node/bin/node: error while loading shared libraries: libnode.so.137: cannot open shared object file: No such file or directory',
-    'needs a shared library',
+    'needs the shared library libnode.so.137,',
   ],
   [
     1,

@@ -21,6 +21,10 @@ const LOG_LINES: readonly [line: string, cause: RegExp][] = [
     '    at Loader.moduleStrategy (internal/modules/esm/translators.js:149:18)',
     /older than version 26/,
   ],
+  [
+    './lisping-node/bin/start: 6: exec: ./lisping-node/bin/node: Permission denied',
+    /not executable/,
+  ],
   ['Error: Java heap space', /JVM ran out of memory/],
   ['/data/nm/./lisping-node/bin/node: 1: Syntax error: ")" unexpected', /architecture/],
   [
@@ -60,6 +64,40 @@ describe('findSymptom', () => {
       line,
       symptom: { cause: expect.stringMatching(cause) as string },
     });
+  });
+
+  const lacks = (library: string): string =>
+    `node: error while loading shared libraries: ${library}: cannot open shared object file`;
+  const needs = (version: string, file = 'node'): string =>
+    `node: /lib64/libc.so.6: version \`${version}' not found (required by ${file})`;
+  const SHIPPED_COPY = needs('GLIBC_2.34', 'lisping-node/bin/../lib/libatomic.so.1');
+
+  test.each([
+    [[lacks('libatomic.so.1')], 'libatomic.so.1', 'libatomic1'],
+    [[lacks('libstdc++.so.6')], 'libstdc++.so.6', 'libstdc++6'],
+    [[lacks('libicuuc.so.72')], 'libicuuc.so.72', 'nodejs.org'],
+    [[needs('CXXABI_1.3.9'), needs('GLIBCXX_3.4.21')], 'GLIBCXX_3.4.21', 'nodejs.org'],
+    [[SHIPPED_COPY], 'shipped copy needs GLIBC_2.34', 'libatomic1'],
+    [
+      [SHIPPED_COPY, ...['GLIBCXX_3.4.21', 'GLIBC_2.9', 'GLIBC_2.28'].map((each) => needs(each))],
+      'GLIBC_2.28',
+      'glibc-217',
+    ],
+  ])('names what the loader lacks: %j', (lines, cause, hint) => {
+    expect(findSymptom(['subprocess failed with code 127', ...lines])?.symptom).toMatchObject({
+      cause: expect.stringContaining(cause),
+      hint: expect.stringContaining(hint),
+    });
+  });
+
+  test.each([
+    lacks('libatomic.so.1'),
+    'subprocess failed with code 127',
+    'subprocess failed with code 139',
+    'Cannot run program "node": error=13, Permission denied',
+  ])('suggests --ship-node only to a job without it: %s', (line) => {
+    expect(findSymptom([line], false)?.symptom.hint).toMatch(/pass --ship-node/i);
+    expect(findSymptom([line], true)?.symptom.hint).not.toMatch(/pass --ship-node/i);
   });
 
   test('returns null for an unknown error', () => {

@@ -5,7 +5,7 @@ import { NODE_MAJOR_MIN, OLD_NODE_EXIT_CODE } from '../../streaming/node-check.t
 
 interface Symptom {
   readonly code: ErrorCode;
-  /** The cause, in plain words. */
+  /** The cause, in plain words. `MISSING` is replaced by the pattern's group `missing`. */
   readonly cause: string;
   /**
    * The fix. `JVM_PROPERTY` and `SIZE_PROPERTY` are replaced by the properties that set the failed
@@ -13,30 +13,70 @@ interface Symptom {
    * container. Defaults to the hint of the error code.
    */
   readonly hint?: string;
+  /** The texts for a job that already has `--ship-node`, if they differ. */
+  readonly ifShipped?: Partial<Pick<Symptom, 'cause' | 'hint'>>;
 }
 
 type Row = readonly [RegExp, Symptom];
 
 const SHIP_NODE = `Pass --ship-node from a Linux machine, or install Node ${NODE_MAJOR_MIN} on every cluster node.`;
+const INSTALL_LIBATOMIC =
+  'Install the package libatomic (RHEL, Amazon Linux) or libatomic1 (Debian, Ubuntu, SUSE) on every cluster node.';
+const SHIP_OFFICIAL_NODE =
+  'run Lisping with an official build of Node from nodejs.org, and submit with --ship-node';
 const USE_LESS_MEMORY =
   'Use less memory: smaller splits (--split-bytes), a fold as the combiner, and no array of all values. Or request more: MORE_MEMORY.';
 
 const ROWS: readonly Row[] = [
   [
-    /\bnode: .*version `(GLIBC|GLIBCXX|CXXABI)_[\d.]+' not found/,
+    /\bnode: .*version `(?<missing>GLIBC_[\d.]+)' not found(?!.*\/libatomic\.so)/,
     {
       code: 'LISPING_E_HADOOP_JOB',
-      cause: 'Node needs a newer glibc or libstdc++ than a cluster node has',
-      hint: "Node's official builds need glibc 2.28, as in RHEL 8. For RHEL 7 or CentOS 7, run Lisping with the build linux-x64-glibc-217 of Node's unofficial-builds project, and pass --ship-node.",
+      cause: 'Node needs a newer glibc than a cluster node has (MISSING)',
+      hint: `If the nodes have glibc 2.28 or later (\`ldd --version\`), ${SHIP_OFFICIAL_NODE}. For RHEL 7, CentOS 7 or Amazon Linux 2, ship the build linux-x64-glibc-217 of Node's unofficial-builds project instead. It exists only for x64.`,
+    },
+  ],
+  [
+    // Node itself accepts this glibc, or the previous pattern would have matched.
+    /\bnode: .*version `(?<missing>GLIBC_[\d.]+)' not found/,
+    {
+      code: 'LISPING_E_HADOOP_JOB',
+      cause: 'A cluster node lacks libatomic.so.1, and the shipped copy needs MISSING',
+      hint: `${INSTALL_LIBATOMIC} Or submit from a machine with the nodes' operating system.`,
+    },
+  ],
+  [
+    /\bnode: .*version `(?<missing>(GLIBCXX|CXXABI)_[\d.]+)' not found/,
+    {
+      code: 'LISPING_E_HADOOP_JOB',
+      cause: 'Node needs a newer libstdc++ than a cluster node has (MISSING)',
+      hint: `If the nodes have RHEL 8, Debian 10 or later, ${SHIP_OFFICIAL_NODE}. For older nodes, ship the build linux-x64-glibc-217 of Node's unofficial-builds project instead.`,
+    },
+  ],
+  [
+    /\bnode: error while loading shared libraries: \S*libatomic\.so/,
+    {
+      code: 'LISPING_E_HADOOP_JOB',
+      cause: 'Node needs the shared library libatomic.so.1, which a cluster node cannot load',
+      hint: `${INSTALL_LIBATOMIC} Or pass --ship-node from a Linux machine, which also uploads the library.`,
+      ifShipped: { hint: INSTALL_LIBATOMIC },
+    },
+  ],
+  [
+    /\bnode: error while loading shared libraries: (?<missing>lib(stdc\+\+|gcc_s)[^:]+)/,
+    {
+      code: 'LISPING_E_HADOOP_JOB',
+      cause: 'Node needs the shared library MISSING, which a cluster node cannot load',
+      hint: 'Install the package libstdc++ (RHEL, Amazon Linux) or libstdc++6 (Debian, Ubuntu, SUSE) on every cluster node.',
     },
   ],
   [
     // The loader exits with 127, as a shell does if a command is missing.
-    /\bnode: error while loading shared libraries/,
+    /\bnode: error while loading shared libraries: (?<missing>[^:]+)/,
     {
       code: 'LISPING_E_HADOOP_JOB',
-      cause: 'Node needs a shared library that a cluster node lacks',
-      hint: 'Install the library on every cluster node. Or run Lisping with an official build from nodejs.org, and pass --ship-node, which uploads only the binary.',
+      cause: 'Node needs the shared library MISSING, which a cluster node cannot load',
+      hint: `Install the library on every cluster node. The official builds of Node do not need it, so you can also ${SHIP_OFFICIAL_NODE}.`,
     },
   ],
   [
@@ -45,6 +85,10 @@ const ROWS: readonly Row[] = [
       code: 'LISPING_E_HADOOP_JOB',
       cause: 'Node is not installed on a cluster node',
       hint: SHIP_NODE,
+      ifShipped: {
+        cause: 'The shipped Node needs a loader or a shared library that a cluster node lacks',
+        hint: "Run Lisping with an official build of Node from nodejs.org, since a build for Alpine or Nix does not start elsewhere. That build needs glibc 2.28 and libstdc++ on the cluster's nodes.",
+      },
     },
   ],
   [
@@ -60,11 +104,14 @@ const ROWS: readonly Row[] = [
     },
   ],
   [
-    /Cannot run program .*error=13\b/,
+    /Cannot run program .*error=13\b|\/bin\/node: (Permission denied|Is a directory)/,
     {
       code: 'LISPING_E_HADOOP_JOB',
       cause: 'The Node binary on a cluster node is not executable',
       hint: 'Give the container user permission to execute it, or pass --ship-node.',
+      ifShipped: {
+        hint: 'The container user needs permission to execute files in yarn.nodemanager.local-dirs. If those disks are mounted with noexec, install Node on every cluster node, and remove --ship-node.',
+      },
     },
   ],
   [
@@ -147,7 +194,14 @@ const ROWS: readonly Row[] = [
   ],
   [
     /subprocess failed with code 139\b/,
-    { code: 'LISPING_E_TASK_DIED', cause: 'Node crashed (SIGSEGV)', hint: SHIP_NODE },
+    {
+      code: 'LISPING_E_TASK_DIED',
+      cause: 'Node crashed (SIGSEGV)',
+      hint: SHIP_NODE,
+      ifShipped: {
+        hint: `Submit again. If the crash recurs, run Lisping with the latest official build of Node ${NODE_MAJOR_MIN}.`,
+      },
+    },
   ],
   [
     /taskTimedOut: true|[Tt]imed out after \d+ secs/,
@@ -307,16 +361,23 @@ export interface SymptomMatch {
 }
 
 /**
- * Returns the first known symptom that matches any of the lines, or null.
+ * Returns the first known symptom that matches any of the lines, or null. The loader prints a line
+ * for each version of a library that it lacks, and the line with the latest version is returned.
  *
  * @example
  * findSymptom(['subprocess failed with code 127'])?.symptom.cause;
  * // 'Node is not installed on a cluster node'
  */
-export function findSymptom(lines: readonly string[]): SymptomMatch | null {
-  for (const [pattern, symptom] of ROWS) {
-    const line = lines.find((each) => pattern.test(each));
-    if (line !== undefined) return { symptom, line };
+export function findSymptom(lines: readonly string[], shipsNode = false): SymptomMatch | null {
+  for (const [pattern, general] of ROWS) {
+    const [found] = lines
+      .filter((line) => pattern.test(line))
+      .map((line) => ({ line, missing: pattern.exec(line)?.groups?.['missing'] ?? '' }))
+      .sort((a, b) => b.missing.localeCompare(a.missing, 'en', { numeric: true }));
+    if (found === undefined) continue;
+    const symptom = { ...general, ...(shipsNode && general.ifShipped) };
+    const cause = symptom.cause.replace('MISSING', () => found.missing);
+    return { symptom: { ...symptom, cause }, line: found.line };
   }
   return null;
 }

@@ -1,0 +1,47 @@
+// Runs jobs whose tasks cannot load the system's libatomic, because an empty file of that name
+// comes first on their library path.
+import { readFileSync } from 'node:fs';
+import { expect, onTestFinished, test } from 'vitest';
+import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { createFixture, JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
+import { ONE_ATTEMPT } from '../support/failures/failure-case.ts';
+import { WORD_COUNT } from '../support/jobs.ts';
+import { parseJson, useSandbox } from '../support/lisping.ts';
+
+const sandbox = useSandbox({ 'job.ts': WORD_COUNT, 'lib/libatomic.so.1': '' });
+
+/** Runs the command as a new user, and returns the output of `--json`. */
+async function runWithoutLibatomic(name: string, ...args: string[]): Promise<unknown> {
+  const cluster = await hadoopCluster();
+  const fixture = await createFixture(cluster, `${name}-${process.pid}`);
+  onTestFinished(() => fixture.cleanup());
+  const [home = ''] = cluster.command.split('/bin/');
+  const result = await sandbox.lispingWithEnv(
+    { HADOOP_USER_NAME: fixture.user, HADOOP_CONF_DIR: cluster.conf, HADOOP_HOME: home },
+    ...args,
+    ...['--input', fixture.input, '--output', fixture.output, '--json', ...ONE_ATTEMPT],
+    ...['--property', `mapreduce.admin.user.env=LD_LIBRARY_PATH=${sandbox.path}/lib`],
+  );
+  return { exit: result.code, ...parseJson(result) };
+}
+
+test.for(['http', 'cli'])(
+  'a job with --ship-node succeeds via %s',
+  { timeout: JOB_TIMEOUT_MS },
+  async (via) => {
+    const args = ['submit', 'job.ts', '--ship-node', '--via', via];
+    expect(await runWithoutLibatomic(`ship-${via}`, ...args)).toMatchObject({ exit: 0, via });
+  },
+);
+
+test('doctor names the library', { timeout: JOB_TIMEOUT_MS }, async ({ skip }) => {
+  skip(!readFileSync('/proc/self/maps', 'utf8').includes('libatomic'), 'Node needs no libatomic');
+  expect(await runWithoutLibatomic('ship-doctor', 'doctor', 'job.ts')).toMatchObject({
+    checks: expect.arrayContaining([
+      expect.objectContaining({
+        name: 'node-on-cluster',
+        message: expect.stringContaining('needs the shared library libatomic.so.1'),
+      }),
+    ]),
+  });
+});
