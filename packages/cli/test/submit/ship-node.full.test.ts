@@ -1,7 +1,7 @@
 // Runs jobs whose tasks cannot load the system's libatomic, because an empty file of that name
 // comes first on their library path.
 import { readFileSync } from 'node:fs';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
 import { createFixture, JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
 import { ONE_ATTEMPT } from '../support/failures/failure-case.ts';
@@ -14,18 +14,27 @@ const sandbox = useSandbox({ 'job.ts': WORD_COUNT, 'lib/libatomic.so.1': '' });
 async function runWithoutLibatomic(name: string, ...args: string[]): Promise<unknown> {
   const cluster = await hadoopCluster();
   const fixture = await createFixture(cluster, `${name}-${process.pid}`);
-  onTestFinished(() => fixture.cleanup());
-  const [home = ''] = cluster.command.split('/bin/');
-  const result = await sandbox.lispingWithEnv(
-    { HADOOP_USER_NAME: fixture.user, HADOOP_CONF_DIR: cluster.conf, HADOOP_HOME: home },
-    ...args,
-    ...['--input', fixture.input, '--output', fixture.output, '--json', ...ONE_ATTEMPT],
-    ...['--property', `mapreduce.admin.user.env=LD_LIBRARY_PATH=${sandbox.path}/lib`],
-  );
-  return { exit: result.code, ...parseJson(result) };
+  const [installation = ''] = cluster.command.split('/bin/');
+  const { hdfs, user, input, output } = fixture;
+  try {
+    await hdfs.mkdirs(`/user/${user}`, '777');
+    fixture.onCleanup(() => hdfs.delete(`/user/${user}`, { recursive: true }));
+    const result = await sandbox.startWithEnv(
+      { HADOOP_USER_NAME: user, HADOOP_CONF_DIR: cluster.conf, HADOOP_HOME: installation },
+      ...args,
+      `--input=${input}`,
+      `--output=${output}`,
+      `--property=mapreduce.admin.user.env=LD_LIBRARY_PATH=${sandbox.path}/lib`,
+      '--json',
+      ...ONE_ATTEMPT,
+    ).result;
+    return { exit: result.code, ...parseJson(result) };
+  } finally {
+    await fixture.cleanup();
+  }
 }
 
-test.for(['http', 'cli'])(
+test.concurrent.for(['http', 'cli'])(
   'a job with --ship-node succeeds via %s',
   { timeout: JOB_TIMEOUT_MS },
   async (via) => {
@@ -34,13 +43,13 @@ test.for(['http', 'cli'])(
   },
 );
 
-test('doctor names the library', { timeout: JOB_TIMEOUT_MS }, async ({ skip }) => {
+test.concurrent('doctor names the library', { timeout: JOB_TIMEOUT_MS }, async ({ skip }) => {
   skip(!readFileSync('/proc/self/maps', 'utf8').includes('libatomic'), 'Node needs no libatomic');
   expect(await runWithoutLibatomic('ship-doctor', 'doctor', 'job.ts')).toMatchObject({
     checks: expect.arrayContaining([
       expect.objectContaining({
         name: 'node-on-cluster',
-        message: expect.stringContaining('needs the shared library libatomic.so.1'),
+        detail: expect.stringContaining('needs the shared library libatomic.so.1'),
       }),
     ]),
   });

@@ -104,7 +104,7 @@ export async function packNode(user: string): Promise<{ path: string; tar: Buffe
   return { path, tar };
 }
 
-/** Returns the path of the libatomic that this process has loaded. Some builds of Node need none. */
+/** Returns the path of the libatomic that this process has loaded. Some builds need none. */
 async function findLibatomic(): Promise<string | undefined> {
   const mappings = await readFile('/proc/self/maps', 'utf8').catch(() => '');
   return /\/.*\/libatomic\.so[.\d]*$/m.exec(mappings)?.[0];

@@ -23,6 +23,9 @@ export const MALLOC_VARIABLE = 'GLIBC_TUNABLES=glibc.malloc.arena_max=2';
 /**
  * The virtual memory that a process reserves besides its heap. An application master has a thread
  * for each node that it uses.
+ *
+ * Node 26 reserves up to 1,880 MB besides a full heap and its WebAssembly instances, as measured in
+ * a task that copies Parquet. The rest of its budget is for buffers, which lie outside the heap.
  */
 export const RESERVED_MB = { jvm: 900, master: 1400, node: 2256 } as const;
 /**
