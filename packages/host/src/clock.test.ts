@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { replaceClock } from './clock.ts';
+import { replaceClock, replaceTimeOrigin } from './clock.ts';
 
 test('an inner replacement changes the time, but not the class', () => {
   onTestFinished(replaceClock(() => 1000));
@@ -35,13 +35,10 @@ test.each([undefined, () => {}])(
   },
 );
 
-test('performance.timeOrigin follows a replaced clock, and is otherwise the real one', () => {
+test('performance.timeOrigin follows a replaced clock', () => {
   const real = performance.timeOrigin;
-  const restoreOuter = replaceClock((previous) => previous());
-  const observed = performance.timeOrigin;
-  const restoreInner = replaceClock(() => 1000);
+  const restores = [replaceClock(() => 1000), replaceTimeOrigin()];
   const replaced = performance.timeOrigin;
-  restoreInner();
-  restoreOuter();
-  expect([observed, replaced, performance.timeOrigin]).toEqual([real, 1000, real]);
+  for (const restore of restores) restore();
+  expect([replaced, performance.timeOrigin]).toEqual([1000, real]);
 });

@@ -1,5 +1,5 @@
 // The exports of @lisping/host/instruments, with which `sim` and `check` control a job's code.
-export { replaceClock } from './clock.ts';
+export { replaceClock, replaceTimeOrigin } from './clock.ts';
 export { replaceDefaultLocale } from './default-locale.ts';
 export { Draws, hashText, mixKey, unboxed } from './random.ts';
 export { blockSideEffects, type SideEffect, suppressSideEffects } from './side-effects.ts';

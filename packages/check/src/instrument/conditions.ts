@@ -9,7 +9,12 @@ import {
   replaceCalls,
   syncImports,
 } from '@lisping/host';
-import { Draws, replaceClock, replaceDefaultLocale } from '@lisping/host/instruments';
+import {
+  Draws,
+  replaceClock,
+  replaceDefaultLocale,
+  replaceTimeOrigin,
+} from '@lisping/host/instruments';
 import { replaceHost, type Host } from './host.ts';
 import { advanceTimers } from './timers.ts';
 
@@ -109,6 +114,7 @@ export class ConditionControl {
         ? []
         : [replaceCalls(Math, 'random', () => (use('random'), this.#readings.random()))]),
       replaceClock(() => (use('now'), this.#readings.now() + this.#stall()), onDateAccess),
+      replaceTimeOrigin(),
       replaceDefaultLocale(() => (use('locale'), this.#readings.conditions.locale)),
       ...[crypto, crypto.webcrypto].flatMap((owner) =>
         CRYPTO_FUNCTIONS.map((name) => intercept(owner, name, () => use('crypto'))),

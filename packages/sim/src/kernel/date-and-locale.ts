@@ -3,7 +3,7 @@
  * share both, so a determinism check would miss code that reads them. The check therefore runs its
  * second execution under this shift.
  */
-import { replaceClock, replaceDefaultLocale } from '@lisping/host/instruments';
+import { replaceClock, replaceDefaultLocale, replaceTimeOrigin } from '@lisping/host/instruments';
 
 /** Chosen so that the year, month, day, weekday, hour, minute and second all change. */
 const DATE_SHIFT_MS = (((400 * 24 + 7) * 60 + 13) * 60 + 17) * 1000 + 123;
@@ -12,9 +12,11 @@ const DATE_SHIFT_MS = (((400 * 24 + 7) * 60 + 13) * 60 + 17) * 1000 + 123;
 export function withOtherDateAndLocale<T>(work: () => T): T {
   const restoreLocale = replaceDefaultLocale(otherLocale);
   const restoreClock = replaceClock((previous) => previous() + DATE_SHIFT_MS);
+  const restoreOrigin = replaceTimeOrigin();
   try {
     return work();
   } finally {
+    restoreOrigin();
     restoreClock();
     restoreLocale();
   }
