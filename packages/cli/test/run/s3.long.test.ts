@@ -29,7 +29,7 @@ export default read('sales', csv({ header: true, schema: { day: 'string', item: 
   // It writes the side file, and any of the credentials that its environment has.
   'job.ts': jobFile(
     `map(line, emit, context) {
-      const secrets = Object.keys(process.env).filter((name) => /^AWS_(ACCESS|SECRET)/.test(name));
+      const secrets = Object.keys(process.env).filter((name) => /^aws.(access|secret)/i.test(name));
       emit(line, readFileSync(context.file('unit'), 'utf8') + secrets);
     }`,
     `import { readFileSync } from 'node:fs';`,
