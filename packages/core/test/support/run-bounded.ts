@@ -13,7 +13,7 @@ import { taskConfigOf } from './run-records.ts';
 /** Reverses and pads the blocks of even length, so that a run has blocks of both kinds. */
 export const spillCodec: SpillCodec = {
   compress: (pairs) =>
-    pairs.length % 2 === 0 ? Buffer.concat([pairs, Buffer.of(0)]).reverse() : null,
+    pairs.length % 2 === 0 ? new Uint8Array(Buffer.concat([pairs, Buffer.of(0)])).reverse() : null,
   decompress: (stored) => stored.subarray(1).toReversed(),
 };
 

@@ -8,6 +8,7 @@
 //
 // A block is verified before any of its pairs reaches the job.
 import type { ByteWriter } from '../../bytes/byte-writer.ts';
+import { free } from '../../bytes/free.ts';
 import { LispingError } from '../../errors/lisping-error.ts';
 import type { SegmentSource } from '../segment/segment.ts';
 
@@ -18,7 +19,7 @@ const COMPRESSED = 1;
 /** Computes a CRC-32, continuing from `previous`, as `zlib.crc32` does. */
 type Crc32 = (bytes: Uint8Array, previous?: number) => number;
 
-/** Compresses the blocks of one attempt. Each result is a new array. */
+/** Compresses the blocks of one attempt. Each result has a buffer of its own, which the caller frees. */
 export interface SpillCodec {
   /**
    * Returns null if the pairs are better stored as they are. Equal sequences of blocks must give
@@ -89,6 +90,7 @@ export function writeRun(
     if (compressed !== null) {
       out.length = HEADER_BYTES;
       out.writeBytes(compressed, 0, compressed.length);
+      free(compressed);
     }
     out.writeByte(compressed === null ? PLAIN : COMPRESSED);
     out.view.setUint32(0, out.length - HEADER_BYTES, true);
@@ -105,6 +107,7 @@ export function readRun(
   let buffer = new Uint8Array(HEADER_BYTES);
   let filled = 0; // the last read took this many bytes
   let left = length;
+  let decompressed: Uint8Array | null = null;
   const readNext = (size: number): void => {
     if (size > buffer.length) buffer = new Uint8Array(Math.min(size + (size >>> 3), left));
     if (size > left || read(buffer.subarray(0, size), offset + length - left) < size)
@@ -123,7 +126,9 @@ export function readRun(
       const body = buffer.subarray(0, size);
       if (size === 0 || crc32(body) !== checksum) throw corruptError('a checksum does not match');
       const stored = body.subarray(0, -1);
-      return body.at(-1) === COMPRESSED ? spillCodec.decompress(stored) : stored;
+      if (decompressed !== null) free(decompressed);
+      decompressed = body.at(-1) === COMPRESSED ? spillCodec.decompress(stored) : null;
+      return decompressed ?? stored;
     },
   };
 }
