@@ -11,7 +11,12 @@ import {
 } from '@lisping/io';
 import { areComplete, isMarkedComplete, SUCCESS } from './complete-directories.ts';
 import type { InputRequest } from './input-request.ts';
-import type { ResolvedInputs } from './inputs.ts';
+
+/** The members of `ResolvedInputs` that show a failed export. */
+interface InputFiles {
+  readonly files: ReadonlyMap<string, readonly FileRef[]>;
+  readonly withoutBytes?: readonly string[];
+}
 
 /**
  * Warns of each plain path that has no files. `globs` are the locations of these paths. A path may
@@ -38,7 +43,7 @@ export async function emptyPathWarnings(
  * test passes in memory are complete.
  */
 export async function listInputsWithoutBytes(
-  inputs: ResolvedInputs['files'],
+  inputs: InputFiles['files'],
   fileSystems: FileSystems,
 ): Promise<string[]> {
   const names: string[] = [];
@@ -58,17 +63,17 @@ function lacksBytes({ path, size }: FileRef): boolean {
 }
 
 /** Lists the inputs whose export may have failed. Their streams must have been stored. */
-export function listFailedExports({ files, withoutBytes = [] }: ResolvedInputs): string[] {
+export function listFailedExports({ files, withoutBytes = [] }: InputFiles): string[] {
   return withoutBytes.filter((name) => files.get(name)?.every(lacksBytes));
 }
 
 /**
- * Warns of each failed export in a program with several inputs. The other inputs still give rows, so the
- * result would look complete: an empty list of opt-outs, for example, lets every customer pass.
+ * Warns of each failed export in a program with several inputs. The other inputs still give rows,
+ * so the result would look complete: an empty list of opt-outs lets every customer pass.
  */
 export function failedExportWarnings(
   { facts }: ProgramOutline,
-  inputs: ResolvedInputs,
+  inputs: InputFiles,
   ownInputs: readonly string[] = [],
 ): Warning[] {
   if (inputs.files.size < 2) return [];

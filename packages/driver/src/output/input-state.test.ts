@@ -2,6 +2,7 @@
 import { compileJobs, counterOf, job, outlineProgram } from '@lisping/core';
 import { expect, test } from 'vitest';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
+import { countRecords } from '../summary/record-counts.ts';
 import { InputState } from './input-state.ts';
 
 const READING = outlineProgram(compileJobs(job({ map() {} })));
@@ -29,6 +30,7 @@ test.each([
   await state.noteFiles(inputs);
   const before = state.emptyInputs.length > 0;
   const counters = records === null ? {} : { [counterOf('mapInputRecords')]: records };
-  await state.noteCounts([{ plan: program.passes[0], result: { counters } } as never]);
+  const pass = { plan: program.passes[0], result: { counters } } as never;
+  await state.noteCounts(countRecords(program, [''], [pass]));
   expect([before, state.emptyInputs.length > 0]).toEqual(expected);
 });

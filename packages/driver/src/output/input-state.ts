@@ -1,11 +1,16 @@
 // Detects a run that may not replace rows because an input has no records, as after a failed export
 // (`io/src/load-rules/stops.ts`). That applies if all inputs have none, or the result is empty too.
-import { recordsWritten, statisticsOf, type ProgramOutline } from '@lisping/core';
+import type { ProgramOutline } from '@lisping/core';
 import type { FileSystem } from '@lisping/io';
 import { areComplete } from '../inputs/complete-directories.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import { summarizeOperator, tallyOperators } from '../summary/operator-rows.ts';
-import type { FinishedPass } from '../summary/summary.ts';
+
+/** What the counters of a run show. */
+export interface RecordCounts {
+  /** The names of the inputs in which the tasks have found no record. */
+  readonly withoutRecords: readonly string[];
+  readonly isResultEmpty: boolean;
+}
 
 export class InputState {
   /** The inputs without records, once it is known that they keep the run from replacing rows. */
@@ -27,21 +32,10 @@ export class InputState {
   }
 
   /** Decides after the last task. */
-  async noteCounts(finished: readonly FinishedPass[]): Promise<void> {
+  async noteCounts({ withoutRecords, isResultEmpty }: RecordCounts): Promise<void> {
     const inputs = this.#inputs;
-    // Hadoop returns no counters without a history server.
-    const hasCounters = finished.some(
-      ({ result }) => statisticsOf(result.counters).mapInputRecords !== undefined,
-    );
-    if (inputs === undefined || !hasCounters || this.emptyInputs.length > 0) return;
-    const empty = await this.#selectEmpty(
-      inputs,
-      (name) => this.#countRecords(name, finished) === 0,
-    );
-    const isResultEmpty = finished.every(
-      ({ plan, result }) =>
-        plan.destination.kind !== 'output' || recordsWritten(result.counters) === 0,
-    );
+    if (inputs === undefined || this.emptyInputs.length > 0) return;
+    const empty = await this.#selectEmpty(inputs, (name) => withoutRecords.includes(name));
     if (isResultEmpty || empty.length === inputs.files.size) this.emptyInputs = empty;
   }
 
@@ -70,23 +64,5 @@ export class InputState {
     const needsBytes = readers.every(({ splitting }) => splitting !== 'none');
     // A stream has no version, and no size yet.
     return files.every(({ size, version }) => needsBytes && size === 0 && version !== '');
-  }
-
-  /** Returns the records of an input, with the malformed ones, or null if none were counted. */
-  #countRecords(name: string, finished: readonly FinishedPass[]): number | null {
-    const { kind, facts } = this.#program;
-    const readers = finished
-      .filter(({ plan }) => plan.inputs.some(({ origin }) => origin?.input === name))
-      .map(({ result }) => statisticsOf(result.counters));
-    if (readers.some(({ malformedRecords = 0 }) => malformedRecords > 0)) return null;
-    if (kind === 'job') return readers[0]?.mapInputRecords ?? null;
-    // Of several reads of one input, only one has a count.
-    const tallies = tallyOperators(finished);
-    const counts = facts.operators.flatMap((operator, index) =>
-      operator.kind === 'read' && operator.input === name
-        ? (summarizeOperator(operator, index, tallies)?.rowsIn ?? [])
-        : [],
-    );
-    return counts.length === 0 ? null : Math.max(...counts);
   }
 }

@@ -1,4 +1,5 @@
 // Conformance cases for file names: every name that HDFS allows must pass through unchanged.
+import { compareStrings } from '@lisping/core';
 import { expect } from 'vitest';
 import type { ConformanceCase } from './case.ts';
 import { collect } from '../fixture.ts';
@@ -64,7 +65,7 @@ export const PATH_CASES: readonly ConformanceCase[] = [
       );
       await Promise.all(names.map((name) => hdfs.mkdirs(`${dir}/${name}`)));
       const listed = (await hdfs.list(dir)).map(({ path }) => path.slice(dir.length + 1));
-      expect(listed.toSorted()).toEqual(names.toSorted());
+      expect(listed.toSorted(compareStrings)).toEqual(names.toSorted(compareStrings));
     },
   },
   {
