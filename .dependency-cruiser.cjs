@@ -179,7 +179,7 @@ module.exports = {
       formats,
       io,
       builtin,
-      '^(node:)?inspector$',
+      '^(node:)?(inspector|sqlite)$',
       npm('seedrandom'),
     ),
     only(

@@ -1,4 +1,3 @@
-/// <reference lib="es2026.json" />
 import { expect, test } from 'vitest';
 import { validateRow } from '../rows/row.ts';
 import { jsonError } from './json-error.ts';

@@ -1,5 +1,4 @@
 // Formats arbitrary user values for error messages.
-/// <reference lib="es2026.json" />
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { hasDecimalBrand } from '../decimal/brand.ts';
 import { allParts, isTangled, type PartsOf } from '../links.ts';

@@ -1,4 +1,3 @@
-/// <reference lib="es2026.json" />
 import { inspect } from 'node:util';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';

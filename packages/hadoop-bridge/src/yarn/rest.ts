@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { unescape } from 'node:querystring';
 import { buffer } from 'node:stream/consumers';
-import { errorCode, isLispingError, LispingError, parseJson } from '@lisping/core';
+import { errorCode, errorMessage, isLispingError, LispingError, parseJson } from '@lisping/core';
 import { redactUrl, sendAuthenticated, TLS_HINT } from '@lisping/hdfs';
 import { HttpClient, HttpError, isTlsFailure } from '@lisping/http';
 import * as v from 'valibot';
@@ -122,8 +122,9 @@ export function errorText(response: RestResponse): string {
 
 const REMOTE = v.object({ RemoteException: v.object({ message: v.string() }) });
 
-/** Node's error code, such as ECONNREFUSED, or a description of the timeout. */
+/** Node's error code, such as ECONNREFUSED, or a description of a timeout or a TLS failure. */
 export function reasonOf(error: unknown): string {
+  if (isTlsFailure(error)) return `TLS handshake failed: ${errorMessage(error).trim()}`;
   const hasTimedOut = error instanceof HttpError && error.timeout !== null;
   return hasTimedOut ? `no response within ${TIMEOUT_MS / 1000} s` : errorCode(error);
 }

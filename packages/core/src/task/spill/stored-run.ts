@@ -19,7 +19,7 @@ const COMPRESSED = 1;
 /** Computes a CRC-32, continuing from `previous`, as `zlib.crc32` does. */
 type Crc32 = (bytes: Uint8Array, previous?: number) => number;
 
-/** Compresses the blocks of one attempt. Each result has a buffer of its own, which the caller frees. */
+/** Compresses the blocks of one attempt. The caller frees the whole buffer of each result. */
 export interface SpillCodec {
   /**
    * Returns null if the pairs are better stored as they are. Equal sequences of blocks must give
