@@ -5,15 +5,7 @@
 // encoding loses: the order of its properties and its numeric types. Among equal rows, the one with
 // the smallest form is kept, here the first, so that the result does not depend on which row
 // arrives first.
-import {
-  ByteWriter,
-  checkNesting,
-  invalidRowError,
-  isPlainObject,
-  isStruct,
-  setProperty,
-  type RowCodec,
-} from '@lisping/core';
+import { ByteWriter, checkNesting, isStruct, setProperty, type RowCodec } from '@lisping/core';
 import type { Aggregate } from './aggregate.ts';
 import { MIN_PACKING } from './aggregators.ts';
 import { compareUtf8, textBytesOf } from './encoding.ts';
@@ -70,7 +62,6 @@ function createCanonicalWriter(codec: RowCodec): (out: ByteWriter, row: unknown)
   const values: unknown[] = [];
   let rankedNames: readonly string[] = [];
   let rank = 0;
-  let testedNames: readonly string[] | null = null;
   return (out, row) => {
     if (!isStruct(row)) {
       const value = canonical(row, 0);
@@ -79,9 +70,6 @@ function createCanonicalWriter(codec: RowCodec): (out: ByteWriter, row: unknown)
       return Object.is(value, row) ? 0 : codec.toText(row);
     }
     const { names, sorted } = layoutOf(row);
-    // Rows that differ only in hidden properties would merge. The test is too slow for every row.
-    if (names !== testedNames && !isPlainObject(row)) throw invalidRowError(row);
-    testedNames = names;
     let isRanked = sorted.length <= RANKED_COLUMNS_MAX;
     for (let at = 0; at < sorted.length; at++) {
       const value = row[sorted[at]!];

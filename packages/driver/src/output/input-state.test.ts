@@ -2,7 +2,7 @@
 import { compileJobs, counterOf, job, outlineProgram } from '@lisping/core';
 import { expect, test } from 'vitest';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
-import { countRecords } from '../summary/record-counts.ts';
+import { findEmptiness } from '../summary/emptiness.ts';
 import { InputState } from './input-state.ts';
 
 const READING = outlineProgram(compileJobs(job({ map() {} })));
@@ -31,6 +31,6 @@ test.each([
   const before = state.emptyInputs.length > 0;
   const counters = records === null ? {} : { [counterOf('mapInputRecords')]: records };
   const pass = { plan: program.passes[0], result: { counters } } as never;
-  await state.noteCounts(countRecords(program, [''], [pass]));
+  await state.noteEmptiness(findEmptiness(program, [''], [pass]));
   expect([before, state.emptyInputs.length > 0]).toEqual(expected);
 });

@@ -6,7 +6,7 @@ import { areComplete } from '../inputs/complete-directories.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 
 /** What the counters of a run show. */
-export interface RecordCounts {
+export interface Emptiness {
   /** The names of the inputs in which the tasks have found no record. */
   readonly withoutRecords: readonly string[];
   readonly isResultEmpty: boolean;
@@ -32,7 +32,7 @@ export class InputState {
   }
 
   /** Decides after the last task. */
-  async noteCounts({ withoutRecords, isResultEmpty }: RecordCounts): Promise<void> {
+  async noteEmptiness({ withoutRecords, isResultEmpty }: Emptiness): Promise<void> {
     const inputs = this.#inputs;
     if (inputs === undefined || this.emptyInputs.length > 0) return;
     const empty = await this.#selectEmpty(inputs, (name) => withoutRecords.includes(name));

@@ -42,7 +42,7 @@ import {
   findOwnPaths,
   listKeptInputs,
 } from './old-rows.ts';
-import { InputState, type RecordCounts } from './input-state.ts';
+import { InputState, type Emptiness } from './input-state.ts';
 import { loadLayouts, outputLayouts } from '../output-layouts.ts';
 import { digestRun } from './run-digest.ts';
 import type { RunSettings } from '../settings.ts';
@@ -89,7 +89,7 @@ export interface OutputPlan {
   /** True if the run may leave no rows, as its flags say, or since it repeats an append. */
   readonly mayBeEmpty?: boolean;
   /** Tells the commit what the passes have found, such as an input without records. */
-  readonly noteResult?: (counts: RecordCounts, warnings: readonly Warning[]) => Promise<void>;
+  readonly noteResult?: (emptiness: Emptiness, warnings: readonly Warning[]) => Promise<void>;
   /** The partitions that the flags name. Each table has its own, and a directory has one. */
   readonly named?: readonly NamedPartitions[];
   /** Present if an update rewrites only these files, and keeps the table's others. */
@@ -182,8 +182,8 @@ export async function prepareRun(
   const plan: OutputPlan = {
     ...(await target.plan(inputs)),
     mayBeEmpty: comparesRows || members.every((member) => mayShrink({ member }, options)),
-    async noteResult(counts, warnings) {
-      await inputState.noteCounts(counts);
+    async noteResult(emptiness, warnings) {
+      await inputState.noteEmptiness(emptiness);
       appendInput.noteWarnings(warnings);
     },
   };

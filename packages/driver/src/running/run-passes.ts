@@ -44,7 +44,7 @@ import { invalidInputWarnings } from './invalid-files.ts';
 import { findCountedVerdicts, RejectionLimits } from './rejection-limits.ts';
 import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
-import { countRecords } from '../summary/record-counts.ts';
+import { findEmptiness } from '../summary/emptiness.ts';
 import { renamedFieldWarnings } from '../summary/renamed-fields.ts';
 import { summarize, type FinishedPass, type RunSummary } from '../summary/summary.ts';
 import { tentativeInputsOf } from '../planning/tentative.ts';
@@ -107,7 +107,7 @@ export async function runPasses(
   applyPolicy(await invalidInputWarnings(program, request, finished), request);
   applyPolicy(await renamedFieldWarnings(program, request, finished), request);
   await request.output?.noteResult?.(
-    countRecords(program, request.inputs.files.keys(), finished),
+    findEmptiness(program, request.inputs.files.keys(), finished),
     summary.warnings,
   );
   return { summary, outputs: run.outputs };

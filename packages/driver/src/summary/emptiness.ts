@@ -1,14 +1,14 @@
 // Finds the inputs without records in the counters of a run, for `output/input-state.ts`.
 import { recordsWritten, statisticsOf, type ProgramOutline } from '@lisping/core';
-import type { RecordCounts } from '../output/input-state.ts';
+import type { Emptiness } from '../output/input-state.ts';
 import { summarizeOperator, tallyOperators, type CountedPass } from './operator-rows.ts';
 
-/** Finds no such input if Hadoop has returned no counters. */
-export function countRecords(
+/** Returns what is empty. If Hadoop has returned no counters, no input counts as empty. */
+export function findEmptiness(
   program: ProgramOutline,
   inputs: Iterable<string>,
   passes: readonly CountedPass[],
-): RecordCounts {
+): Emptiness {
   return {
     withoutRecords: [...inputs].filter((name) => hasNoRecord(program, name, passes)),
     isResultEmpty: passes.every(
