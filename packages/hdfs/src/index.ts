@@ -6,7 +6,6 @@ export { hdfsFileSystem } from './file-system.ts';
 export { exists, statusOrNull } from './client/exists.ts';
 export type { FileStatus, Hdfs } from './client/hdfs.ts';
 export { childOf, homeOf, normalizePath, parentOf, resolveInHome } from './client/hdfs-path.ts';
-export { TLS_HINT } from '@lisping/http';
 export { authorityOf, parseServer } from './client/http/server.ts';
 export { newFileOptions, type NewFileOptions } from './client/new-files.ts';
 export type { HdfsOptions, RetryConfig, TlsOptions } from './client/options.ts';

@@ -62,6 +62,7 @@ describe('node:sqlite', () => {
     ['a copy', () => open(':memory:').exec(`vacuum into '${path('copy.db')}'`)],
     ['a backup', () => sqlite.backup(db, path('copy.db'))],
     ['a changeset', () => db.applyChangeset(new Uint8Array())],
+    ['a new attached file', () => open(':memory:').exec(`attach '${path('new.db')}' as n`)],
     ['a new file', () => open(path('new.db'))],
     [
       'a write to an attached file',
@@ -71,6 +72,12 @@ describe('node:sqlite', () => {
     const before = fs.readFileSync(path('shop.db'));
     expect(() => suppressSideEffects(call)).toThrow(SideEffect);
     expect(fs.readdirSync(directory)).toEqual(['shop.db']);
+    expect(fs.readFileSync(path('shop.db'))).toEqual(before);
+  });
+
+  test('skips the pragmas that only tune a file', () => {
+    const before = fs.readFileSync(path('shop.db'));
+    suppressSideEffects(() => db.exec('pragma journal_mode = wal; pragma optimize'));
     expect(fs.readFileSync(path('shop.db'))).toEqual(before);
   });
 

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import { LispingError } from '@lisping/core';
 import { intercept, replaceCalls, sharePatch } from './intercept.ts';
-import { createsDatabase, splitScript, writesFile } from './sqlite-writes.ts';
+import { createsDatabase, onlyTunes, splitScript, writesFile } from './sqlite-writes.ts';
 
 /** The remedy for each kind of side effect. */
 const HINTS = {
@@ -145,12 +145,12 @@ function interceptSqlite(): (() => void)[] {
   const tagStore = Object.getPrototypeOf(sample.createTagStore()) as object; // not exported
   sample.close();
   /** For each prepared statement, a function that returns true if the statement writes. */
-  const tests = new WeakMap<object, () => boolean>();
-  // `writesFile` itself runs statements, which must not be tested in turn.
+  const isWriteByStatement = new WeakMap<object, () => boolean>();
+  // `writesFile` itself runs statements, which must not be intercepted.
   const writes = (database: unknown, sql: string): boolean =>
     allowSideEffects(() => writesFile(database as DatabaseSync, sql));
   const action = 'writes a file';
-  const runs = ['run', 'get', 'all', 'iterate'];
+  const executeMethods = ['run', 'get', 'all', 'iterate'];
   const interceptions: Interception[] = [
     { action, owner: sqlite, prefix: 'sqlite.', names: ['backup'] },
     {
@@ -171,14 +171,14 @@ function interceptSqlite(): (() => void)[] {
       action,
       owner: sqlite.StatementSync.prototype,
       prefix: 'StatementSync.',
-      names: runs,
-      isHarmless: (_, self) => tests.get(self as object)?.() !== true,
+      names: executeMethods,
+      isHarmless: (_, self) => isWriteByStatement.get(self as object)?.() !== true,
     },
     {
       action,
       owner: tagStore,
       prefix: 'SQLTagStore.',
-      names: runs,
+      names: executeMethods,
       isHarmless: ([parts], self) =>
         !writes((self as { db: unknown }).db, [parts].flat().join('?')),
     },
@@ -189,13 +189,14 @@ function interceptSqlite(): (() => void)[] {
       const statement = Reflect.apply(prepare, self, args) as object;
       const [sql] = args;
       let isWrite: boolean | undefined;
-      tests.set(statement, () => (isWrite ??= writes(self, String(sql))));
+      isWriteByStatement.set(statement, () => (isWrite ??= writes(self, String(sql))));
       return statement;
     }),
     replaceCalls(prototype, 'exec', (exec, self, args) => {
       const [script] = args;
       if (!isBlocking() || typeof script !== 'string') return Reflect.apply(exec, self, args);
       for (const sql of splitScript(self as DatabaseSync, script)) {
+        if (onlyTunes(sql) && (self as DatabaseSync).location() !== null) continue;
         if (writes(self, sql)) block(action, 'DatabaseSync.exec', [sql]);
         exec.call(self, sql);
       }

@@ -22,7 +22,10 @@ export function createsDatabase([path, options]: readonly unknown[]): boolean {
 
 /** Returns true if the first statement of `sql` would write to a file. */
 export function writesFile(database: DatabaseSync, sql: string): boolean {
-  const program = query(database, `explain ${sql.replace(LEADING_FILLER, '')}`);
+  const statement = sql.replace(LEADING_FILLER, '');
+  const attached = /^attach\s+(?:database\s+)?'([^']*)'/i.exec(statement)?.[1];
+  if (attached !== undefined) return createsDatabase([attached]);
+  const program = query(database, `explain ${statement}`);
   // BEGIN IMMEDIATE starts a write transaction, but changes nothing.
   if (program.some(({ opcode }) => opcode === 'AutoCommit')) return false;
   const files = listFileDatabases(database);
@@ -31,6 +34,14 @@ export function writesFile(database: DatabaseSync, sql: string): boolean {
       ? p2 !== 0 || files.includes(p1)
       : opcode === 'Transaction' && p2 !== 0 && files.includes(p1),
   );
+}
+
+/**
+ * Returns true for the pragmas that change a file, but no result. Programs that only look up rows
+ * often run them, so a host skips them instead of failing.
+ */
+export function onlyTunes(sql: string): boolean {
+  return /^pragma\s+(?:\w+\.)?(?:journal_mode|optimize)\b/i.test(sql.replace(LEADING_FILLER, ''));
 }
 
 /**

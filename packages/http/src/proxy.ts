@@ -3,7 +3,7 @@
 // empty. NO_PROXY may also hold ranges of addresses, as for curl.
 import { BlockList, isIP } from 'node:net';
 
-/** A URL fits, but cannot hold the zone of an IPv6 address. */
+/** The server of a request. A URL fits, but cannot hold the zone of an IPv6 address. */
 export interface Server {
   readonly protocol: string;
   /** An IPv6 address may be in brackets. */

@@ -20,7 +20,7 @@ export class Transport {
     this.#backoff = backoff;
   }
 
-  /** Makes one attempt. @throws `LISPING_E_NETWORK` for a certificate, which no retry fixes. */
+  /** Makes one attempt. @throws `LISPING_E_NETWORK` if Node refuses the certificate. */
   async send(server: URL, { method, headers, body, signal }: Message): Promise<IncomingMessage> {
     const backoff = this.#backoff;
     const connectTimeoutMs = backoff.isUntried ? FIRST_CONNECT_TIMEOUT_MS : this.#timeoutMs;

@@ -112,6 +112,10 @@ test.each([
   expect(() => encodeKey([value])).toThrow(`${what} is not allowed in a key, at [0]`);
 });
 
+test('the result of match() is the key of its items', () => {
+  expect(encodeKey(/(a)b/.exec('cab'))).toEqual(encodeKey(['ab', 'a']));
+});
+
 test('a struct has one encoding, and its form restores the order of its fields and their types', () => {
   const key = [{ z: { y: 1n, x: '' }, ['__proto__']: {}, '': [{ b: null, a: 2 }] }, 3n];
   const reordered = [{ '': [{ a: 2n, b: null }], ['__proto__']: {}, z: { x: '', y: 1 } }, 3];

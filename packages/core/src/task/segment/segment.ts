@@ -15,7 +15,7 @@ export interface Segment {
 
 /** A sorted sequence of pairs that is read in blocks. */
 export interface SegmentSource {
-  /** Returns some whole pairs, which stay unchanged until the next call, or null at the end. */
+  /** Returns some whole pairs, or null at the end. The next call may change or free them. */
   next(): Uint8Array | null;
 }
 
