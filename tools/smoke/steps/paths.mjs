@@ -39,7 +39,7 @@ export const paths = {
 
   async 'a glob skips hidden names'() {
     write('data/_draft.csv', toCsv(['9,Rome,1.00']));
-    await assertRows('data/{orders,_draft}.csv', ORDERS, orders);
+    await assertRows('data/*{orders,draft}.csv', ORDERS, orders);
   },
 
   async 'a stream of rows'() {
