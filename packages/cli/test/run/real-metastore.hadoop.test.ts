@@ -74,7 +74,10 @@ async function readLines(
 async function expectLoadsToRegister(database: TestDatabase): Promise<void> {
   const table = await database.createTable('loaded', { ...IDS_BY_DAY, format: 'parquet' });
   await table.addPartition(['a'], { properties: { numRows: '7', steward: 'ann' } });
-  const load = (rows: { id: number; dt: string }[], overwritePartitions: 'written' | string[]) =>
+  const load = (
+    rows: { id: number; dt: string }[],
+    overwritePartitions: 'written' | 'all' | string[],
+  ) =>
     run(fromRows(rows).write(hive({ schema: { id: 'int32' } }), { partitionBy: ['dt'] }), {
       output: table.url,
       overwritePartitions,
@@ -94,9 +97,13 @@ async function expectLoadsToRegister(database: TestDatabase): Promise<void> {
   expect(partitions).toMatchObject([
     { values: ['a'], properties: { steward: 'ann' } },
     { values: ['b/c'], location: expect.stringMatching(/\/loaded\/dt=b%2Fc$/) },
+    { values: ['d'] },
   ]);
   expect(partitions[0]?.properties).not.toHaveProperty('numRows');
   expect(await readLines(table.url, { dt: 'string', id: 'int' })).toEqual(['a 10', 'b/c 2']);
+
+  await load([{ id: 10, dt: 'a' }], 'all');
+  expect(await table.listPartitions()).toMatchObject([{ values: ['a'] }]);
 }
 
 describe('without security', () => {

@@ -22,7 +22,7 @@ const OBJECTS = {
  */
 const PROGRAM = `import { csv, read, sideFile } from 'lisping';
 const unit = sideFile('unit', (bytes) => new TextDecoder().decode(bytes));
-const secrets = () => Object.keys(process.env).filter((name) => /^AWS_(ACCESS|SECRET)/.test(name));
+const secrets = () => Object.keys(process.env).filter((name) => /^aws.(access|secret)/i.test(name));
 export default read('sales', csv({ header: true, schema: { day: 'string', item: 'string', n: 'int' } }))
   .map((row, context) => ({ ...row, unit: unit.get(context) + secrets() }))
   .distinct()
