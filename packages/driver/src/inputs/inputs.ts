@@ -71,7 +71,7 @@ export interface ResolvedInputs {
    * The input paths that are read as empty, because they name an output that this run will create.
    */
   readonly newTables?: readonly NewTable[];
-  /** The days and times that the filters of an input ask for in vain, by the name of the input. */
+  /** The days and times that an input lacks, and that its filters ask for, by its name. */
   readonly missing?: ReadonlyMap<string, readonly MissingPartition[]>;
   /**
    * The inputs that have only files of 0 bytes, and no `_SUCCESS`, as after an export that has
