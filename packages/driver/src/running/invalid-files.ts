@@ -4,11 +4,11 @@
 //
 // The driver reads the files itself, so that the verdict depends neither on the splits nor on
 // Hadoop's counters. The counters only save that reading if no task has dropped much (ADR 128).
-import { createWarning, isAllowed, plural, statisticsOf, type Warning } from '@lisping/core';
+import { createWarning, isAllowed, plural, type Warning } from '@lisping/core';
 import { pathsOf } from '../inputs/inputs.ts';
 import type { PlanRequest } from '../planning/plan.ts';
 import type { InvalidFile, Program } from '../program.ts';
-import type { FinishedPass } from '../summary/summary.ts';
+import { mayHaveCounted, type FinishedPass } from '../summary/summary.ts';
 
 const CODE = 'LISPING_W_ALL_REJECTED';
 const HINT =
@@ -21,7 +21,7 @@ export async function invalidInputWarnings(
   finished: readonly FinishedPass[],
 ): Promise<Warning[]> {
   if (publishes !== true) return [];
-  for (const { plan } of finished.filter(mayHaveInvalidFile)) {
+  for (const { plan } of finished.filter((pass) => mayHaveCounted(pass, 'suspectSlices'))) {
     const sideFiles = pathsOf(plan.sideFiles);
     for (const [at, { origin, needsValidRecords }] of plan.inputs.entries()) {
       const input = origin?.input;
@@ -33,14 +33,6 @@ export async function invalidInputWarnings(
     }
   }
   return [];
-}
-
-function mayHaveInvalidFile({ plan, result, trial }: FinishedPass): boolean {
-  // A later pass reads the same files again.
-  if (trial === 'abandoned' || plan.role === 'sample') return false;
-  const { mapInputRecords, suspectSlices } = statisticsOf(result.counters);
-  const lacksCounters = mapInputRecords === undefined;
-  return lacksCounters || suspectSlices !== undefined;
 }
 
 /**

@@ -3,17 +3,11 @@
 //
 // No task can decide that, since the field may be rare, and occur only in another split. So a task
 // only counts its suspicion, and the driver then reads the files itself.
-import {
-  createWarning,
-  isAllowed,
-  statisticsOf,
-  type SimilarField,
-  type Warning,
-} from '@lisping/core';
+import { createWarning, isAllowed, type SimilarField, type Warning } from '@lisping/core';
 import type { FileRef } from '@lisping/io';
 import type { PlanRequest } from '../planning/plan.ts';
 import type { Program } from '../program.ts';
-import type { FinishedPass } from './summary.ts';
+import { mayHaveCounted, type FinishedPass } from './summary.ts';
 
 /** Returns nothing, and reads nothing, unless the warning would stop the run. */
 export async function renamedFieldWarnings(
@@ -23,7 +17,7 @@ export async function renamedFieldWarnings(
 ): Promise<Warning[]> {
   if (publishes !== true) return [];
   const warnings = new Map<string, Warning>();
-  for (const { plan } of finished.filter(mayHaveRenamedField)) {
+  for (const { plan } of finished.filter((pass) => mayHaveCounted(pass, 'similarFields'))) {
     for (const [at, { origin }] of plan.inputs.entries()) {
       const input = origin?.input;
       if (input === undefined || warnings.has(input)) continue;
@@ -34,14 +28,6 @@ export async function renamedFieldWarnings(
     }
   }
   return [...warnings.values()];
-}
-
-function mayHaveRenamedField({ plan, result, trial }: FinishedPass): boolean {
-  // A later pass reads the same files again.
-  if (trial === 'abandoned' || plan.role === 'sample') return false;
-  const { mapInputRecords, similarFields } = statisticsOf(result.counters);
-  const lacksCounters = mapInputRecords === undefined;
-  return lacksCounters || similarFields !== undefined;
 }
 
 /** `found` has the similar fields of each of the `files` of one input. */

@@ -13,6 +13,7 @@ import {
   type PassRef,
   type PassRole,
   type ProgramOutline,
+  type Statistic,
   type Warning,
 } from '@lisping/core';
 import type { PassPlan, PassResult } from '../engine.ts';
@@ -168,6 +169,13 @@ export function summarizeSkippedRun({ facts }: ProgramOutline): RunSummary {
  */
 function producesRows({ plan, trial }: FinishedPass): boolean {
   return plan.role !== 'sample' && trial !== 'abandoned';
+}
+
+/** Returns true if a pass over all its rows has reported a statistic, or has lost its counters. */
+export function mayHaveCounted(pass: FinishedPass, statistic: Statistic): boolean {
+  const statistics = statisticsOf(pass.result.counters);
+  const lacksCounters = statistics.mapInputRecords === undefined;
+  return producesRows(pass) && (lacksCounters || statistics[statistic] !== undefined);
 }
 
 function summarizePass({ plan, result, wallMilliseconds, trial }: FinishedPass): PassSummary {
