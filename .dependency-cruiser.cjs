@@ -1,34 +1,181 @@
-// The import rules between packages and between the layers inside them. `npm run arch` checks them.
+// The import rules between the folders of the packages, and between the layers inside a folder.
+// `npm run arch` checks them.
 const test = '\\.test(-d)?\\.ts$';
 
-/** Restricts packages/<name> to its own files and the `allowed` patterns. */
-const only = (name, reason, ...allowed) => ({
-  name: `${name}-only`,
+const npm = (...names) => `(^|/)node_modules/(@types/)?(${names.join('|')})/`;
+const builtins = (...names) => `^(node:)?(${names.join('|')})(/|$)`;
+const node = builtins(
+  'assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path',
+  'perf_hooks|process|querystring|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm',
+  'worker_threads|zlib',
+);
+
+/** Matches the files of a folder in a package. */
+const inPackage = (name, path) => `${path}${path}`;
+const records = inPackage('core', 'records/');
+const formats = inPackage('core', 'formats/');
+const dataset = inPackage('core', 'dataset/');
+const protocol = inPackage('core', 'protocol/');
+const io = inPackage('storage', 'io/');
+const http = inPackage('storage', 'http/');
+const hdfs = inPackage('storage', 'hdfs/');
+const s3 = inPackage('storage', 's3/');
+const metastore = inPackage('storage', 'metastore/');
+const tables = inPackage('storage', 'tables/');
+const host = inPackage('runtime', 'host/');
+const bundle = inPackage('runtime', 'bundle/');
+const driver = inPackage('runtime', 'driver/');
+const local = inPackage('runtime', 'local/');
+const cluster = inPackage('runtime', 'cluster/');
+const simulator = inPackage('sim', 'simulator/');
+const simEngine = inPackage('sim', 'engine/');
+const check = inPackage('sim', 'check/');
+const report = inPackage('sim', 'report/');
+const hadoopBridge = inPackage('hadoop-bridge', '');
+const cli = inPackage('cli', '');
+
+/** What the engines have in common. */
+const belowEngines = [records, formats, io, host, bundle, driver, node];
+
+/** For each folder: what it may import besides its own files, and why no more. */
+const FOLDERS = [
+  [records, 'The record engine is pure, and has no dependencies.', []],
+  [
+    formats,
+    'Formats are parsers without I/O, which are bundled with the job.',
+    [
+      records,
+      builtins('fs', 'module', 'zlib'),
+      npm('csv-parse', 'iconv-lite', 'hysnappy', 'pako', 'unbzip2-stream'),
+      npm('hyparquet', 'hyparquet-compressors', 'hyparquet-writer', 'pbf'),
+    ],
+  ],
+  [dataset, 'Datasets are pure, and compile to jobs.', [records, formats]],
+  [protocol, 'The protocol is pure.', [records, npm('valibot')]],
+
+  [io, 'File systems know nothing of jobs or engines.', [records, formats, node]],
+  [http, 'The HTTP client knows no service.', [records, node, npm('https?-proxy-agent')]],
+  [
+    hdfs,
+    'HDFS is a file system, and knows nothing of jobs or engines.',
+    [records, io, http, node, npm('fast-xml-parser', 'koffi', 'valibot', 'webhdfs')],
+  ],
+  [
+    s3,
+    'S3 is a file system, and knows nothing of jobs or engines.',
+    [
+      records,
+      io,
+      http,
+      node,
+      npm('aws4fetch', 'fast-xml-parser', 'valibot'),
+      npm('@aws-sdk/credential-provider-node', '@smithy/core'),
+    ],
+  ],
+  [
+    metastore,
+    'The client of the metastore knows nothing of jobs or engines.',
+    [records, formats, io, hdfs, node],
+  ],
+  [
+    tables,
+    'Table formats are metadata above the file systems, and know nothing of jobs or engines.',
+    [records, formats, io, http, s3, metastore, node, npm('aws4fetch', 'valibot')],
+  ],
+
+  [
+    host,
+    'What runs beside a job ships with it, and never imports the bundler.',
+    [records, formats, io, node, builtins('inspector', 'sqlite'), npm('seedrandom')],
+  ],
+  [
+    bundle,
+    'The bundler and the loader are independent of the engines.',
+    [
+      records,
+      io,
+      host,
+      node,
+      npm('es-module-lexer', 'esbuild', 'get-tsconfig', '@jridgewell/sourcemap-codec'),
+      npm('acorn', 'eslint-scope', 'estree'),
+    ],
+  ],
+  [
+    driver,
+    'The driver plans for all engines, and imports none.',
+    [records, formats, io, tables, host, node],
+  ],
+  [local, 'Engines must not import each other.', [...belowEngines, tables]],
+  [
+    cluster,
+    'The cluster runs tasks as the local engine does, and imports no other engine.',
+    [
+      records,
+      protocol,
+      io,
+      http,
+      host,
+      bundle,
+      driver,
+      local,
+      node,
+      npm('pino', 'pino-pretty', 'valibot', 'ws'),
+    ],
+  ],
+
+  [
+    simulator,
+    'The simulator runs the protocol, and loads no job.',
+    [records, formats, protocol, `${host}instruments`, node, npm('fast-check')],
+  ],
+  [
+    report,
+    'Reports render traces and run nothing.',
+    [records, protocol, simulator, node, npm('esbuild')],
+  ],
+  [
+    check,
+    'Properties are tested without a cluster, and without the simulator.',
+    [...belowEngines, local, npm('get-tsconfig')],
+  ],
+  [
+    simEngine,
+    "The simulator's engine composes the simulator, the job loader, the properties and reports.",
+    [...belowEngines, local, simulator, check, report, npm('valibot')],
+  ],
+
+  [
+    hadoopBridge,
+    'Engines must not import each other.',
+    [...belowEngines, http, hdfs, s3, tables, npm('tar', 'valibot')],
+  ],
+];
+const folderRules = FOLDERS.map(([path, reason, allowed]) => ({
+  name: 'folder-imports',
   comment: reason,
   severity: 'error',
-  from: { path: `^packages/${name}/src/`, pathNot: test },
-  to: { pathNot: [`^packages/${name}/src/`, ...allowed] },
-});
+  from: { path, pathNot: test },
+  to: { pathNot: [path, ...allowed] },
+}));
 
-// An import of another package resolves to its build output.
-const built = (name) => `^packages/${name}/dist/index\\.`;
-const core = '^packages/core/dist/(index|strings)\\.';
-const protocol = '^packages/protocol/dist/(index|limits)\\.';
-const sim = built('sim');
-const io = '^packages/io/dist/(index|errors)\\.';
-const driver = built('driver');
-const formats =
-  '^packages/formats/dist/(index|compression/decompress|fit/index|preview/(file-start|first-records|preview)|row-files|schema/partitions|tables/index)\\.';
-const tables = built('tables');
-const host = built('host');
-/** What `sim` and `check` both use to control a job's code. */
-const instruments = '^packages/host/dist/instruments\\.';
-const bundle = '^packages/bundle/dist/(index|analysis/index|evaluate/index|load-analyzer)\\.';
-const builtin =
-  '^(node:)?(assert|async_hooks|buffer|child_process|crypto|dgram|dns|events|fs|http|https|module|net|os|path|perf_hooks|process|querystring|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|worker_threads|zlib)(/|$)';
-const npm = (...names) => `(^|/)node_modules/(@types/)?(${names.join('|')})/`;
+/** A package's `exports` name the entry points of its folders. */
+const entryPointRules = [...FOLDERS.map(([path]) => path), cli, '^(examples|benchmarks)/'].map(
+  (path) => ({
+    name: 'only-entry-points',
+    comment:
+      'Import another folder as `@lisping/PACKAGE/FOLDER`, not by a path to one of its files.',
+    severity: 'error',
+    from: { path },
+    to: {
+      path: '^packages/[^/]+/src/',
+      pathNot: path,
+      dependencyTypes: ['local'],
+      dependencyTypesNot: ['aliased'],
+    },
+  }),
+);
 
-/** The folders of packages/sim/src, each with the other folders that it may import. */
+/** The folders of the simulator, each with the other folders that it may import. */
 const base = ['kernel', 'faults'];
 const belowRun = [...base, 'cluster', 'workload', 'oracle', 'checkers', 'trace'];
 const simLayers = {
@@ -45,16 +192,16 @@ const simLayers = {
 };
 const simRules = Object.entries(simLayers).map(([folder, allowed]) => ({
   name: `sim-${folder}-layer`,
-  comment: `Within sim, ${folder}/ may import only: ${allowed.join(', ') || 'itself'}.`,
+  comment: `Within the simulator, ${folder}/ may import only: ${allowed.join(', ') || 'itself'}.`,
   severity: 'error',
-  from: { path: `^packages/sim/src/${folder}/`, pathNot: test },
+  from: { path: `${simulator}${folder}/`, pathNot: test },
   to: {
-    path: '^packages/sim/src/',
-    pathNot: `^packages/sim/src/(${[folder, ...allowed].join('|')})/`,
+    path: simulator,
+    pathNot: `${simulator}(${[folder, ...allowed].join('|')})/`,
   },
 }));
 
-/** The stages of packages/dataset/src, each with what else it may import there. */
+/** The stages of `dataset`, each with what else it may import there. */
 const datasetStages = {
   api: ['logical/', 'compile\\.ts'],
   logical: [],
@@ -66,15 +213,15 @@ const datasetRules = Object.entries(datasetStages).map(([folder, allowed]) => ({
   name: `dataset-${folder}-stage`,
   comment: `Within dataset, ${folder}/ may import only: ${allowed.join(', ') || 'itself'}.`,
   severity: 'error',
-  from: { path: `^packages/dataset/src/${folder}/`, pathNot: test },
+  from: { path: `${dataset}${folder}/`, pathNot: test },
   to: {
-    path: '^packages/dataset/src/',
-    pathNot: `^packages/dataset/src/(${[`${folder}/`, ...allowed].join('|')})`,
+    path: dataset,
+    pathNot: `${dataset}(${[`${folder}/`, ...allowed].join('|')})`,
   },
 }));
 
 /**
- * The folders of packages/check/src that only some others may import. The engine and the compared
+ * The folders of `check` that only some others may import. The engine and the compared
  * runs serve both kinds of program, and so depend on neither.
  */
 const checkImporters = {
@@ -88,13 +235,13 @@ const checkRules = Object.entries(checkImporters).map(([folder, importers]) => (
   comment: `Within check, only these may import ${folder}/: ${importers.join(', ')}.`,
   severity: 'error',
   from: {
-    path: '^packages/check/src/',
-    pathNot: [`^packages/check/src/(${[`${folder}/`, ...importers].join('|')})`, test],
+    path: check,
+    pathNot: [`${check}(${[`${folder}/`, ...importers].join('|')})`, test],
   },
-  to: { path: `^packages/check/src/${folder}/` },
+  to: { path: `${check}${folder}/` },
 }));
 
-/** The layers of packages/io/src, from the lowest. All other files lie below the first. */
+/** The layers of `io`, from the lowest. All other files lie below the first. */
 const ioLayers = [
   'load-rules/',
   'table/',
@@ -108,20 +255,20 @@ const ioLayers = [
   'index\\.ts',
 ];
 
-/** The layers of packages/driver/src, from the lowest. All other files lie below the first. */
+/** The layers of `driver`, from the lowest. All other files lie below the first. */
 const driverLayers = ['inputs/', 'output/', 'planning/', 'summary/', 'running/', 'index\\.ts'];
 
-/** Forbids each layer of packages/<name> to import a later one. */
-const layerRules = (name, layers) =>
+/** Forbids each layer of a folder to import a later one. */
+const layerRules = (name, path, layers) =>
   layers.map((layer, index) => ({
     name: `${name}-layers`,
     comment: `Within ${name}, no lower layer may import ${layer}.`,
     severity: 'error',
     from: {
-      path: `^packages/${name}/src/`,
-      pathNot: [`^packages/${name}/src/(${layers.slice(index).join('|')})`, test],
+      path,
+      pathNot: [`${path}(${layers.slice(index).join('|')})`, test],
     },
-    to: { path: `^packages/${name}/src/${layer}` },
+    to: { path: `${path}${layer}` },
   }));
 
 module.exports = {
@@ -140,260 +287,72 @@ module.exports = {
       from: {},
       to: { couldNotResolve: true },
     },
-    only('core', 'The core is pure, and has no dependencies.'),
+    ...folderRules,
+    ...entryPointRules,
     {
-      name: 'core-plan-above-jobs',
+      name: 'plan-above-jobs',
       comment: 'A plan describes passes, and runs none. It does not import the record engine.',
       severity: 'error',
-      from: { path: '^packages/core/src/plan/', pathNot: test },
-      to: { path: '^packages/core/src/task/' },
+      from: { path: `${records}plan/`, pathNot: test },
+      to: { path: `${records}task/` },
     },
     {
-      name: 'core-tasks-without-plans',
+      name: 'tasks-without-plans',
       comment: 'A task knows only its own pass, and what it exchanges with the driver.',
       severity: 'error',
-      from: { path: '^packages/core/src/task/', pathNot: test },
-      to: { path: '^packages/core/src/plan/', pathNot: '/exchange\\.ts$' },
+      from: { path: `${records}task/`, pathNot: test },
+      to: { path: `${records}plan/`, pathNot: '/exchange\\.ts$' },
     },
-    only(
-      'formats',
-      'Formats are pure parsers that are bundled with the job.',
-      core,
-      '^(node:)?(fs|module|zlib)$',
-      npm('csv-parse', 'iconv-lite', 'hysnappy', 'pako', 'unbzip2-stream'),
-      npm('hyparquet', 'hyparquet-compressors', 'hyparquet-writer', 'pbf'),
-    ),
     {
       name: 'formats-without-files',
       comment: 'The host does the I/O. Formats read only the code of a library.',
       severity: 'error',
-      from: { path: '^packages/formats/src/', pathNot: [test, '/zstddec-text\\.ts$'] },
+      from: { path: formats, pathNot: [test, '/zstddec-text\\.ts$'] },
       to: { path: '^(node:)?fs$' },
     },
-    only('dataset', 'Datasets are pure, and compile to jobs.', core, formats),
     ...datasetRules,
-    only(
-      'host',
-      'What runs beside a job ships with it, and never imports the bundler.',
-      core,
-      formats,
-      io,
-      builtin,
-      '^(node:)?(inspector|sqlite)$',
-      npm('seedrandom'),
-    ),
-    only(
-      'bundle',
-      'The bundler and the loader are independent of the engines.',
-      core,
-      host,
-      io,
-      builtin,
-      npm('es-module-lexer', 'esbuild', 'get-tsconfig', '@jridgewell/sourcemap-codec'),
-      npm('acorn', 'eslint-scope', 'estree'),
-    ),
-    only('io', 'File systems know nothing of jobs or engines.', core, builtin, formats),
-    ...layerRules('io', ioLayers),
-    ...layerRules('driver', driverLayers),
-    only(
-      'http',
-      'The HTTP client knows no service.',
-      core,
-      builtin,
-      npm('http-proxy-agent', 'https-proxy-agent'),
-    ),
-    only(
-      'hdfs',
-      'HDFS is a file system, and knows nothing of jobs or engines.',
-      core,
-      io,
-      builtin,
-      built('http'),
-      npm('fast-xml-parser', 'koffi', 'valibot', 'webhdfs'),
-    ),
-    only(
-      's3',
-      'S3 is a file system, and knows nothing of jobs or engines.',
-      core,
-      io,
-      builtin,
-      npm('aws4fetch', 'fast-xml-parser', 'valibot'),
-      npm('@aws-sdk/credential-provider-node', '@smithy/core'),
-      built('http'),
-    ),
-    only(
-      'metastore',
-      'The client of the metastore knows nothing of jobs or engines.',
-      core,
-      formats,
-      io,
-      built('hdfs'),
-      builtin,
-    ),
-    only(
-      'tables',
-      'Table formats are metadata above the file systems, and know nothing of jobs or engines.',
-      core,
-      formats,
-      io,
-      built('metastore'),
-      built('s3'),
-      built('http'),
-      builtin,
-      npm('aws4fetch', 'valibot'),
-    ),
+    ...layerRules('io', io, ioLayers),
+    ...layerRules('driver', driver, driverLayers),
     {
       name: 'table-formats-behind-one-interface',
       comment:
         'Scans and commits use the interface in table.ts. Only the two files that open a table know the formats.',
       severity: 'error',
       from: {
-        path: '^packages/tables/src/(read|write|metadata)/',
+        path: `${tables}(read|write|metadata)/`,
         pathNot: ['/(open|output)\\.ts$', test],
       },
-      to: { path: '^packages/tables/src/(delta|iceberg)/' },
+      to: { path: `${tables}(delta|iceberg)/` },
     },
-    only(
-      'driver',
-      'The driver plans for all engines, and imports none.',
-      formats,
-      core,
-      io,
-      host,
-      tables,
-      builtin,
-    ),
-    only('protocol', 'The protocol is pure.', core, npm('valibot')),
     {
       name: 'valibot-only-in-wire',
       comment: 'The state machines import only core, and do not know how messages are encoded.',
       severity: 'error',
-      from: { path: '^packages/protocol/src/', pathNot: ['/src/(wire/|index\\.ts$)', test] },
-      to: { path: [npm('valibot'), '^packages/protocol/src/wire/'] },
+      from: { path: protocol, pathNot: [`${protocol}(wire/|index\\.ts$)`, test] },
+      to: { path: [npm('valibot'), `${protocol}wire/`] },
     },
-    {
-      name: 'protocol-users',
-      comment: 'Only the hosts of the protocol, and the packages that show its state, import it.',
-      severity: 'error',
-      from: {
-        path: '^packages/',
-        pathNot: '^packages/(protocol|sim|cluster|report|cli|test-support)/',
-      },
-      to: { path: '^packages/protocol/' },
-    },
-    only(
-      'sim',
-      'Engines must not import each other.',
-      core,
-      protocol,
-      formats,
-      instruments,
-      builtin,
-      npm('fast-check'),
-    ),
     ...simRules,
     {
       name: 'fast-check-only-in-arbitraries',
       comment: 'fast-check is the version of the user, and is slow to load.',
       severity: 'error',
-      from: { path: '^packages/sim/src/', pathNot: ['^packages/sim/src/arbitraries[.]ts$', test] },
+      from: { path: simulator, pathNot: [`${simulator}arbitraries[.]ts$`, test] },
       to: { path: 'node_modules/fast-check/' },
     },
-    only(
-      'runtime',
-      'Engines must not import each other.',
-      core,
-      formats,
-      host,
-      '^packages/host/dist/stdout\\.',
-      bundle,
-      io,
-      driver,
-      tables,
-      builtin,
-    ),
-    only(
-      'hadoop-bridge',
-      'Engines must not import each other.',
-      core,
-      formats,
-      host,
-      bundle,
-      io,
-      driver,
-      '^packages/hdfs/dist/(index|task)\\.',
-      built('s3'),
-      built('http'),
-      tables,
-      builtin,
-      npm('tar', 'valibot'),
-    ),
-    only(
-      'cluster',
-      'The cluster runs tasks with the runtime, and imports no other engine.',
-      core,
-      host,
-      bundle,
-      io,
-      driver,
-      protocol,
-      '^packages/runtime/dist/(task/)?index\\.',
-      builtin,
-      built('http'),
-      npm('pino', 'pino-pretty', 'valibot', 'ws'),
-    ),
-    only('report', 'Reports render traces and run nothing.', core, protocol, sim, builtin),
-    only(
-      'check',
-      'Properties are tested without a cluster, and depend on neither sim nor sim-engine.',
-      core,
-      formats,
-      host,
-      bundle,
-      io,
-      driver,
-      instruments,
-      built('runtime'),
-      builtin,
-      npm('get-tsconfig'),
-    ),
     ...checkRules,
-    only(
-      'sim-engine',
-      "The simulator's engine composes the simulator, the job loader, the properties and reports.",
-      core,
-      host,
-      bundle,
-      formats,
-      io,
-      driver,
-      sim,
-      built('check'),
-      built('runtime'),
-      built('report'),
-      builtin,
-      npm('valibot'),
-    ),
     {
       name: 'cli-layers',
       comment: 'Commands call handlers, which call the API and the renderers.',
       severity: 'error',
-      from: { path: '^packages/cli/src/(api|render|report)/' },
-      to: { path: '^packages/cli/src/(commands|handlers)/' },
+      from: { path: `${cli}(api|render|report)/` },
+      to: { path: `${cli}(commands|handlers)/` },
     },
     {
       name: 'cli-api-without-flags',
       comment: 'The public functions do not depend on the command line.',
       severity: 'error',
-      from: { path: '^packages/cli/src/api/' },
-      to: { path: '^packages/cli/src/flags/' },
-    },
-    {
-      name: 'no-imports-of-cli',
-      comment: 'The cli package is the top layer.',
-      severity: 'error',
-      from: { path: '^packages/', pathNot: ['^packages/cli/', test] },
-      to: { path: '^packages/cli/' },
+      from: { path: `${cli}api/` },
+      to: { path: `${cli}flags/` },
     },
     {
       name: 'no-tests-in-sources',
@@ -404,22 +363,14 @@ module.exports = {
     },
     {
       name: 'no-test-support-in-sources',
-      comment: 'Only tests, tools and benchmarks may import the private package test-support.',
+      comment: 'Only tests, tools and benchmarks may import what is in test/.',
       severity: 'error',
-      from: { path: '^(packages/[^/]+/src|examples)/', pathNot: ['^packages/test-support/', test] },
-      to: { path: '^packages/test-support/' },
-    },
-    {
-      name: 'only-package-exports',
-      comment: 'Import another package through its `exports`, not by a path into its sources.',
-      severity: 'error',
-      from: { path: '^(packages/[^/]+|examples|benchmarks)/' },
-      to: { path: '^packages/[^/]+/src/', pathNot: '^$1/' },
+      from: { path: '^(packages/[^/]+/src|examples)/', pathNot: test },
+      to: { path: '^test/' },
     },
   ],
   options: {
     doNotFollow: { path: ['node_modules', '(^|/)dist/'] },
-    exclude: { path: '^benchmarks/dist/' },
     tsPreCompilationDeps: true,
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'default'] },
   },

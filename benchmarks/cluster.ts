@@ -14,8 +14,8 @@ import { measure } from './measure.ts';
 import { median } from './median.ts';
 
 const [megabytes = 256, rounds = 5, jobs = 1000] = process.argv.slice(2).map(Number);
-const LISPING = fileURLToPath(new URL('../../packages/cli/bin/lisping.js', import.meta.url));
-const WORD_COUNT = fileURLToPath(new URL('compare/jobs/word-count.js', import.meta.url));
+const LISPING = fileURLToPath(new URL('../packages/cli/bin/lisping.js', import.meta.url));
+const WORD_COUNT = fileURLToPath(new URL('compare/jobs/word-count.ts', import.meta.url));
 const CONCURRENT_CLIENTS = 4;
 
 const scratch = mkdtempSync(join(tmpdir(), 'lisping-bench-'));

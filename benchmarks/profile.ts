@@ -13,8 +13,8 @@ import { run } from './reference.ts';
 /** A file belongs to the first component whose pattern matches. */
 const PARTS: readonly (readonly [RegExp, string])[] = [
   [/\/checkers\//, 'checkers'],
-  [/\/core\/dist\/protocol\//, 'protocol'],
-  [/\/(core|formats)\/|\/(oracle|reference)\b|node:vm/, 'user code and oracle'],
+  [/\/core\/src\/protocol\//, 'protocol'],
+  [/\/core\/|\/(oracle|reference)\b|node:vm/, 'user code and oracle'],
   [/\/sim\//, 'kernel and hosts'],
 ];
 

@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { hash } from './measure.ts';
 import { serveBucket } from './slow-bucket.ts';
 
-const LISPING = fileURLToPath(new URL('../../packages/cli/bin/lisping.js', import.meta.url));
+const LISPING = fileURLToPath(new URL('../packages/cli/bin/lisping.js', import.meta.url));
 const PREAMBLE = `import { jsonLines, parquet, read } from 'lisping';
 const schema = { id: 'int', padding: 'string', amount: 'int' } as const;
 export default `;

@@ -5,8 +5,11 @@
  *     npm run -s bench -- scale [replicas] [jobs]
  */
 import { cpus } from 'node:os';
-import type { ModelJob, ModelWorkload } from '../packages/sim/test/support/model/model.ts';
-import { simulateModel } from '../packages/sim/test/support/model/simulate-model.ts';
+import type {
+  ModelJob,
+  ModelWorkload,
+} from '../packages/sim/test/simulator/support/model/model.ts';
+import { simulateModel } from '../packages/sim/test/simulator/support/model/simulate-model.ts';
 import { emptyLoopRate, hash, measure } from './measure.ts';
 
 const HOUR = 3600e6;

@@ -77,7 +77,7 @@ for line in sys.stdin:
 `;
 
 const scratch = mkdtempSync(join(tmpdir(), 'lisping-bench-'));
-const jobApi = new URL('dist/job.js', import.meta.resolve('lisping/package.json')).href;
+const jobApi = new URL('../packages/cli/src/job.ts', import.meta.url).href;
 
 /** Writes deterministic lines from a skewed vocabulary of 20,000 words. */
 function writeLines(): void {

@@ -4,7 +4,7 @@
 // code for the types that it has seen.
 import { execFileSync } from 'node:child_process';
 import type { InputFormat, OutputFormat } from '@lisping/core';
-import { createDecoder } from '@lisping/formats';
+import { createDecoder } from '@lisping/core/formats';
 import {
   avro,
   csv,

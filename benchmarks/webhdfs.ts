@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { cpus } from 'node:os';
 import { createInterface } from 'node:readline';
-import { createHdfsResolver, webHdfs } from '@lisping/hdfs';
+import { createHdfsResolver, webHdfs } from '@lisping/storage/hdfs';
 import { median } from './median.ts';
 
 const MEGABYTE = 1024 * 1024;

@@ -39,7 +39,7 @@ jobs:
           path: |
             ~/.npm
             ~/.cache/lisping/hadoop-*
-          key: downloads-${{ hashFiles('package-lock.json', 'packages/test-support/hadoop/pom.xml') }}
+          key: downloads-${{ hashFiles('package-lock.json', 'test/support/hadoop/pom.xml') }}
       - name: Install micromamba, with which .ci/run installs the S3 server
         uses: mamba-org/setup-micromamba@v2
         with:

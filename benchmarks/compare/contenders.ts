@@ -1,6 +1,7 @@
 // The programs that take part in the comparison, as bash commands.
 import { fileURLToPath } from 'node:url';
 import type { Workload } from './workloads.ts';
+import { compileScript } from '../script.ts';
 
 export interface Contender {
   readonly name: string;
@@ -17,17 +18,17 @@ function quoted(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** Quotes a path that is relative to the compiled file, in `benchmarks/dist/compare`. */
+/** Quotes a path that is relative to this file. */
 function path(relative: string): string {
   return quoted(fileURLToPath(new URL(relative, import.meta.url)));
 }
 
 const NODE = quoted(process.execPath);
-const LISPING = `${NODE} ${path('../../../packages/cli/bin/lisping.js')}`;
+const LISPING = `${NODE} ${path('../../packages/cli/bin/lisping.js')}`;
 
 /** `module` is the package that the script needs. */
 function python(name: string, module: string, script: string, args: string): Contender {
-  const command = `python3 -B ${path(`../../compare/peers/${script}`)} ${args}`;
+  const command = `python3 -B ${path(`peers/${script}`)} ${args}`;
   return peer(name, `python3 -c 'import ${module}'`, command);
 }
 
@@ -36,13 +37,13 @@ function peer(name: string, probe: string, command: string): Contender {
 }
 
 function lisping(name: string, job: string, flags = '--input "$1"'): Contender {
-  return { name, command: `${LISPING} run ${path(`jobs/${job}.js`)} ${flags} --output "$OUT"` };
+  return { name, command: `${LISPING} run ${path(`jobs/${job}.ts`)} ${flags} --output "$OUT"` };
 }
 
 /** Returns the command that prints the answer in the current directory. */
 export function answerCommandOf({ suite }: Workload): string {
   return suite === 'Events' || suite === 'Parquet to Parquet'
-    ? `python3 -B ${path('../../compare/peers/etl.py')} .`
+    ? `python3 -B ${path('peers/etl.py')} .`
     : 'cat part-*';
 }
 
@@ -77,7 +78,11 @@ export function contendersOf({ suite, name: program, format, coreutils }: Worklo
     duckDb,
     lisping('Lisping', program),
     ...(program === 'word-count' ? [lisping('Lisping byte API', 'word-count-bytes')] : []),
-    peer('Node', 'true', `${NODE} --max-old-space-size=8192 ${path('peers/node.js')} ${args}`),
+    peer(
+      'Node',
+      'true',
+      `${NODE} --max-old-space-size=8192 ${quoted(compileScript(new URL('peers/node.ts', import.meta.url)))} ${args}`,
+    ),
     python('Python', 'sys', 'plain.py', args),
     ...(coreutils === undefined
       ? []

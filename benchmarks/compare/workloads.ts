@@ -156,8 +156,7 @@ function tpch(suite: Suite, format: 'csv' | 'parquet'): Workload[] {
   );
 }
 
-/** The path is relative to the compiled file, in `benchmarks/dist/compare`. */
-const EVENT_GENERATOR = fileURLToPath(new URL('../../compare/peers/events.py', import.meta.url));
+const EVENT_GENERATOR = fileURLToPath(new URL('peers/events.py', import.meta.url));
 /**
  * The approximate size of an event in JSON Lines. The files of all formats have the same number of
  * events.

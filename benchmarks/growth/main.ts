@@ -6,9 +6,10 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { FEATURES, type Feature } from './features.ts';
 import { prepareInput } from './inputs.ts';
+import { compileScript } from '../script.ts';
 
 const FACTOR = 10;
 /** The target: at ten times the size, no feature takes more than this many times the CPU time. */
@@ -18,7 +19,9 @@ const MAX_MEMORY = 32;
 const WORKERS = 2;
 
 const pathOf = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const LISPING = pathOf('../../../packages/cli/bin/lisping.js');
+const LISPING = pathOf('../../packages/cli/bin/lisping.js');
+const CALL_RUN = compileScript(new URL('call-run.ts', import.meta.url));
+const REPORT_USAGE = compileScript(new URL('report-usage.ts', import.meta.url));
 
 type Caller = 'command' | 'run()';
 
@@ -51,7 +54,7 @@ async function measure(
   const input = await prepareInput(workload.input, scratch);
   const output = join(scratch, 'output');
   const jobFile = join(scratch, 'job.mjs');
-  const features = JSON.stringify(relative(scratch, pathOf('features.js')));
+  const features = JSON.stringify(relative(scratch, pathOf('features.ts')));
   const program = `FEATURES['${name}'].at(${size}).program`;
   writeFileSync(jobFile, `import { FEATURES } from ${features};\nexport default ${program};\n`);
 
@@ -62,8 +65,8 @@ async function measure(
   const args =
     caller === 'command'
       ? [LISPING, 'run', jobFile, ...flags, ...tuning, '--json', '--quiet']
-      : [pathOf('call-run.js'), jobFile, JSON.stringify(options)];
-  const preload = `--import=${new URL('report-usage.js', import.meta.url).href}`;
+      : [CALL_RUN, jobFile, JSON.stringify(options)];
+  const preload = `--import=${pathToFileURL(REPORT_USAGE).href}`;
   const child = spawnSync(process.execPath, [preload, ...args], {
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     encoding: 'utf8',

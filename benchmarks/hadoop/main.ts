@@ -7,14 +7,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { webHdfs } from '@lisping/hdfs';
+import { webHdfs } from '@lisping/storage/hdfs';
 import { javaHome, streamingJar } from '@lisping/test-support/hadoop';
 import { writeText } from '../compare/workloads.ts';
 import { median } from '../median.ts';
 
 const [megabytes = 256, rounds = 3] = process.argv.slice(2, 4).map(Number);
 const peers = process.argv.slice(4);
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const SOURCES = join(ROOT, 'benchmarks/hadoop');
 const REDUCES = 2;
 /** Unlike the test cluster's own options, these leave the optimizing compiler on. */

@@ -11,6 +11,7 @@ import { cpSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { median } from '../median.ts';
+import { BUILD_DIRECTORY, compileScript } from '../script.ts';
 
 /** Every size delivers the same number of messages. */
 const SIZES = [
@@ -24,9 +25,9 @@ type Command = readonly string[];
 
 /** Returns the command of the madsim program, or null if cargo is not installed. */
 function buildMadsim(): Command | null {
-  // The build works on a copy in `dist`, so that cargo writes nothing among the sources.
-  const directory = join(import.meta.dirname, 'madsim');
-  cpSync(join(import.meta.dirname, '../../machines/madsim'), directory, {
+  // The build works on a copy, so that cargo writes nothing among the sources.
+  const directory = join(BUILD_DIRECTORY, 'madsim');
+  cpSync(join(import.meta.dirname, 'madsim'), directory, {
     recursive: true,
     preserveTimestamps: true,
   });
@@ -73,7 +74,7 @@ function printRow(...cells: readonly (string | number)[]): void {
 }
 
 function main(rounds: number): void {
-  const lisping = [process.execPath, join(import.meta.dirname, 'heartbeats.js')];
+  const lisping = [process.execPath, compileScript(new URL('heartbeats.ts', import.meta.url))];
   const madsim = buildMadsim();
   if (madsim === null) console.log('cargo is not installed, so madsim is skipped.');
   const processor = `${cpus()[0]?.model ?? 'unknown'}, ${cpus().length} cores`;

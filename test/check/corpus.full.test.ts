@@ -2,7 +2,7 @@
 // another's finding.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '@lisping/test-support/cli';
+import { ROOT } from '../support/cli.ts';
 import { check } from 'lisping';
 import { expect, test } from 'vitest';
 import {
@@ -12,7 +12,7 @@ import {
   hasWholeCheckInLong,
   RIGHT,
   WRONG,
-} from '../support/corpus.ts';
+} from './support/corpus.ts';
 
 const example = (...names: string[]): string => join(ROOT, 'examples', ...names);
 const EXAMPLES = readdirSync(example()).filter((name) => existsSync(example(name, 'job.ts')));

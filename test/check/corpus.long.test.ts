@@ -9,7 +9,7 @@ import {
   isQuick,
   RIGHT,
   WRONG,
-} from '../support/corpus.ts';
+} from './support/corpus.ts';
 
 test.each(WRONG.filter((job) => !isQuick(job) && !hasWholeCheckInLong(job)))(
   'wrong/%s: %s is %s',

@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { corpusPath, expectPropertyToFind, isQuick, RIGHT, WRONG } from '../support/corpus.ts';
+import { corpusPath, expectPropertyToFind, isQuick, RIGHT, WRONG } from './support/corpus.ts';
 
 test.each(WRONG.filter(isQuick))('wrong/%s: %s is %s', expectPropertyToFind);
 

@@ -1,5 +1,5 @@
 // A property test generates an empty array, and shrinks to one.
-import { scratch } from '@lisping/test-support/cli';
+import { scratch } from '../support/cli.ts';
 import { check, job, simulate } from 'lisping';
 import { expect, test } from 'vitest';
 import { TABLE } from '../support/city-table.ts';

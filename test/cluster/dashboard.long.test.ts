@@ -1,8 +1,8 @@
 // The page of `lisping status --web` in a real Chromium, with a made-up cluster.
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { launchChromium, newStrictPage } from '@lisping/test-support/chromium';
-import { busyCluster, PRIMARY_DOWN, serveCluster } from '../support/cluster-view.ts';
+import { launchChromium, newStrictPage } from '../support/chromium.ts';
+import { busyCluster, PRIMARY_DOWN, serveCluster } from './support/cluster-view.ts';
 
 const HOSTILE = `<img src=x onerror="document.title = 1">\\"\n${'x'.repeat(200)}`;
 

@@ -1,7 +1,7 @@
 // The server of `lisping status --web`, with a made-up cluster.
 import { get } from 'node:http';
 import { expect, test } from 'vitest';
-import { busyCluster, PRIMARY_DOWN, serveCluster } from '../support/cluster-view.ts';
+import { busyCluster, PRIMARY_DOWN, serveCluster } from './support/cluster-view.ts';
 
 test.each([
   ['localhost:9000', 200],

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
 
-const EXAMPLES = fileURLToPath(new URL('../../../../examples', import.meta.url));
+const EXAMPLES = fileURLToPath(new URL('../../examples', import.meta.url));
 
 /** Each has several splits and reduces. */
 const SETTINGS = {

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { copyFileSync, cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { createClient, createPrimary, createReplica, type Machine } from '@lisping/protocol';
+import { createClient, createPrimary, createReplica, type Machine } from '@lisping/core/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox, useSandbox, parseJson } from '../support/lisping.ts';

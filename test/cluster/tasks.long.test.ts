@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { ENVIRONMENT_JOB } from '../support/jobs.ts';
 import { parseJson, useSandbox } from '../support/lisping.ts';
 import { isRunning, startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
-import { CONFINED_FILES, PRINTING_FILES, REUSE_FILES } from '../support/task-jobs.ts';
+import { CONFINED_FILES, PRINTING_FILES, REUSE_FILES } from './support/task-jobs.ts';
 
 let cluster: LiveCluster;
 let runs = 0;

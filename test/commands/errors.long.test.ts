@@ -1,7 +1,7 @@
 // Each mistake in a job file or a path gives one error with the right code, exit code and location,
 // and leaves no partial output.
 import { spawnSync } from 'node:child_process';
-import { NO_HADOOP } from '@lisping/test-support/cli';
+import { NO_HADOOP } from '../support/cli.ts';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { BIN, parseJson, useSandbox, type ProcessResult } from '../support/lisping.ts';

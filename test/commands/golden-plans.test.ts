@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { createSandbox } from '../support/lisping.ts';
 
-const DIRECTORY = new URL('../../testdata/plans/', import.meta.url);
+const DIRECTORY = new URL('./testdata/plans/', import.meta.url);
 const DIVIDER = '\n----\n';
 
 test.each(readdirSync(DIRECTORY))('%s has its recorded plan', async (name) => {

@@ -16,7 +16,7 @@ const sandbox = useSandbox({
     Buffer.from('corrupt'),
   ]),
   'sales.avro': readFileSync(
-    new URL('../../../formats/testdata/avro/sales-snappy.avro', import.meta.url),
+    new URL('../../packages/core/testdata/formats/avro/sales-snappy.avro', import.meta.url),
   ),
   'steps.ts': `import { csv, desc, outputs, parquet, read } from 'lisping';
 export const numbers = read('numbers', csv({ header: true, schema: { n: 'int' } }));

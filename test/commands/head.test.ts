@@ -5,16 +5,16 @@ import { runInThisContext } from 'node:vm';
 import { gzipSync } from 'node:zlib';
 import type * as Lisping from 'lisping';
 import { beforeAll, expect, test } from 'vitest';
-import { duckdb } from '@lisping/test-support/duckdb';
-import { head } from '../../src/handlers/head.ts';
-import { PLAIN } from '../../src/render/terminal/output.ts';
-import { NO_PROGRESS } from '../../src/render/terminal/progress.ts';
+import { duckdb } from '../support/duckdb.ts';
+import { head } from '../../packages/cli/src/handlers/head.ts';
+import { PLAIN } from '../../packages/cli/src/render/terminal/output.ts';
+import { NO_PROGRESS } from '../../packages/cli/src/render/terminal/progress.ts';
 import { useSandbox } from '../support/lisping.ts';
 
 const lisping = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
 const testdata = (name: string): Buffer =>
-  readFileSync(new URL(`../../../formats/testdata/${name}`, import.meta.url));
+  readFileSync(new URL(`../../packages/core/testdata/formats/${name}`, import.meta.url));
 
 const sandbox = useSandbox({
   'dirty.jsonl': `{"n":1}\n"unknown"\n{"n":\n${'{"n":1}\n'.repeat(19)}`,

@@ -1,9 +1,9 @@
 // Help, version, shell completion, and the modules that are loaded at startup.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '@lisping/test-support/cli';
+import { ROOT } from '../support/cli.ts';
 import { expect, test } from 'vitest';
-import { COMMANDS } from '../../src/commands/index.ts';
+import { COMMANDS } from '../../packages/cli/src/commands/index.ts';
 import { parseJson, useSandbox } from '../support/lisping.ts';
 
 const sandbox = useSandbox({});

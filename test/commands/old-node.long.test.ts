@@ -6,7 +6,7 @@ import { parseJson, useSandbox } from '../support/lisping.ts';
 const sandbox = useSandbox({});
 
 test('the command names the version of Node that the manifest requires', async () => {
-  const manifest = readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8');
+  const manifest = readFileSync(new URL('../../package.json', import.meta.url), 'utf8');
   const needed = Number(/"node": ">=(\d+)/.exec(manifest)?.[1]);
   const preload = `Object.defineProperty(process.versions, 'node', { value: '${needed - 1}.9.0' })`;
   const env = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(preload)}` };

@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { jobFile } from './support/jobs.ts';
-import { BIN, useSandbox } from './support/lisping.ts';
+import { jobFile } from '../support/jobs.ts';
+import { BIN, useSandbox } from '../support/lisping.ts';
 
 const LIMIT_KIB = 20 * 1024;
 const sandbox = useSandbox({

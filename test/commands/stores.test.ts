@@ -1,16 +1,20 @@
 // What every remote store must do, and whether its row in `STORES` is true. The tests connect as a
 // command does.
-import { fileAt, FileSystems, isSameLocation, STORES, type StoreId } from '@lisping/io';
+import { fileAt, FileSystems, isSameLocation, STORES, type StoreId } from '@lisping/storage/io';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { variations } from '@lisping/test-support/cases';
-import { StubCluster } from '../../../hadoop-bridge/test/support/stub-cluster.ts';
-import { testCommitter } from '../../../io/test/support/committer-contract.ts';
-import { contentOf, hasCode, testFileSystem } from '../../../io/test/support/contract.ts';
-import { testLoads } from '../../../io/test/support/load-contract.ts';
-import { MemoryBucket } from '../../../s3/test/support/memory-bucket.ts';
-import { connector, fileSystemSettings } from '../../src/api/file-systems.ts';
+import { variations } from '../support/cases.ts';
+import { StubCluster } from '../../packages/hadoop-bridge/test/support/stub-cluster.ts';
+import { testCommitter } from '../../packages/storage/test/io/support/committer-contract.ts';
+import {
+  contentOf,
+  hasCode,
+  testFileSystem,
+} from '../../packages/storage/test/io/support/contract.ts';
+import { testLoads } from '../../packages/storage/test/io/support/load-contract.ts';
+import { MemoryBucket } from '../../packages/storage/test/s3/support/memory-bucket.ts';
+import { connector, fileSystemSettings } from '../../packages/cli/src/api/file-systems.ts';
 // `lisping` may be the bundle, whose copy of a client would not see the stubs of `SETUPS`.
-import { csv, fromRows, read, run } from '../../src/index.ts';
+import { csv, fromRows, read, run } from '../../packages/cli/src/index.ts';
 
 /**
  * Each function sets up an empty store for one test, and returns two of its origins. If two origins

@@ -1,7 +1,7 @@
 // Checks every plan on the local engine against answers that were worked out by hand. Six plans
 // must give the same files, counters and warnings in the simulator and on a live cluster.
 import { expect, test } from 'vitest';
-import { duckdb } from '@lisping/test-support/duckdb';
+import { duckdb } from '../support/duckdb.ts';
 import { ALL_PLANS, BASIC_PLANS, useConformance, type Plan } from './conformance.ts';
 import { measureWithTsc } from './monorepo.ts';
 import { DELETED_TRIPS, INPUTS, TRIPS, TYPED_COLUMNS } from './plans.ts';

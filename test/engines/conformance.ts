@@ -2,7 +2,7 @@
 // the local engine.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { beforeAll, expect, onTestFinished } from 'vitest';
-import { duckdb } from '@lisping/test-support/duckdb';
+import { duckdb } from '../support/duckdb.ts';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';
 import { MONOREPO } from './monorepo.ts';

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { hadoopCluster, installLocalRunner } from '@lisping/test-support/hadoop';
+import { hadoopCluster, installLocalRunner } from '../support/hadoop/index.ts';
 import { BIN } from '../support/lisping.ts';
 import { argumentsOf, useConformance, type Pass, type Plan } from './conformance.ts';
 

@@ -399,7 +399,7 @@ export const INPUTS = {
   'in/notes.csv': NOTES,
   'in/000000_0': Array.from({ length: 40 }, (_, n) => `${300 + n}\n`).join(''),
   'in/sales.orc': readFileSync(
-    new URL('../../../formats/testdata/orc/hive-sales-zlib.orc', import.meta.url),
+    new URL('../../packages/core/testdata/formats/orc/hive-sales-zlib.orc', import.meta.url),
   ),
   'in/shop=path/batch=path/day=path/sales.csv': 'batch,day\nfile,file\n',
   'in/shop=path/batch=path/day=second/sales.csv': 'day,batch\nfile,other\n',

@@ -1,6 +1,6 @@
 // An update writes the same data files on Hadoop's local runner as on the local engine.
 import { randomUUID } from 'node:crypto';
-import { hadoopCluster, installLocalRunner } from '@lisping/test-support/hadoop';
+import { hadoopCluster, installLocalRunner } from '../support/hadoop/index.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { merging, useUpdate } from './update.ts';
 

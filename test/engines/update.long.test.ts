@@ -1,5 +1,5 @@
 // An update writes the same data files on every host, if it starts from a copy of the same table.
-import { startSeaweedFs } from '@lisping/test-support/seaweedfs';
+import { startSeaweedFs } from '../support/seaweedfs.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { startLiveCluster } from '../support/live-cluster.ts';
 import { merging, useUpdate } from './update.ts';

@@ -1,11 +1,14 @@
 // Runs a job over a real HDFS through a fault-injecting proxy. The job must either produce the same
 // output as a fault-free run, or fail without output.
 import { readFileSync } from 'node:fs';
-import { webHdfs, type Hdfs } from '@lisping/hdfs';
+import { webHdfs, type Hdfs } from '@lisping/storage/hdfs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { hadoopCluster, STARTING_MS, type HadoopCluster } from '@lisping/test-support/hadoop';
-import { startFaultProxy, type FaultProxy } from '../../../hdfs/test/support/fault-proxy.ts';
-import type { PlannedFault } from '../../../hdfs/test/support/fault.ts';
+import { hadoopCluster, STARTING_MS, type HadoopCluster } from '../support/hadoop/index.ts';
+import {
+  startFaultProxy,
+  type FaultProxy,
+} from '../../packages/storage/test/hdfs/support/fault-proxy.ts';
+import type { PlannedFault } from '../../packages/storage/test/hdfs/support/fault.ts';
 import { WORD_COUNT } from '../support/jobs.ts';
 import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
 

@@ -2,9 +2,9 @@
 // block boundaries.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
-import { webHdfs, type Hdfs } from '@lisping/hdfs';
+import { webHdfs, type Hdfs } from '@lisping/storage/hdfs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { hadoopCluster, STARTING_MS, type HadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster, STARTING_MS, type HadoopCluster } from '../support/hadoop/index.ts';
 import { jobFile } from '../support/jobs.ts';
 import {
   BIN,

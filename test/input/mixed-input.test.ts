@@ -1,7 +1,7 @@
 // A program with one input, which is bound to a directory of several tables.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scratch } from '@lisping/test-support/cli';
+import { scratch } from '../support/cli.ts';
 import { check, csv, isLispingError, read, run, simulate } from 'lisping';
 import { describe, expect, test } from 'vitest';
 

@@ -1,7 +1,7 @@
 // Tests where a dataset takes a column from if both a file and its path may have it.
 import { csv, jsonLines, parquet, read, run } from 'lisping';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { duckdb } from '@lisping/test-support/duckdb';
+import { duckdb } from '../support/duckdb.ts';
 import { useSandbox } from '../support/lisping.ts';
 
 const sandbox = useSandbox({

@@ -1,5 +1,5 @@
 // Tables whose paths have the characters of globs, lists and versions.
-import { scratch } from '@lisping/test-support/cli';
+import { scratch } from '../support/cli.ts';
 import { fromRows, run, tableHistory } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { BY_CITY, FORMAT, readCities, TABLE } from '../support/city-table.ts';

@@ -1,7 +1,7 @@
 // Named inputs with unusual paths, partitions that Windows spells differently, and the files of a
 // desktop.
 import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
-import { scratch } from '@lisping/test-support/cli';
+import { scratch } from '../support/cli.ts';
 import { lines, read, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import {

@@ -1,17 +1,17 @@
 // Several workers read one remote file through the calling thread. The source is a stub, not HDFS.
 import { createRequire } from 'node:module';
-import { withSettings } from '@lisping/driver';
-import { FileSystems } from '@lisping/io';
-import type * as Runtime from '@lisping/runtime';
+import { withSettings } from '@lisping/runtime/driver';
+import { FileSystems } from '@lisping/storage/io';
+import type * as Runtime from '@lisping/runtime/local';
 import { expect, test } from 'vitest';
-import { contentOf } from '../../../io/test/support/contract.ts';
+import { contentOf } from '../../packages/storage/test/io/support/contract.ts';
 import { WORD_COUNT } from '../support/jobs.ts';
 import { useSandbox } from '../support/lisping.ts';
 
 // Worker threads need the built packages, whereas vitest would resolve an import to the sources.
 const require = createRequire(import.meta.url);
-const { run } = require('@lisping/runtime') as typeof Runtime;
-const jobApi = new URL('../../dist/job.js', import.meta.url).href;
+const { run } = require('@lisping/runtime/local') as typeof Runtime;
+const jobApi = new URL('../../packages/cli/src/job.ts', import.meta.url).href;
 
 const bytes = Buffer.from(Array.from({ length: 2800 }, (_, i) => `w${i % 97} x${i}\n`).join(''));
 const sandbox = useSandbox({ 'job.ts': WORD_COUNT, 'in.txt': bytes });

@@ -1,9 +1,9 @@
 // `check()` and `simulate()` take rows in memory as `run()` does.
 import { writeFileSync } from 'node:fs';
-import { scratch } from '@lisping/test-support/cli';
+import { scratch } from '../support/cli.ts';
 import { check, csv, job, parquet, read, simulate, type Input } from 'lisping';
 import { expect, test } from 'vitest';
-import { orders, rowsOf, schema } from '../support/orders.ts';
+import { orders, rowsOf, schema } from './support/orders.ts';
 
 test('check() and simulate() take rows, for a job and for Parquet', async () => {
   const format = csv({ header: true, schema });

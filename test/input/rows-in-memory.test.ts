@@ -15,7 +15,7 @@ import {
 } from 'lisping';
 import { expect, expectTypeOf, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
-import { order, orders, rowsOf, schema } from '../support/orders.ts';
+import { order, orders, rowsOf, schema } from './support/orders.ts';
 
 const sandbox = useSandbox({
   'names.csv': 'id,name\n1,Ada\n',

@@ -1,7 +1,7 @@
 // The guards against lost rows, on disks where one directory has several paths.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { scratch } from '@lisping/test-support/cli';
+import { scratch } from '../support/cli.ts';
 import { fromRows, run, vacuumTable } from 'lisping';
 import { describe, expect, test, type TestContext } from 'vitest';
 import {

@@ -1,9 +1,9 @@
 // The new files of a table in HDFS are as private as its other files.
 import { randomUUID } from 'node:crypto';
-import { hdfsFileSystem, webHdfs } from '@lisping/hdfs';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hdfsFileSystem, webHdfs } from '@lisping/storage/hdfs';
+import { hadoopCluster } from '../support/hadoop/index.ts';
 import { onTestFinished, test } from 'vitest';
-import { keepPrivate } from '../support/private-rows.ts';
+import { keepPrivate } from './support/private-rows.ts';
 import { useVariables } from '../support/upkeep.ts';
 
 test.each(['directory', 'Delta Lake'] as const)('private rows stay private: %s', async (kind) => {

@@ -1,11 +1,11 @@
 // The new files of a table on a disk are as private as its other files.
 import { chmodSync } from 'node:fs';
-import { holdsData, listFiles, localFileSystem } from '@lisping/io';
+import { holdsData, listFiles, localFileSystem } from '@lisping/storage/io';
 import { describe, expect, test } from 'vitest';
-import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
+import { serveCatalog } from '../../packages/storage/test/tables/support/catalog-server.ts';
 import { createTable, days } from '../support/hive-table.ts';
 import { useSandbox } from '../support/lisping.ts';
-import { keepPrivate } from '../support/private-rows.ts';
+import { keepPrivate } from './support/private-rows.ts';
 
 const sandbox = useSandbox({});
 

@@ -1,6 +1,6 @@
 // The results of `run()` without an output: they stay readable, and hold no file descriptors.
 import { readdirSync, statSync } from 'node:fs';
-import { scratch } from '@lisping/test-support/cli';
+import { scratch } from '../support/cli.ts';
 import { fromRows, outputs, run } from 'lisping';
 import { expect, onTestFinished, test, vi } from 'vitest';
 

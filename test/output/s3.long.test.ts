@@ -1,10 +1,10 @@
 // The commands with input, side files and output on a real SeaweedFS.
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { s3Connector, type S3FileSystem } from '@lisping/s3';
+import { s3Connector, type S3FileSystem } from '@lisping/storage/s3';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { startProxy, startSeaweedFs, type S3Server } from '@lisping/test-support/seaweedfs';
-import { contentOf, treeOf } from '../../../io/test/support/contract.ts';
+import { startProxy, startSeaweedFs, type S3Server } from '../support/seaweedfs.ts';
+import { contentOf, treeOf } from '../../packages/storage/test/io/support/contract.ts';
 import { jobFile } from '../support/jobs.ts';
 import { useSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';

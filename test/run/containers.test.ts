@@ -1,10 +1,10 @@
 // The defaults in a container with little memory, on a machine with 16 cores and 64 GiB.
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
-import { chooseRunSize } from '@lisping/host';
+import { chooseRunSize } from '@lisping/runtime/host';
 import { fromRows, job, run } from 'lisping';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { chooseReplicaSize } from '../../src/handlers/replica-size.ts';
+import { chooseReplicaSize } from '../../packages/cli/src/handlers/replica-size.ts';
 
 beforeEach(() => {
   vi.spyOn(os, 'availableParallelism').mockReturnValue(16);

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
 import { expect, test } from 'vitest';
 import { BIN, parseJson, useSandbox } from '../support/lisping.ts';
-import { SHOP_FILES, TABLES } from '../support/shop-tables.ts';
+import { SHOP_FILES, TABLES } from './support/shop-tables.ts';
 
 // Worker threads need the built package, whereas vitest would resolve an import to the sources.
 const { run } = createRequire(import.meta.url)('lisping') as typeof Lisping;

@@ -15,7 +15,7 @@ import {
 } from 'lisping';
 import { expect, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
-import { SHOP_FILES, TABLES } from '../support/shop-tables.ts';
+import { SHOP_FILES, TABLES } from './support/shop-tables.ts';
 
 const sandbox = useSandbox(SHOP_FILES);
 

@@ -1,7 +1,7 @@
 // `lisping run` on several workers: the same bytes, one clear error, and no partial output.
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { caseCount } from '@lisping/test-support/cases';
+import { caseCount } from '../support/cases.ts';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';

@@ -1,5 +1,5 @@
 // The matcher `toSurviveFaults` with lists of faults, as a job's own property tests use it.
-import { caseCount } from '@lisping/test-support/cases';
+import { caseCount } from '../support/cases.ts';
 import * as fc from 'fast-check';
 import { job, sum, type Emit } from 'lisping';
 import { faultsArbitrary, matchers } from 'lisping/testing';

@@ -14,7 +14,7 @@ import {
 } from 'lisping';
 import { matchers } from 'lisping/testing';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { variations } from '@lisping/test-support/cases';
+import { variations } from '../support/cases.ts';
 import { useSandbox } from '../support/lisping.ts';
 
 const sandbox = useSandbox({});

@@ -1,6 +1,6 @@
 // A whole property test, with its search and shrinking. property.test.ts tests what one of its
 // calls does.
-import { checkProperty } from '@lisping/test-support/properties';
+import { checkProperty } from '../support/properties.ts';
 import * as fc from 'fast-check';
 import { job, sum, type Emit } from 'lisping';
 import { matchers } from 'lisping/testing';

@@ -1,7 +1,7 @@
 // What one call of a property test simulates: a few rows in memory, and one schedule.
 import { csv, job, outputs, parquet, read, run, simulate, type Emit } from 'lisping';
 import { expect, test } from 'vitest';
-import { variations } from '@lisping/test-support/cases';
+import { variations } from '../support/cases.ts';
 
 const schema = { customer: 'string', cents: 'int' } as const;
 const fromCsv = read('orders', csv({ header: true, schema }));

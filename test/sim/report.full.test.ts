@@ -1,10 +1,10 @@
 // The HTML report of a large simulation, in a real Chromium.
 import { statSync } from 'node:fs';
-import { launchChromium } from '@lisping/test-support/chromium';
+import { launchChromium } from '../support/chromium.ts';
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
-import { colorCount, openReport, press } from '../support/report-page.ts';
+import { colorCount, openReport, press } from './support/report-page.ts';
 
 const sandbox = useSandbox({});
 const sim = (flags: string) => sandbox.lisping('sim', ...flags.split(' '));

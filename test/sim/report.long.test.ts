@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { launchChromium } from '@lisping/test-support/chromium';
+import { launchChromium } from '../support/chromium.ts';
 import { jobFile, WORD_COUNT } from '../support/jobs.ts';
 import { createSandbox, type Sandbox } from '../support/lisping.ts';
-import { colorCount, openReport, painted, press } from '../support/report-page.ts';
+import { colorCount, openReport, painted, press } from './support/report-page.ts';
 
 const HOSTILE = `</script><script>window.hacked = 1</script><img src=x onerror="window.hacked = 2">`;
 

@@ -1,6 +1,6 @@
 // `lisping sim --workers` with many threads, with a job that fails, and with helpers that exit.
 import { test } from 'vitest';
-import { expectSameResult } from '../support/sim-workers.ts';
+import { expectSameResult } from './support/sim-workers.ts';
 
 test.each([
   ['passed', {}, [7]],

@@ -1,6 +1,6 @@
 // `lisping sim --workers` on real threads. workers.full.test.ts has variations.
 import { expect, test } from 'vitest';
-import { expectSameResult, simulateOnWorkers } from '../support/sim-workers.ts';
+import { expectSameResult, simulateOnWorkers } from './support/sim-workers.ts';
 
 test('one and two workers agree that a pipeline passes', async () => {
   await expectSameResult('passed', {}, [2]);

@@ -1,5 +1,5 @@
 // A small table that is partitioned by city, for the tests of paths and disks.
-import { byBytes } from '@lisping/test-support/cli';
+import { byBytes } from './cli.ts';
 import { fromRows, parquet, read, run, type Output } from 'lisping';
 
 export const FORMAT = parquet({ schema: { id: 'int', city: 'string' } });

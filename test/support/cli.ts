@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
 
 /** The repository root. */
-export const ROOT: string = fileURLToPath(new URL('../../..', import.meta.url));
+export const ROOT: string = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The variables for an `npm install`. See vitest.config.ts for the certificates. */
 export const REGISTRY_ENV: Readonly<Record<string, string>> = {

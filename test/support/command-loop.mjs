@@ -6,13 +6,13 @@
 import { fileURLToPath } from 'node:url';
 
 const [, , marker] = process.argv;
-const BIN = fileURLToPath(new URL('../../bin/lisping.js', import.meta.url));
+const BIN = fileURLToPath(new URL('../../packages/cli/bin/lisping.js', import.meta.url));
 const UNSETTLED_TOP_LEVEL_AWAIT = 13;
 
 async function runCommand({ cwd, args }) {
   process.chdir(cwd);
   process.argv = [process.execPath, BIN, ...args];
-  const { main } = await import('../../dist/bundle/main.js');
+  const { main } = await import('../../packages/cli/dist/bundle/main.js');
   // If `main` never settles, the process exits with Node's code for that, as the executable would.
   process.once('beforeExit', exitUnsettled);
   await main();

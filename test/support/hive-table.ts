@@ -3,17 +3,17 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { compareStrings, LispingError } from '@lisping/core';
-import { read } from '@lisping/dataset';
-import { withSettings } from '@lisping/driver';
-import { hive, jsonLines, type Schema } from '@lisping/formats';
-import { localFileSystem, parseWriteMode, toLocation } from '@lisping/io';
-import { run, type ClusterSession, type RunOptions } from '@lisping/runtime';
+import { read } from '@lisping/core/dataset';
+import { withSettings } from '@lisping/runtime/driver';
+import { hive, jsonLines, type Schema } from '@lisping/core/formats';
+import { localFileSystem, parseWriteMode, toLocation } from '@lisping/storage/io';
+import { run, type ClusterSession, type RunOptions } from '@lisping/runtime/local';
 import { expect, onTestFinished, vi } from 'vitest';
 import {
   MemoryMetastore,
   type TableDefinition,
-} from '../../../tables/test/support/memory-metastore.ts';
-import { RUNNING_COPY } from '../../src/running-copy.ts';
+} from '../../packages/storage/test/tables/support/memory-metastore.ts';
+import { RUNNING_COPY } from '../../packages/cli/src/running-copy.ts';
 
 export const NAME = 'table://shop.sales';
 export const DAILY = { columns: { id: 'int' }, partitionBy: { dt: 'string' } };

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-const SERVER = fileURLToPath(new URL('../lake/server.py', import.meta.url));
+const SERVER = fileURLToPath(new URL('./lake/server.py', import.meta.url));
 const PYTHON = process.env['LISPING_LAKE_PYTHON'] ?? 'python3';
 
 export interface LakePeers {

@@ -20,7 +20,9 @@ import { runInWarmProcess, type ProcessResult } from './warm-process.ts';
 export type { ProcessResult };
 
 /** The path of the executable. */
-export const BIN: string = fileURLToPath(new URL('../../bin/lisping.js', import.meta.url));
+export const BIN: string = fileURLToPath(
+  new URL('../../packages/cli/bin/lisping.js', import.meta.url),
+);
 
 /** The variables of the developer's shell that would change what a command prints. */
 const UNSET = { NO_COLOR: undefined, FORCE_COLOR: undefined, LISPING_DEBUG: undefined };

@@ -2,7 +2,7 @@
 // interface.
 import { spawnSync, type ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { freePorts } from '@lisping/test-support/hadoop';
+import { freePorts } from './hadoop/index.ts';
 import { createSandbox, type ProcessResult, type Sandbox } from './lisping.ts';
 
 /** A line that a daemon printed under `--json`. */

@@ -19,7 +19,7 @@ import {
   type StoreOperation,
   type StoreStatus,
   type TaskReport,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import {
   CLIENT,
   PRIMARY,

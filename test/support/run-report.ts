@@ -1,6 +1,6 @@
 // Reads the data of a report that `lisping run --report` wrote, without a browser.
 import { readFileSync } from 'node:fs';
-import type { Report } from '@lisping/report';
+import type { Report } from '@lisping/sim/report';
 
 export function readReport(path: string): Report {
   const [, json = ''] =

@@ -4,7 +4,7 @@
 //   shops (shop string, city string)                                                 text, with commas
 //   totals (shop string, total decimal(18,2)) partitioned by (dt string)             Parquet, empty
 import { readFileSync } from 'node:fs';
-import { webHdfs, withKerberosSession } from '@lisping/hdfs';
+import { webHdfs, withKerberosSession } from '@lisping/storage/hdfs';
 import type { HadoopCluster, HiveMetastore } from './hadoop/state.ts';
 import { createDatabase, type TestTable } from './warehouse.ts';
 
@@ -66,7 +66,7 @@ async function uploadFiles({ nameNodes, user }: HadoopCluster, directory: string
   try {
     await upload('shops', Buffer.from(SHOPS));
     for (const day of DAYS) {
-      const file = new URL(`../hadoop/sales/${day}.orc`, import.meta.url);
+      const file = new URL(`./hadoop/sales/${day}.orc`, import.meta.url);
       await upload(`sales/dt=${day}`, readFileSync(file));
     }
   } finally {

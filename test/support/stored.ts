@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 
 /** Returns the path of a stored file or directory, which must not be changed. */
 export function locateStored(name: string): string {
-  return fileURLToPath(new URL(`../testdata/format-1/${name}`, import.meta.url));
+  return fileURLToPath(new URL(`./testdata/format-1/${name}`, import.meta.url));
 }
 
 /** Copies a stored directory, and returns the copy, which is deleted when the test ends. */

@@ -10,7 +10,7 @@
  * moment of a run at which they could matter. Those moments are its injection points.
  */
 import { job, sum, type AnyJob, type InputBytes } from '@lisping/core';
-import { DEFAULT_TIMING, type Microseconds, type Timing } from '@lisping/protocol';
+import { DEFAULT_TIMING, type Microseconds, type Timing } from '@lisping/core/protocol';
 import {
   FAULT_KINDS,
   NO_KNOBS,

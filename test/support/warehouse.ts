@@ -23,7 +23,7 @@ import {
   textList,
   textMap,
   type Value,
-} from '@lisping/metastore/testing';
+} from '@lisping/storage/metastore/testing';
 
 type Strings = Readonly<Record<string, string>>;
 
@@ -31,7 +31,7 @@ const MAPRED = 'org.apache.hadoop.mapred';
 const IO = 'org.apache.hadoop.hive.ql.io';
 const SERDES = 'org.apache.hadoop.hive.serde2';
 
-/** The classes that `STORED AS` selects, by the extension of the files in formats/testdata/hive. */
+/** The classes that `STORED AS` selects, by the extension of the files in core/testdata/formats/hive. */
 const FORMATS = {
   txt: {
     serde: `${SERDES}.lazy.LazySimpleSerDe`,

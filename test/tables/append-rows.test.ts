@@ -2,7 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { csv, outputs, parquet, read, run, type RunOptions } from 'lisping';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
+import { serveCatalog } from '../../packages/storage/test/tables/support/catalog-server.ts';
 import { createInput } from '../support/input-files.ts';
 import { useSandbox } from '../support/lisping.ts';
 

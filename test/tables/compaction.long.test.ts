@@ -2,10 +2,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { compactTable, fromRows, parquet, read, run, tableHistory } from 'lisping';
 import { expect, test } from 'vitest';
-import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
-import { copySparkTable, readSparkRows } from '../../../tables/test/support/spark-tables.ts';
+import { serveCatalog } from '../../packages/storage/test/tables/support/catalog-server.ts';
+import {
+  copySparkTable,
+  readSparkRows,
+} from '../../packages/storage/test/tables/support/spark-tables.ts';
 import { useSandbox } from '../support/lisping.ts';
-import { sortById } from '../support/sorted-rows.ts';
+import { sortById } from './support/sorted-rows.ts';
 
 const sandbox = useSandbox({});
 const catalog = serveCatalog(sandbox.path);

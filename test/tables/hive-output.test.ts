@@ -1,13 +1,16 @@
-// Loads Hive tables by name. tables/test/hive-commits.test.ts has the faults of such a load.
+// Loads Hive tables by name. storage/test/tables/hive-commits.test.ts has the faults of such a load.
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { job } from '@lisping/core';
-import { outputs, read } from '@lisping/dataset';
-import { hive, mapOf, parquet, type Schema } from '@lisping/formats';
-import { toLocation } from '@lisping/io';
-import { listVersions, repairHiveTable } from '@lisping/tables';
+import { outputs, read } from '@lisping/core/dataset';
+import { hive, mapOf, parquet, type Schema } from '@lisping/core/formats';
+import { toLocation } from '@lisping/storage/io';
+import { listVersions, repairHiveTable } from '@lisping/storage/tables';
 import { expect, test, vi } from 'vitest';
-import { forEachRecord } from '../../../tables/src/metadata/files.ts';
-import { STORED_AS, type TableDefinition } from '../../../tables/test/support/memory-metastore.ts';
+import { forEachRecord } from '../../packages/storage/src/tables/metadata/files.ts';
+import {
+  STORED_AS,
+  type TableDefinition,
+} from '../../packages/storage/test/tables/support/memory-metastore.ts';
 import { createTable, DAILY, days, failure, NAME, SCHEMA, UPDATE } from '../support/hive-table.ts';
 
 const WRITTEN = { overwritePartitions: 'written' } as const;

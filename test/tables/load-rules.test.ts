@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { csv, fromRows, outputs, parquet, read, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
-import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
+import { serveCatalog } from '../../packages/storage/test/tables/support/catalog-server.ts';
 import { useSandbox } from '../support/lisping.ts';
 import {
   ALL,
@@ -17,7 +17,7 @@ import {
   smallFromLines,
   testLakeRules,
   WRITTEN,
-} from '../support/load-rules.ts';
+} from './support/load-rules.ts';
 
 const sandbox = useSandbox({});
 let tables = 0;

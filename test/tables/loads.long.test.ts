@@ -1,4 +1,4 @@
-// Loads into a table that exists, through the command line. @lisping/io tests the rules.
+// Loads into a table that exists, through the command line. @lisping/storage/io tests the rules.
 import { expect, test } from 'vitest';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 

@@ -3,7 +3,7 @@
 import { run, type RunOptions } from 'lisping';
 import { describe, expect, test } from 'vitest';
 import { BY_CITY, FORMAT, readCities } from '../support/city-table.ts';
-import { APPENDS, createTable, OLD, UPDATES, WRITTEN, type Case } from '../support/old-rows.ts';
+import { APPENDS, createTable, OLD, UPDATES, WRITTEN, type Case } from './support/old-rows.ts';
 
 describe.each<[RunOptions, Case[]]>([
   [{ update: true }, UPDATES],

@@ -1,6 +1,6 @@
 // A run is refused if it would lose or repeat the old rows of its table. old-rows.long.test.ts also
 // has the programs that are accepted.
-import { scratch } from '@lisping/test-support/cli';
+import { scratch } from '../support/cli.ts';
 import { fromRows, job, lines, read, run, type RunOptions } from 'lisping';
 import { expect, test } from 'vitest';
 import { BY_CITY, FORMAT, readCities, TABLE, writeCities } from '../support/city-table.ts';
@@ -13,7 +13,7 @@ import {
   UPDATES,
   WRITTEN,
   type Case,
-} from '../support/old-rows.ts';
+} from './support/old-rows.ts';
 
 test.each<[RunOptions, Case[]]>([
   [{ update: true }, UPDATES],

@@ -1,4 +1,4 @@
-// Daily loads through the command line. @lisping/io tests the commit itself.
+// Daily loads through the command line. @lisping/storage/io tests the commit itself.
 import { DuckDBInstance } from '@duckdb/node-api';
 import { expect, test } from 'vitest';
 import { useSandbox, parseJson } from '../support/lisping.ts';

@@ -3,10 +3,10 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ROOT } from '@lisping/test-support/cli';
-import { hadoopCluster, hiveMetastore } from '@lisping/test-support/hadoop';
-import { clientVariables, createShop, type Shop } from '@lisping/test-support/shop';
-import { createDatabase, type TestDatabase } from '@lisping/test-support/warehouse';
+import { ROOT } from '../support/cli.ts';
+import { hadoopCluster, hiveMetastore } from '../support/hadoop/index.ts';
+import { clientVariables, createShop, type Shop } from '../support/shop.ts';
+import { createDatabase, type TestDatabase } from '../support/warehouse.ts';
 import { fromRows, hive, read, run, type RunOptions, type Schema } from 'lisping';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';

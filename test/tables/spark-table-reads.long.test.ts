@@ -1,17 +1,17 @@
-// Reads the tables in `tables/testdata` with filters, in old versions, and after files of the log
+// Reads the tables in `storage/testdata/tables` with filters, in old versions, and after files of the log
 // are lost.
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parquet, read, run, type Dataset } from 'lisping';
 import { describe, expect, test } from 'vitest';
-import { commitLocation } from '../../../tables/src/delta/log.ts';
-import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
+import { commitLocation } from '../../packages/storage/src/tables/delta/log.ts';
+import { serveCatalog } from '../../packages/storage/test/tables/support/catalog-server.ts';
 import {
   copySparkTable,
   locateSparkTable,
   readSparkRows,
-} from '../../../tables/test/support/spark-tables.ts';
+} from '../../packages/storage/test/tables/support/spark-tables.ts';
 import { useSandbox } from '../support/lisping.ts';
-import { sortById } from '../support/sorted-rows.ts';
+import { sortById } from './support/sorted-rows.ts';
 import {
   converted,
   days,
@@ -23,7 +23,7 @@ import {
   times,
   toJson,
   widened,
-} from '../support/spark-reads.ts';
+} from './support/spark-reads.ts';
 
 const sandbox = useSandbox({});
 const catalog = serveCatalog(sandbox.path);

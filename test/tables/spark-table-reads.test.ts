@@ -1,8 +1,11 @@
-// Lisping reads the same rows as Spark from the tables in `tables/testdata`, or names the feature
+// Lisping reads the same rows as Spark from the tables in `storage/testdata/tables`, or names the feature
 // that it lacks.
 import type { Dataset } from 'lisping';
 import { expect, test } from 'vitest';
-import { locateSparkTable, readSparkRows } from '../../../tables/test/support/spark-tables.ts';
+import {
+  locateSparkTable,
+  readSparkRows,
+} from '../../packages/storage/test/tables/support/spark-tables.ts';
 import {
   converted,
   days,
@@ -14,7 +17,7 @@ import {
   times,
   toJson,
   widened,
-} from '../support/spark-reads.ts';
+} from './support/spark-reads.ts';
 
 function testRows<R extends { id: number }>(rows: Dataset<R>, ...names: string[]): void {
   test.each(names)('%s has the rows that Spark reads', async (name) => {

@@ -2,8 +2,8 @@
 // partition transforms.
 import { fromRows, outputs, parquet, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
-import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
-import { copySparkTable } from '../../../tables/test/support/spark-tables.ts';
+import { serveCatalog } from '../../packages/storage/test/tables/support/catalog-server.ts';
+import { copySparkTable } from '../../packages/storage/test/tables/support/spark-tables.ts';
 import { useSandbox } from '../support/lisping.ts';
 import {
   append,
@@ -12,7 +12,7 @@ import {
   NEW_ROW,
   readRows,
   testKeepsDeletes,
-} from '../support/spark-writes.ts';
+} from './support/spark-writes.ts';
 
 const sandbox = useSandbox({});
 const catalog = serveCatalog(sandbox.path);

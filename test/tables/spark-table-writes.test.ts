@@ -1,19 +1,23 @@
 // Lisping changes the tables that Spark wrote without reviving deleted rows, and refuses a write
 // that a table forbids.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { localFileSystem as files } from '@lisping/io';
+import { localFileSystem as files } from '@lisping/storage/io';
 import { fromRows, job, jsonLines, mapOf, parquet, read, run, type Schema } from 'lisping';
 import { describe, expect, test } from 'vitest';
-import { writeCheckpointIfDue } from '../../../tables/src/delta/checkpoint.ts';
-import { checkpointLocation, commitLocation, readVersion } from '../../../tables/src/delta/log.ts';
-import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
+import { writeCheckpointIfDue } from '../../packages/storage/src/tables/delta/checkpoint.ts';
+import {
+  checkpointLocation,
+  commitLocation,
+  readVersion,
+} from '../../packages/storage/src/tables/delta/log.ts';
+import { serveCatalog } from '../../packages/storage/test/tables/support/catalog-server.ts';
 import {
   copySparkTable,
   locateSparkTable,
   readSparkRows,
-} from '../../../tables/test/support/spark-tables.ts';
+} from '../../packages/storage/test/tables/support/spark-tables.ts';
 import { useSandbox } from '../support/lisping.ts';
-import { sortById } from '../support/sorted-rows.ts';
+import { sortById } from './support/sorted-rows.ts';
 import {
   append,
   deleteFirstRow,
@@ -23,7 +27,7 @@ import {
   readRows,
   table,
   testKeepsDeletes,
-} from '../support/spark-writes.ts';
+} from './support/spark-writes.ts';
 
 const sandbox = useSandbox({});
 const catalog = serveCatalog(sandbox.path);

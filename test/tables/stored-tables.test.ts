@@ -1,10 +1,10 @@
 // Loads into the Delta Lake tables and the Iceberg tables that earlier releases wrote. Each has the
 // appends "first" and "last", and between them the append "undone", which a restore has undone.
-import { copyStored, locateStored } from '@lisping/test-support/stored';
+import { copyStored, locateStored } from '../support/stored.ts';
 import { csv, parquet, read, restoreTable, run, tableHistory, type RunOptions } from 'lisping';
 import { describe, expect, test } from 'vitest';
-import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
-import { copyTable } from '../../../tables/test/support/spark-tables.ts';
+import { serveCatalog } from '../../packages/storage/test/tables/support/catalog-server.ts';
+import { copyTable } from '../../packages/storage/test/tables/support/spark-tables.ts';
 import { useSandbox } from '../support/lisping.ts';
 
 const catalog = serveCatalog(useSandbox({}).path);

@@ -1,6 +1,6 @@
 // Lisping reads the tables that deltalake and PyIceberg write, and they read those that Lisping
 // writes.
-import { startLakePeers, type LakePeers } from '@lisping/test-support/lake';
+import { startLakePeers, type LakePeers } from '../support/lake.ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 

@@ -1,5 +1,5 @@
 // Loads into a Delta Lake table with commands: on a disk, on a live cluster and in S3.
-import { startProxy, startSeaweedFs } from '@lisping/test-support/seaweedfs';
+import { startProxy, startSeaweedFs } from '../support/seaweedfs.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
 import { startLiveCluster } from '../support/live-cluster.ts';

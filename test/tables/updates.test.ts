@@ -1,7 +1,7 @@
 // `update: true` must give a table the rows that a whole rewrite would, and keep the files that
 // need no change.
 import { readdirSync } from 'node:fs';
-import { caseCount } from '@lisping/test-support/cases';
+import { caseCount } from '../support/cases.ts';
 import * as fc from 'fast-check';
 import {
   DELETE,

@@ -1,6 +1,6 @@
 // The upkeep of a Delta Lake table in HDFS.
 import { randomUUID } from 'node:crypto';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../support/hadoop/index.ts';
 import { onTestFinished, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
 import { keepTable, useVariables } from '../support/upkeep.ts';

@@ -1,6 +1,6 @@
 // The upkeep of an Iceberg table, and of a Delta Lake table in S3.
-import { startLakePeers } from '@lisping/test-support/lake';
-import { startSeaweedFs } from '@lisping/test-support/seaweedfs';
+import { startLakePeers } from '../support/lake.ts';
+import { startSeaweedFs } from '../support/seaweedfs.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';
 import { keepTable, useVariables } from '../support/upkeep.ts';

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { duckdb } from '@lisping/test-support/duckdb';
+import { duckdb } from '../support/duckdb.ts';
 import { fromRows, outputs, parquet, read, run, vacuumTable, type Schema } from 'lisping';
 import { expect, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';

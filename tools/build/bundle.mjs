@@ -1,36 +1,34 @@
-// Bundles the compiled packages into dist/bundle, which is what the executable runs and
+// Links the modules of all packages into dist/bundle, which is what the executable runs and
 // `import 'lisping'` loads (ADR 45). Node needs about a millisecond per module, and would load
 // several hundred in every thread. The code is in scripts, whose bytecode the loader caches. That
 // is faster than Node's own compile cache for ES modules. Each entry is a small ES module that
-// forwards to its script through src/loader.ts.
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// forwards to its script through cli/src/loader.ts.
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { init, parse } from 'es-module-lexer';
 import { build, transform } from 'esbuild';
-import { computeBuildId } from './dist/package/contents.js';
+import { builtPath, DIST } from './layout.ts';
 
-const CLI = fileURLToPath(new URL('.', import.meta.url));
-const OUTPUT = join(CLI, 'dist/bundle');
-const distOf = (name) => dirname(fileURLToPath(import.meta.resolve(name)));
+const CLI = dirname(DIST);
+const OUTPUT = join(DIST, 'bundle');
 
 /** The modules that the executable and oclif import by URL, and the entry points of the package. */
 const MODULES = {
-  main: join(CLI, 'dist/main.js'),
-  commands: join(CLI, 'dist/commands/index.js'),
-  help: join(CLI, 'dist/help.js'),
-  index: join(CLI, 'dist/index.js'),
-  job: join(CLI, 'dist/job.js'),
-  sim: join(CLI, 'dist/sim.js'),
-  testing: join(CLI, 'dist/testing.js'),
+  main: join(DIST, 'main.js'),
+  commands: join(DIST, 'commands/index.js'),
+  help: join(DIST, 'help.js'),
+  index: join(DIST, 'index.js'),
+  job: join(DIST, 'job.js'),
+  sim: join(DIST, 'sim.js'),
+  testing: join(DIST, 'testing.js'),
 };
 /** The modules that are started as threads. Each ends with one top-level `await`. */
 const THREADS = {
-  'run-worker': join(distOf('@lisping/runtime'), 'worker/run-worker.js'),
-  'sim-worker': join(distOf('@lisping/sim-engine'), 'sim-worker.js'),
-  'check-worker': join(distOf('@lisping/check'), 'worker.js'),
-  'sim-helper': join(distOf('@lisping/sim-engine'), 'pool/helper.js'),
+  'run-worker': builtPath('runtime/src/local/worker/run-worker.js'),
+  'sim-worker': builtPath('sim/src/engine/sim-worker.js'),
+  'check-worker': builtPath('sim/src/check/worker.js'),
+  'sim-helper': builtPath('sim/src/engine/pool/helper.js'),
 };
 const ENTRIES = { ...MODULES, ...THREADS };
 
@@ -39,46 +37,32 @@ const ENTRIES = { ...MODULES, ...THREADS };
  * `require('hyparquet/src/metadata.js')`. Each such module becomes a script of its own. It then
  * still loads on first use, but from the code cache, and not as dozens of files.
  */
-const LIBRARY_LOADERS = join(distOf('@lisping/formats'), 'libraries.js');
-const LIBRARY_CALL = /require\('(hyparquet(?:-writer)?\/[^']+)'\)/g;
+const LIBRARY_LOADERS = builtPath('core/src/formats/libraries.js');
+const LIBRARY_CALL = /require\("(hyparquet(?:-writer)?\/[^"]+)"\)/g;
 const nameLibrary = (specifier) => `${specifier.split('/')[0]}-${basename(specifier, '.js')}`;
-const LIBRARIES = Object.fromEntries(
-  [...readFileSync(LIBRARY_LOADERS, 'utf8').matchAll(LIBRARY_CALL)].map(([, specifier]) => [
-    nameLibrary(specifier),
-    createRequire(LIBRARY_LOADERS).resolve(specifier),
-  ]),
-);
 
-const { dependencies } = JSON.parse(readFileSync(join(CLI, 'package.json'), 'utf8'));
-const PACKAGES = Object.keys(dependencies).filter((name) => name.startsWith('@lisping/'));
-const relativeUrl = (from, to) => relative(from, to).replaceAll(sep, '/');
-
-/** Returns an expression for the URL of the unbundled module, wherever its package is installed. */
-function originalUrl(path) {
-  if (path.startsWith(join(CLI, 'dist') + sep))
-    return `import.meta.resolve('${relativeUrl(OUTPUT, path)}')`;
-  const name = PACKAGES.find((each) => path.startsWith(distOf(each) + sep));
-  if (name === undefined) throw new Error(`${path} uses import.meta.url. Make it external.`);
-  return `new URL('${relativeUrl(distOf(name), path)}', import.meta.resolve('${name}')).href`;
+function listLibraries() {
+  const calls = [...readFileSync(LIBRARY_LOADERS, 'utf8').matchAll(LIBRARY_CALL)];
+  const { resolve } = createRequire(LIBRARY_LOADERS);
+  return Object.fromEntries(calls.map(([, name]) => [nameLibrary(name), resolve(name)]));
 }
 
 /**
- * `new URL('x.js', import.meta.url)` names a bundled entry. Other uses see the original location.
+ * `new URL('x.js', import.meta.url)` names the bundle's entry for that module, if it has one. Other
+ * uses see the location of the separate module.
  */
 async function relocate(path, source) {
   if (!source.includes('import.meta.url')) return { contents: source };
-  const linked = source.replaceAll(/new URL\('([^']+\.js)', import\.meta\.url\)/g, (url, file) => {
-    if (file === './gssapi-process.js') return url; // a process that needs none of the bundle
+  const linked = source.replaceAll(/new URL\("([^"]+\.js)", import\.meta\.url\)/g, (url, file) => {
     const name = Object.keys(ENTRIES).find((key) => ENTRIES[key] === join(dirname(path), file));
-    if (name === undefined) throw new Error(`Add ${file} to ENTRIES in packages/cli/bundle.mjs`);
-    return `new URL(import.meta.resolve('./${name}.js'))`;
+    return name === undefined ? url : `new URL(import.meta.resolve('./${name}.js'))`;
   });
   const { code } = await transform(linked, { define: { 'import.meta.url': 'originalUrl.href' } });
   if (!code.includes('originalUrl')) return { contents: linked };
-  // Resolving a package takes milliseconds, so it waits until the URL is used.
-  return {
-    contents: `const originalUrl = { get href() { return ${originalUrl(path)}; } };\n${code}`,
-  };
+  if (!path.startsWith(DIST + sep))
+    throw new Error(`${path} uses import.meta.url. Make it external.`);
+  const url = `new URL('${relative(OUTPUT, path).replaceAll(sep, '/')}', import.meta.url)`;
+  return { contents: `const originalUrl = ${url};\n${code}` };
 }
 
 /** A script has no top-level `await`, so a thread exports its promise for the entry to await. */
@@ -99,7 +83,7 @@ function adapt({ path }) {
 }
 
 /**
- * Converts a chunk to the function that src/loader.ts calls. Imports from other chunks are copied
+ * Converts a chunk to the function that cli/src/loader.ts calls. Imports from other chunks are copied
  * into constants, because esbuild's conversion would call a getter on every use.
  */
 async function toScript(chunk) {
@@ -138,7 +122,7 @@ function entryModule(entry, names) {
 
 /** Collects the licenses of the third-party packages in the bundle. */
 function licensesOf(inputs) {
-  const roots = inputs.map((path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0]);
+  const roots = inputs.map((path) => /^(?!dist\/).*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0]);
   return [...new Set(roots)].filter(Boolean).map((root) => {
     const file = readdirSync(join(CLI, root)).find((name) => /^licen[sc]e/i.test(name));
     const text =
@@ -176,32 +160,32 @@ const OPTIONS = {
   write: false,
   logLevel: 'warning',
 };
-const { outputFiles, metafile } = await build({
-  ...OPTIONS,
-  entryPoints: { ...ENTRIES, ...LIBRARIES },
-  outExtension: { '.js': '.script.js' },
-  // esbuild has a native binary. The others are optional, and are loaded only on demand.
-  external: ['esbuild', 'koffi', 'webhdfs', 'typescript', 'pnpapi', '@aws-sdk/*', '@smithy/*'],
-  splitting: true,
-  minifySyntax: true, // inlines constants, which V8 does not do for a bundle's top-level variables
-  metafile: true,
-  plugins: [{ name: 'adapt', setup: (hooks) => hooks.onLoad({ filter: /\.m?js$/ }, adapt) }],
-});
-const loader = await build({ ...OPTIONS, entryPoints: ['dist/loader.js'] });
 
-const files = {
-  'loader.js': loader.outputFiles[0].text,
-  'LICENSES.md': licensesOf(Object.keys(metafile.inputs)).join(''),
-};
-for (const { path, text } of outputFiles) files[basename(path)] = await toScript(text);
-for (const entry of Object.keys(ENTRIES)) {
-  files[`${entry}.js`] = entryModule(
-    entry,
-    metafile.outputs[`dist/bundle/${entry}.script.js`].exports,
-  );
+export async function writeBundle() {
+  const { outputFiles, metafile } = await build({
+    ...OPTIONS,
+    entryPoints: { ...ENTRIES, ...listLibraries() },
+    outExtension: { '.js': '.script.js' },
+    // esbuild has a native binary. The others are optional, and are loaded only on demand.
+    external: ['esbuild', 'koffi', 'webhdfs', 'typescript', 'pnpapi', '@aws-sdk/*', '@smithy/*'],
+    splitting: true,
+    minifySyntax: true, // inlines constants, which V8 does not do for a bundle's top-level variables
+    metafile: true,
+    plugins: [{ name: 'adapt', setup: (hooks) => hooks.onLoad({ filter: /\.m?js$/ }, adapt) }],
+  });
+  const loader = await build({ ...OPTIONS, entryPoints: ['dist/loader.js'] });
+
+  const files = {
+    'loader.js': loader.outputFiles[0].text,
+    'LICENSES.md': licensesOf(Object.keys(metafile.inputs)).join(''),
+  };
+  for (const { path, text } of outputFiles) files[basename(path)] = await toScript(text);
+  for (const entry of Object.keys(ENTRIES)) {
+    files[`${entry}.js`] = entryModule(
+      entry,
+      metafile.outputs[`dist/bundle/${entry}.script.js`].exports,
+    );
+  }
+  mkdirSync(OUTPUT);
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(OUTPUT, name), text);
 }
-rmSync(OUTPUT, { recursive: true, force: true });
-mkdirSync(OUTPUT);
-for (const [name, text] of Object.entries(files)) writeFileSync(join(OUTPUT, name), text);
-// The hash covers the files above, so it comes last. See `lispingBuild` in src/version.ts.
-writeFileSync(join(OUTPUT, 'build-id'), computeBuildId());

@@ -38,9 +38,7 @@ const NOT_EXPORTED = 'Types that are not exported';
 const OPTIONS = {
   plugin: ['typedoc-plugin-markdown', 'typedoc-plugin-missing-exports'],
   entryPoints: ENTRY_POINTS.map((name) => join(CLI, `src/${name}.ts`)),
-  tsconfig: join(CLI, 'tsconfig.json'),
-  // vitest.ts imports this name. Its declarations in dist would be documented a second time.
-  compilerOptions: { paths: { 'lisping/testing': [join(CLI, 'src/testing.ts')] } },
+  tsconfig: fileURLToPath(new URL('tsconfig.api.json', import.meta.url)),
   skipErrorChecking: true,
   logLevel: 'Warn',
   readme: 'none',

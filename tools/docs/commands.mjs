@@ -1,8 +1,8 @@
 // Formats the command reference from the oclif command classes, which also provide `--help`.
-import { BaseCommand } from '../../packages/cli/dist/base-command.js';
-import { COMMANDS } from '../../packages/cli/dist/commands/index.js';
+import { BaseCommand } from '../../packages/cli/src/base-command.ts';
+import { COMMANDS } from '../../packages/cli/src/commands/index.ts';
 import { EXIT_CODES } from './errors.mjs';
-import { sortByGroup } from '../../packages/cli/dist/flags/groups.js';
+import { sortByGroup } from '../../packages/cli/src/flags/groups.ts';
 import { escapeMarkdown } from './escape.mjs';
 
 const ENVIRONMENT = {

@@ -1,6 +1,6 @@
 // Formats the list of error and warning codes.
-import { ERRORS } from '../../packages/core/dist/errors/codes.js';
-import { VARIANTS, WARNINGS } from '../../packages/core/dist/errors/warning-codes.js';
+import { ERRORS } from '../../packages/core/src/records/errors/codes.ts';
+import { VARIANTS, WARNINGS } from '../../packages/core/src/records/errors/warning-codes.ts';
 import { escapeMarkdown } from './escape.mjs';
 
 /** The meaning of each exit code but 0. */

@@ -11,7 +11,7 @@ import { ROOT } from '@lisping/test-support/cli';
 import * as lisping from 'lisping';
 import { expect, test } from 'vitest';
 
-const API = join(ROOT, 'packages/dataset/src/api');
+const API = join(ROOT, 'packages/core/src/dataset/api');
 const ROW_PREFIX = '// => ';
 
 function parseExample(comment: string) {

@@ -2,12 +2,12 @@
 // identically.
 import { describe, expect, test } from 'vitest';
 import { VARIANTS } from '@lisping/test-support/variants';
-import { combineChecks } from '../../packages/sim/src/checkers/index.ts';
+import { combineChecks } from '../../packages/sim/src/simulator/checkers/index.ts';
 import { Fingerprint } from './fingerprint.ts';
 import { allFaults, placementsAt } from './placements.ts';
 import { PointCollector } from './injection-points.ts';
 import { VariantRunner } from './variant-runner.ts';
-import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
+import type { Fault } from '../../packages/sim/src/simulator/cluster/faults/fault.ts';
 
 const UNTIL = 10_000_000;
 const INTERVAL = 5_000;

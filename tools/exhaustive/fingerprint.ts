@@ -5,21 +5,24 @@
  * in insertion order, which is observable. An object that was seen before is hashed by its visit
  * number, which handles cycles and distinguishes shared objects from copies.
  */
-import { BaseChecker, FirstViolation } from '../../packages/sim/src/checkers/base-checker.ts';
-import { TerminationChecker } from '../../packages/sim/src/checkers/liveness/termination.ts';
-import { ClientHost } from '../../packages/sim/src/cluster/client-host.ts';
-import { PrimaryHost } from '../../packages/sim/src/cluster/primary/host.ts';
-import { ReplicaHost } from '../../packages/sim/src/cluster/replica/host.ts';
-import { StoreHost } from '../../packages/sim/src/cluster/store/host.ts';
-import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
+import {
+  BaseChecker,
+  FirstViolation,
+} from '../../packages/sim/src/simulator/checkers/base-checker.ts';
+import { TerminationChecker } from '../../packages/sim/src/simulator/checkers/liveness/termination.ts';
+import { ClientHost } from '../../packages/sim/src/simulator/cluster/client-host.ts';
+import { PrimaryHost } from '../../packages/sim/src/simulator/cluster/primary/host.ts';
+import { ReplicaHost } from '../../packages/sim/src/simulator/cluster/replica/host.ts';
+import { StoreHost } from '../../packages/sim/src/simulator/cluster/store/host.ts';
+import type { Fault } from '../../packages/sim/src/simulator/cluster/faults/fault.ts';
 import {
   EVENT,
   QueuedEvent,
   type PendingEvent,
-} from '../../packages/sim/src/kernel/event-queue.ts';
+} from '../../packages/sim/src/simulator/kernel/event-queue.ts';
 import type { VariantRun } from './variant-runner.ts';
 import type { ObservedQueue } from './observed-queue.ts';
-import type { MapReduce } from '../../packages/sim/src/cluster/protocol.ts';
+import type { MapReduce } from '../../packages/sim/src/simulator/cluster/protocol.ts';
 
 interface SkipRule {
   readonly owner: abstract new (...args: never) => object;

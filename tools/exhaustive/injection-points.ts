@@ -6,7 +6,7 @@
  * point just before each event is enough. The arrival of a request at the store counts as an event
  * of both the store and the sender.
  */
-import type { Microseconds, NodeId } from '@lisping/protocol';
+import type { Microseconds, NodeId } from '@lisping/core/protocol';
 import { MAX_REPLICAS } from '@lisping/test-support/variants';
 import {
   CLIENT,
@@ -15,10 +15,13 @@ import {
   replicaIndex,
   STORE,
   SUCCESSOR,
-} from '../../packages/sim/src/cluster/nodes.ts';
-import type { ClusterEvent, ClusterOperation } from '../../packages/sim/src/cluster/protocol.ts';
-import { EVENT } from '../../packages/sim/src/kernel/event-queue.ts';
-import type { Schedule } from '../../packages/sim/src/cluster/cluster.ts';
+} from '../../packages/sim/src/simulator/cluster/nodes.ts';
+import type {
+  ClusterEvent,
+  ClusterOperation,
+} from '../../packages/sim/src/simulator/cluster/protocol.ts';
+import { EVENT } from '../../packages/sim/src/simulator/kernel/event-queue.ts';
+import type { Schedule } from '../../packages/sim/src/simulator/cluster/cluster.ts';
 import { packetOf, type LateHandling, type Packet } from './packets.ts';
 import type { QueueListener } from './observed-queue.ts';
 

@@ -2,7 +2,7 @@
  * Interleaves similar runs, one event at a time. Small runs are dominated by instruction cache
  * misses, and interleaved runs execute the same code back to back.
  */
-import type { ScheduleOutcome } from '../../packages/sim/src/cluster/cluster.ts';
+import type { ScheduleOutcome } from '../../packages/sim/src/simulator/cluster/cluster.ts';
 import type { VariantRun } from './variant-runner.ts';
 
 /** With more runs than this, their data no longer fits in the cache. */

@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { formatCount, plural, requireInteger } from '@lisping/core';
 import { variantOptions, VARIANTS } from '@lisping/test-support/variants';
-import { shrink, simulate } from '../../packages/sim/src/index.ts';
+import { shrink, simulate } from '../../packages/sim/src/simulator/index.ts';
 import { searchExhaustively, type ExhaustiveResult } from './threaded-search.ts';
 
 function printCounts({ variants }: ExhaustiveResult): void {

@@ -1,6 +1,6 @@
 /** An event queue that notifies a listener of every event that is added or removed. */
-import { EventQueue } from '../../packages/sim/src/kernel/event-queue.ts';
-import type { ClusterEvent, MapReduce } from '../../packages/sim/src/cluster/protocol.ts';
+import { EventQueue } from '../../packages/sim/src/simulator/kernel/event-queue.ts';
+import type { ClusterEvent, MapReduce } from '../../packages/sim/src/simulator/cluster/protocol.ts';
 
 export interface QueueListener {
   /**

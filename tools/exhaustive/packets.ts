@@ -1,17 +1,17 @@
 /** Derives network packets from queued events, and records the traffic of a run. */
-import type { MessageKind } from '@lisping/protocol';
+import type { MessageKind } from '@lisping/core/protocol';
 import { MAX_REPLICAS } from '@lisping/test-support/variants';
-import { nodeOfName, STORE, SUCCESSOR } from '../../packages/sim/src/cluster/nodes.ts';
+import { nodeOfName, STORE, SUCCESSOR } from '../../packages/sim/src/simulator/cluster/nodes.ts';
 import type {
   CutFault,
   DelayFault,
   DuplicationFault,
   HoldFault,
-} from '../../packages/sim/src/kernel/link-faults.ts';
-import { parseLink } from '../../packages/sim/src/faults/target.ts';
-import { ANY_NODE } from '../../packages/sim/src/kernel/network.ts';
-import { EVENT } from '../../packages/sim/src/kernel/event-queue.ts';
-import type { ClusterEvent } from '../../packages/sim/src/cluster/protocol.ts';
+} from '../../packages/sim/src/simulator/kernel/link-faults.ts';
+import { parseLink } from '../../packages/sim/src/simulator/faults/target.ts';
+import { ANY_NODE } from '../../packages/sim/src/simulator/kernel/network.ts';
+import { EVENT } from '../../packages/sim/src/simulator/kernel/event-queue.ts';
+import type { ClusterEvent } from '../../packages/sim/src/simulator/cluster/protocol.ts';
 import type { QueueListener } from './observed-queue.ts';
 
 export interface Packet {

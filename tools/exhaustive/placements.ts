@@ -1,5 +1,5 @@
 /** Lists the faults to try at an injection point: every relevant kind, with several durations. */
-import { nodeId, type Microseconds, type NodeId } from '@lisping/protocol';
+import { nodeId, type Microseconds, type NodeId } from '@lisping/core/protocol';
 import { BASELINE_CLUSTER, DURATIONS } from '@lisping/test-support/variants';
 import {
   CLIENT,
@@ -7,12 +7,12 @@ import {
   PRIMARY,
   STORE,
   SUCCESSOR,
-} from '../../packages/sim/src/cluster/nodes.ts';
+} from '../../packages/sim/src/simulator/cluster/nodes.ts';
 import {
   FAULT_KINDS,
   type Fault,
   type FaultKind,
-} from '../../packages/sim/src/cluster/faults/fault.ts';
+} from '../../packages/sim/src/simulator/cluster/faults/fault.ts';
 import type { BroaderFault } from './packets.ts';
 import type { InjectionPoint } from './injection-points.ts';
 

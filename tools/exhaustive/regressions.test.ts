@@ -1,7 +1,7 @@
 // Schedules with which the exhaustive search found protocol bugs.
 import { describe, expect, test } from 'vitest';
 import { VARIANTS } from '@lisping/test-support/variants';
-import { parseFaults } from '../../packages/sim/src/cluster/faults/parse.ts';
+import { parseFaults } from '../../packages/sim/src/simulator/cluster/faults/parse.ts';
 import { failedCheck, VariantRunner } from './variant-runner.ts';
 
 function violation(variant: string, json: readonly object[]): string | null {

@@ -1,8 +1,8 @@
 // Distributes the exhaustive search over worker threads and aggregates their results. The result
 // depends neither on the number of threads nor on the order in which they finish.
-import { supervise, type Supervised } from '@lisping/runtime';
+import { supervise, type Supervised } from '@lisping/runtime/local';
 import { VARIANTS } from '@lisping/test-support/variants';
-import { SIMULATION_LIMITS } from '../../packages/sim/src/run/thread-limits.ts';
+import { SIMULATION_LIMITS } from '../../packages/sim/src/simulator/run/thread-limits.ts';
 import type { OpenBranches, SearchStep } from './exhaustive-search.ts';
 import type { FailingSchedule } from './variant-search.ts';
 import type { ExhaustiveTask } from './worker.ts';
@@ -116,7 +116,7 @@ class ThreadedSearch {
     task: ExhaustiveTask,
     onProgress: (step: SearchStep) => void,
   ): Supervised<OpenBranches | null> {
-    const entry = new URL('worker.js', import.meta.url);
+    const entry = new URL('worker.ts', import.meta.url);
     const limits = { jobOutput: process.stderr, resourceLimits: SIMULATION_LIMITS };
     return supervise(entry, task, { onProgress, ...limits });
   }

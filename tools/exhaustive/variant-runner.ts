@@ -1,14 +1,17 @@
 /** Builds checked runs of one variant from fault lists. */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { VARIANT_SEED, VARIANT_SPLIT_BYTES, type Variant } from '@lisping/test-support/variants';
-import type { Checks } from '../../packages/sim/src/checkers/index.ts';
-import { Memo } from '../../packages/sim/src/workload/memo.ts';
-import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
-import { expectedOutput } from '../../packages/sim/src/oracle/oracle.ts';
-import type { Schedule, ScheduleOutcome } from '../../packages/sim/src/cluster/cluster.ts';
-import { ScheduleFactory } from '../../packages/sim/src/run/schedule-factory.ts';
-import { JobWorkload } from '../../packages/sim/src/workload/job-workload.ts';
-import { Arena } from '../../packages/sim/src/cluster/arena.ts';
+import type { Checks } from '../../packages/sim/src/simulator/checkers/index.ts';
+import { Memo } from '../../packages/sim/src/simulator/workload/memo.ts';
+import type { Fault } from '../../packages/sim/src/simulator/cluster/faults/fault.ts';
+import { expectedOutput } from '../../packages/sim/src/simulator/oracle/oracle.ts';
+import type {
+  Schedule,
+  ScheduleOutcome,
+} from '../../packages/sim/src/simulator/cluster/cluster.ts';
+import { ScheduleFactory } from '../../packages/sim/src/simulator/run/schedule-factory.ts';
+import { JobWorkload } from '../../packages/sim/src/simulator/workload/job-workload.ts';
+import { Arena } from '../../packages/sim/src/simulator/cluster/arena.ts';
 import { ObservedQueue } from './observed-queue.ts';
 
 /** A run with more events than this is considered stuck. */

@@ -3,11 +3,11 @@
  * runs a sample of the skipped faults and checks that none produces a new execution.
  */
 import { describe, expect, test, vi } from 'vitest';
-import { nodeId } from '@lisping/protocol';
+import { nodeId } from '@lisping/core/protocol';
 import { DURATIONS, VARIANTS } from '@lisping/test-support/variants';
-import { nodeName, replicaIndex } from '../../packages/sim/src/cluster/nodes.ts';
-import type { Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
-import type { Observer } from '../../packages/sim/src/cluster/protocol.ts';
+import { nodeName, replicaIndex } from '../../packages/sim/src/simulator/cluster/nodes.ts';
+import type { Fault } from '../../packages/sim/src/simulator/cluster/faults/fault.ts';
+import type { Observer } from '../../packages/sim/src/simulator/cluster/protocol.ts';
 import { allFaults, placementsAt } from './placements.ts';
 import { PointCollector, type InjectionPoint } from './injection-points.ts';
 import { VariantSearch, SearchStats } from './variant-search.ts';

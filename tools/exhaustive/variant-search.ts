@@ -6,13 +6,13 @@
  * beyond it. Each first fault starts an independent branch, so branches can run on any thread
  * without changing the counts.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { BASELINE_CLUSTER, BASELINE_TIMING, type Variant } from '@lisping/test-support/variants';
 import {
   FAULT_KINDS,
   type Fault,
   type FaultKind,
-} from '../../packages/sim/src/cluster/faults/fault.ts';
+} from '../../packages/sim/src/simulator/cluster/faults/fault.ts';
 import { Fingerprint } from './fingerprint.ts';
 import { Traffic, type BroaderFault } from './packets.ts';
 import {

@@ -3,7 +3,7 @@
  * fault that led to it, because checkers tolerate some outcomes only after certain faults.
  */
 import { assert } from '@lisping/core';
-import { FAULT_KINDS, type Fault } from '../../packages/sim/src/cluster/faults/fault.ts';
+import { FAULT_KINDS, type Fault } from '../../packages/sim/src/simulator/cluster/faults/fault.ts';
 
 /** Returns a bit mask of the fault kinds, with an extra bit if a kind occurs twice. */
 export function kindMask(faults: readonly Fault[]): number {

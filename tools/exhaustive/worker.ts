@@ -1,5 +1,5 @@
 // A worker thread of the exhaustive search.
-import { workerMain } from '@lisping/runtime';
+import { workerMain } from '@lisping/runtime/local';
 import {
   exhaustiveSearch,
   searchSingleFaults,

@@ -1,11 +1,11 @@
 // Checks that fixed seeds give the recorded trace hashes, on any machine and any version of Node.
-//   node tools/scripts/golden.mjs            compare with packages/sim/testdata/golden-hashes.json
+//   node tools/scripts/golden.mjs            compare with packages/sim/testdata/simulator/golden-hashes.json
 //   node tools/scripts/golden.mjs --record   rewrite that file; say in the commit why the hashes changed
 // It runs against the build, so `npm run build` must come first.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { referenceWorkload, simulate, swarmFaults, swarmKnobs } from '@lisping/sim';
 
-const FILE = new URL('../../packages/sim/testdata/golden-hashes.json', import.meta.url);
+const FILE = new URL('../../packages/sim/testdata/simulator/golden-hashes.json', import.meta.url);
 
 /** Replicas, reduces, the faults (a fail rate or the swarm) and the number of schedules. */
 const RUNS = [

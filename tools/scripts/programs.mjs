@@ -1,52 +1,35 @@
-// Builds and starts the program behind `npm run bench` or `npm run soak`. The first argument
+// Builds Lisping, and starts the program behind `npm run bench` or `npm run soak`. The first argument
 // selects the program, and the others are passed to it.
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 
 const NEW_SEED = String(randomInt(2 ** 31));
 
-const benchmark = (path, ...nodeFlags) => ({
-  project: 'benchmarks',
-  command: ['node', ...nodeFlags, `benchmarks/dist/${path}.js`],
-});
-const fidelity = (name) => ({
-  project: 'tools/fidelity',
-  command: ['node', `tools/fidelity/dist/${name}.js`],
-});
 const YOUNG_SPACE = '--max-semi-space-size=32';
 
+/** The arguments of Node for each program. */
 const PROGRAMS = {
   bench: {
-    compare: benchmark('compare/main'),
-    cluster: benchmark('cluster'),
-    growth: benchmark('growth/main'),
-    hadoop: benchmark('hadoop/main'),
-    machines: benchmark('machines/main'),
-    profile: benchmark('profile', YOUNG_SPACE),
-    scale: {
-      ...benchmark('scale/benchmarks/scale', YOUNG_SPACE, '--max-old-space-size=600'),
-      project: 'benchmarks/tsconfig.scale.json',
-    },
-    selective: benchmark('selective'),
-    'round-trips': benchmark('round-trips'),
-    sim: benchmark('simulator'),
-    streaming: benchmark('streaming'),
-    types: benchmark('types', YOUNG_SPACE),
-    webhdfs: benchmark('webhdfs'),
+    compare: ['benchmarks/compare/main.ts'],
+    cluster: ['benchmarks/cluster.ts'],
+    growth: ['benchmarks/growth/main.ts'],
+    hadoop: ['benchmarks/hadoop/main.ts'],
+    machines: ['benchmarks/machines/main.ts'],
+    profile: [YOUNG_SPACE, 'benchmarks/profile.ts'],
+    scale: [YOUNG_SPACE, '--max-old-space-size=600', 'benchmarks/scale.ts'],
+    selective: ['benchmarks/selective.ts'],
+    'round-trips': ['benchmarks/round-trips.ts'],
+    sim: ['benchmarks/simulator.ts'],
+    streaming: ['benchmarks/streaming.ts'],
+    types: [YOUNG_SPACE, 'benchmarks/types.ts'],
+    webhdfs: ['benchmarks/webhdfs.ts'],
   },
   soak: {
-    swarm: {
-      project: 'packages/test-support',
-      command: ['node', 'tools/scripts/swarm.mjs', '50000', '--seed', NEW_SEED],
-    },
-    exhaustive: {
-      // A reference to test-support would keep the search from compiling its own copy of sim.
-      project: ['packages/test-support', 'tools/exhaustive'],
-      command: ['node', 'tools/exhaustive/dist/tools/exhaustive/main.js'],
-    },
-    hadoop: fidelity('main'),
-    yarn: fidelity('on-yarn'),
-    clusters: fidelity('on-clusters'),
+    swarm: ['tools/scripts/swarm.mjs', '50000', '--seed', NEW_SEED],
+    exhaustive: ['tools/exhaustive/main.ts'],
+    hadoop: ['tools/fidelity/src/main.ts'],
+    yarn: ['tools/fidelity/src/on-yarn.ts'],
+    clusters: ['tools/fidelity/src/on-clusters.ts'],
   },
 };
 
@@ -67,7 +50,4 @@ if (given !== undefined && !Object.hasOwn(programs, given)) {
 const defaults = script === 'bench' ? ['compare'] : Object.keys(programs);
 execute(['npm', 'run', '-s', 'build']);
 const names = given === undefined ? defaults : [given];
-for (const { project, command } of names.map((name) => programs[name])) {
-  execute(['tsc', '-b', project].flat());
-  execute([...command, ...args]);
-}
+for (const name of names) execute(['node', ...programs[name], ...args]);

@@ -1,6 +1,6 @@
 // Each way to install Lisping from git gives a working command, or names a command that does.
 import { beforeAll, describe, expect, test } from 'vitest';
-import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
+import { useSandbox } from '../../test/support/lisping.ts';
 import { commitWorkingTree, INSTALL_TIMEOUT_MS, runShell } from './git-repository.ts';
 
 const PROJECTS = ['locked', 'elsewhere', 'unbuilt', 'linked'];

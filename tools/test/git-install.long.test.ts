@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
-import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
+import { useSandbox } from '../../test/support/lisping.ts';
 import { testFirstUse } from './first-use.ts';
 import { commitWorkingTree, INSTALL_TIMEOUT_MS, runShell } from './git-repository.ts';
 

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { ROOT, scratch } from '@lisping/test-support/cli';
-import { TIERS } from '../../packages/test-support/src/tiers.ts';
+import { TIERS } from '../../test/support/tiers.ts';
 
 test('loading the files of all tiers leaves nothing in the temporary directory', () => {
   const temporary = scratch();

@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { lispingJson, NO_HADOOP, partsIn, REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
-import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
+import { useSandbox } from '../../test/support/lisping.ts';
 import { testFirstUse } from './first-use.ts';
 import { searchPath } from './snippets.ts';
 import { testTutorial } from './tutorial.ts';
@@ -128,7 +128,7 @@ describe('the tarball', () => {
     expect(run(home, lisping, '--version')).toContain(`+${hashes[0]}`);
     for (const path of [
       'dist/index.d.ts',
-      'dist/node_modules/@lisping/report/dist/assets/viewer/main.js',
+      'dist/node_modules/@lisping/sim/report/dist/assets/viewer/main.js',
       'dist/node_modules/@lisping/hadoop-bridge/dist/streaming/child.js',
     ]) {
       writeFileSync(join(copy, path), `${readFileSync(join(copy, path), 'utf8')}\n`);

@@ -12,7 +12,7 @@ import {
 import { join, posix } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
-import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
+import { useSandbox } from '../../test/support/lisping.ts';
 import { blocksIn } from './markdown.ts';
 import { searchPath, testPage } from './snippets.ts';
 

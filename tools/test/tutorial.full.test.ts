@@ -5,7 +5,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
-import { useSandbox } from '../../packages/cli/test/support/lisping.ts';
+import { useSandbox } from '../../test/support/lisping.ts';
 import { searchPath } from './snippets.ts';
 import { testTutorial } from './tutorial.ts';
 

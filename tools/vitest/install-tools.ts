@@ -2,7 +2,7 @@
 // Those come from tools/package.json, which `npm ci` at the root does not install.
 import { execFileSync } from 'node:child_process';
 import { REGISTRY_ENV, ROOT } from '@lisping/test-support/cli';
-import { SELECTED_TIERS } from '../../packages/test-support/src/tiers.ts';
+import { SELECTED_TIERS } from '../../test/support/tiers.ts';
 
 export function setup(): void {
   if (!SELECTED_TIERS.includes('long')) return;

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import type { TestTagDefinition } from 'vitest/config';
 import type { Reporter } from 'vitest/node';
-import { findChromium } from '../../packages/test-support/src/find-chromium.ts';
+import { findChromium } from '../../test/support/find-chromium.ts';
 
 interface Requirement {
   readonly isMet: boolean;
@@ -15,10 +15,10 @@ interface Requirement {
 export const IS_WINDOWS: boolean = process.platform === 'win32';
 
 /**
- * The packages whose tests run on Windows. They need no shell, signals, file modes or symbolic
+ * The folders of `core` whose tests run on Windows. They need no shell, signals, file modes or symbolic
  * links.
  */
-export const PORTABLE_PACKAGES: readonly string[] = ['core', 'dataset', 'protocol'];
+export const PORTABLE_FOLDERS: readonly string[] = ['records', 'dataset', 'protocol'];
 
 function linux(feature: string): Requirement {
   return { isMet: process.platform === 'linux', description: `Linux, for ${feature}` };
@@ -72,7 +72,7 @@ export const platformReporter: Reporter = {
   onTestRunEnd(modules) {
     if (IS_WINDOWS) {
       process.stderr.write(
-        `Windows runs only the tests of these packages: ${PORTABLE_PACKAGES.join(', ')}. Use WSL for the others, and \`npm run smoke\` for the commands.\n`,
+        `Windows runs only the tests of these folders of core: ${PORTABLE_FOLDERS.join(', ')}. Use WSL for the others, and \`npm run smoke\` for the commands.\n`,
       );
     }
     const skipped = modules.flatMap(({ children }) => [...children.allTests('skipped')]);

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { afterAll } from 'vitest';
 import { SEED } from '@lisping/test-support/cases';
-import { stopWarmProcesses } from '../../packages/cli/test/support/warm-process.ts';
+import { stopWarmProcesses } from '../../test/support/warm-process.ts';
 
 // fast-check, `sim` and `check` get a fixed seed in place of a random one.
 fc.configureGlobal({ seed: SEED });

@@ -1,7 +1,7 @@
 // Selects the test files of the tiers in LISPING_TIERS. Vitest does not load the files of other
 // tiers.
 import type { Reporter } from 'vitest/node';
-import { IS_QUICK_RUN, TIERS, type Tier } from '../../packages/test-support/src/tiers.ts';
+import { IS_QUICK_RUN, TIERS, type Tier } from '../../test/support/tiers.ts';
 
 /** Returns the globs that select the files of `tiers` in `folders`. */
 export function tierGlobs(

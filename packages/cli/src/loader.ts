@@ -1,11 +1,11 @@
-// Loads the scripts of Lisping's bundle, each once per thread. bundle.mjs puts this module next to
+// Loads the scripts of Lisping's bundle, each once per thread. The build puts this module next to
 // the scripts, and generates the entry modules that call it. The code cache stores V8's compiled
 // code for the scripts, to speed up startup.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
-import { openCodeCache } from '@lisping/bundle/code-cache';
+import { openCodeCache } from '@lisping/runtime/bundle/code-cache';
 
 /**
  * What a script evaluates to: a function that fills `module.exports`, like Node's CommonJS wrapper.

@@ -1,6 +1,6 @@
-// Connects the side files of `@lisping/dataset` to the local disk.
+// Connects the side files of `@lisping/core/dataset` to the local disk.
 import { readFileSync } from 'node:fs';
-import { declareSideFile, type SideFile } from '@lisping/dataset';
+import { declareSideFile, type SideFile } from '@lisping/core/dataset';
 
 /**
  * Declares the file that `--file name=PATH` binds, such as a lookup table or a model, for a dataset

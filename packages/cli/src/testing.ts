@@ -6,7 +6,12 @@
 /// <reference types="node" preserve="true" />
 export type { Fault, Knobs } from '@lisping/sim';
 export { faultsArbitrary } from '@lisping/sim/arbitraries';
-export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/check';
+export type {
+  CheckProgress,
+  CheckResult,
+  Counterexample,
+  PropertyResult,
+} from '@lisping/sim/check';
 export { check, type CheckOptions } from './api/check/check.ts';
 export { matchers } from './api/matchers.ts';
 export { simulate } from './api/simulate/simulate.ts';
@@ -17,7 +22,7 @@ export type {
   SimulateProgress,
   SimulateResult,
 } from './api/simulate/options.ts';
-export type { InMemoryFile, Input } from '@lisping/driver';
+export type { InMemoryFile, Input } from '@lisping/runtime/driver';
 
 // The types of the members of results. With `declaration: true`, tsc finds them only in an entry
 // point that is imported.
@@ -27,7 +32,7 @@ export type {
   ComparedRows,
   PropertyName,
   Skew,
-} from '@lisping/check';
+} from '@lisping/sim/check';
 export type {
   Counters,
   ErrorCode,
@@ -41,7 +46,7 @@ export type {
   WarningCode,
   WarningSeverity,
 } from '@lisping/core';
-export type { OperatorSummary, PassSummary } from '@lisping/driver';
+export type { OperatorSummary, PassSummary } from '@lisping/runtime/driver';
 export type { Check, Latency, TaskTotals, TimelineLine } from '@lisping/sim';
 export type {
   CheckedInput,
@@ -49,4 +54,4 @@ export type {
   JobTime,
   ShrunkInput,
   ShrunkReply,
-} from '@lisping/sim-engine';
+} from '@lisping/sim/engine';

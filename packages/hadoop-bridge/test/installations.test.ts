@@ -1,7 +1,7 @@
 // Finding the daemons and the Streaming jar, with one small case for each kind of installation.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
-import { localConfiguration, nameNodeUrls, resourceManagerList } from '@lisping/hdfs';
+import { localConfiguration, nameNodeUrls, resourceManagerList } from '@lisping/storage/hdfs';
 import { describe, expect, test } from 'vitest';
 import { readClusterConfig } from '../src/submit/cluster-config.ts';
 import type { Properties } from '../src/submit/http/job-xml.ts';

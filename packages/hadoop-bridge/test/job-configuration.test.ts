@@ -1,8 +1,8 @@
 // What a job takes from the client's files, from the ResourceManager and from the flags.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { read } from '@lisping/dataset';
-import { lines, parquet } from '@lisping/formats';
+import { read } from '@lisping/core/dataset';
+import { lines, parquet } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
 import { readSettings } from '../src/streaming/program.ts';
 import type { Properties } from '../src/submit/http/job-xml.ts';

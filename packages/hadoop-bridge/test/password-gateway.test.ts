@@ -1,7 +1,7 @@
 // The clients of HDFS and YARN, against a gateway that answers every request with a challenge.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { parseServer, resolveUser } from '@lisping/hdfs';
+import { parseServer, resolveUser } from '@lisping/storage/hdfs';
 import { assert, describe, expect, onTestFinished, test } from 'vitest';
 import { checkResourceManager } from '../src/doctor/yarn-checks.ts';
 import { createResourceManager } from '../src/yarn/resource-manager.ts';

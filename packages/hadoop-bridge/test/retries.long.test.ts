@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isLispingError, job, pipeline, type LispingError } from '@lisping/core';
-import { toLocation } from '@lisping/io';
+import { toLocation } from '@lisping/storage/io';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';

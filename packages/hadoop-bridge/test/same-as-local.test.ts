@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { job, sum, type Result } from '@lisping/core';
-import { read } from '@lisping/dataset';
-import { csv, jsonLines } from '@lisping/formats';
-import { readResults } from '@lisping/host';
-import { splitOrigin, type FileRef } from '@lisping/io';
+import { read } from '@lisping/core/dataset';
+import { csv, jsonLines } from '@lisping/core/formats';
+import { readResults } from '@lisping/runtime/host';
+import { splitOrigin, type FileRef } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
 import { attemptDirectory, taskEnvironment } from '../src/streaming/environment.ts';
 import { pathOnCluster } from './support/staged-job.ts';

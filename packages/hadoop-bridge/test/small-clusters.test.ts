@@ -2,9 +2,9 @@
 // history server, and whose queue may have no room.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { read } from '@lisping/dataset';
-import { lines, parquet } from '@lisping/formats';
-import { webHdfs } from '@lisping/hdfs';
+import { read } from '@lisping/core/dataset';
+import { lines, parquet } from '@lisping/core/formats';
+import { webHdfs } from '@lisping/storage/hdfs';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Check } from '../src/doctor/check.ts';
 import { checkCluster } from '../src/doctor/doctor.ts';

@@ -1,8 +1,8 @@
 // Tests the upload of a job's files against a real HDFS.
-import { webHdfs } from '@lisping/hdfs';
+import { webHdfs } from '@lisping/storage/hdfs';
 import { expect, test } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
-import { withFixture } from '../../hdfs/test/support/fixture.ts';
+import { withFixture } from '../../storage/test/hdfs/support/fixture.ts';
 import { openStaging, resourceOf, upload } from '../src/submit/http/staging.ts';
 
 const FILES = [

@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createWarning, LispingError, type ErrorCode } from '@lisping/core';
-import { resolveSettings, type PassPlan, type RunSummary } from '@lisping/driver';
-import { hdfsFileSystem, webHdfs } from '@lisping/hdfs';
+import { resolveSettings, type PassPlan, type RunSummary } from '@lisping/runtime/driver';
+import { hdfsFileSystem, webHdfs } from '@lisping/storage/hdfs';
 import {
   asLocation,
   contentOf,
@@ -13,7 +13,7 @@ import {
   fileAt,
   localFile,
   localFileSystem,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { storePart } from '../src/streaming/store-part.ts';
 import { belongsOnClient } from '../src/submit/client-passes.ts';

@@ -4,15 +4,15 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { compileFunction } from 'node:vm';
-import { checkProgram, type PropertyName, type PropertyResult } from '@lisping/check';
+import { checkProgram, type PropertyName, type PropertyResult } from '@lisping/sim/check';
 import { passAt, type CompiledProgram } from '@lisping/core';
-import { resolveSettings } from '@lisping/driver';
-import { compileExport } from '@lisping/host';
-import { toLocation } from '@lisping/io';
+import { resolveSettings } from '@lisping/runtime/driver';
+import { compileExport } from '@lisping/runtime/host';
+import { toLocation } from '@lisping/storage/io';
 import { transform } from 'esbuild';
 import { check, type CheckOptions } from 'lisping';
 import { expect } from 'vitest';
-import * as lisping from '../../src/job.ts';
+import * as lisping from '../../../packages/cli/src/job.ts';
 
 type Options = Pick<CheckOptions, 'parameters' | 'files' | 'env' | 'reduces' | 'allow'> & {
   readonly input: string;
@@ -29,7 +29,7 @@ type RightJob = [job: string, options: Options, warnings?: PropertyName[]];
 export const COMMON_OPTIONS = { seed: 'corpus', types: false, timeLimit: 600 } as const;
 
 export function corpusPath(...names: string[]): string {
-  return join(import.meta.dirname, '../check', ...names);
+  return join(import.meta.dirname, '..', ...names);
 }
 
 const LOG = { input: corpusPath('testdata/access.txt') };

@@ -3,14 +3,14 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readStatus } from '@lisping/cluster';
-import type { ClusterStatus } from '@lisping/protocol';
+import { readStatus } from '@lisping/runtime/cluster';
+import type { ClusterStatus } from '@lisping/core/protocol';
 import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
-import { lispingBuild } from '../../src/version.ts';
+import { lispingBuild } from '../../../packages/cli/src/version.ts';
 import { FaultyCluster, LEASE_SECONDS, REPLICAS, type Fault } from './faulty-cluster.ts';
-import { jobFile } from './jobs.ts';
-import { createSandbox, useSandbox, parseJson, type Sandbox } from './lisping.ts';
+import { jobFile } from '../../support/jobs.ts';
+import { createSandbox, useSandbox, parseJson, type Sandbox } from '../../support/lisping.ts';
 
 const POLL_MS = 100;
 /** A fault that a job outran, or did not run into, is injected earlier into the next job. */

@@ -1,8 +1,8 @@
 // Makes up the status of a busy cluster and serves it, for the tests of the dashboard and the
 // metrics.
-import type { ClusterSnapshot, ClusterView, JobView } from '@lisping/report';
+import type { ClusterSnapshot, ClusterView, JobView } from '@lisping/sim/report';
 import { onTestFinished } from 'vitest';
-import { serveStatus } from '../../src/handlers/status/web.ts';
+import { serveStatus } from '../../../packages/cli/src/handlers/status/web.ts';
 
 const progress = (mapsDone: number, reducesDone: number): JobView['progress'] => ({
   maps: 240,

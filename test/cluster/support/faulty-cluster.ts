@@ -3,9 +3,9 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
-import type { Sandbox } from './lisping.ts';
-import { Daemon } from './live-cluster.ts';
-import { mountSmallDisk, unmount } from './small-disk.ts';
+import type { Sandbox } from '../../support/lisping.ts';
+import { Daemon } from '../../support/live-cluster.ts';
+import { mountSmallDisk, unmount } from '../../support/small-disk.ts';
 import { startTcpProxy, type LinkFault, type TcpProxy } from './tcp-proxy.ts';
 
 export const REPLICAS = 3;

@@ -1,5 +1,5 @@
 // Jobs and inputs that probe the task processes of a live cluster.
-import { ENVIRONMENT_JOB } from './jobs.ts';
+import { ENVIRONMENT_JOB } from '../../support/jobs.ts';
 
 /** Jobs that test what a task may do, or that fail in some way. */
 export const CONFINED_FILES = {

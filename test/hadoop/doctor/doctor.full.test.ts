@@ -1,11 +1,11 @@
 // The trial job of `lisping doctor` leaves nothing on the cluster. The docs' test also runs a trial
 // job.
 import { expect, test } from 'vitest';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
 import { states, useDoctor } from '../support/doctor.ts';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
-import { WORD_COUNT } from '../support/jobs.ts';
-import { useSandbox } from '../support/lisping.ts';
+import { WORD_COUNT } from '../../support/jobs.ts';
+import { useSandbox } from '../../support/lisping.ts';
 
 const sandbox = useSandbox({ 'word.ts': WORD_COUNT });
 const { user, doctor, listFiles } = useDoctor(sandbox, 'trial');

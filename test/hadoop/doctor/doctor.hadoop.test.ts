@@ -1,9 +1,9 @@
 // On a real cluster, `lisping doctor` reports each failed check with a hint. These tests start no
 // trial job.
 import { expect, test } from 'vitest';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
 import { states, useDoctor } from '../support/doctor.ts';
-import { parseJson, useSandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../../support/lisping.ts';
 
 const sandbox = useSandbox({});
 const { doctor } = useDoctor(sandbox, 'doctor');

@@ -3,9 +3,9 @@
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
 import { states } from '../support/doctor.ts';
-import { WORD_COUNT } from '../support/jobs.ts';
-import { listen } from '../support/listen.ts';
-import { parseJson, useSandbox } from '../support/lisping.ts';
+import { WORD_COUNT } from '../../support/jobs.ts';
+import { listen } from '../../support/listen.ts';
+import { parseJson, useSandbox } from '../../support/lisping.ts';
 
 const sandbox = useSandbox({
   'word.ts': WORD_COUNT,

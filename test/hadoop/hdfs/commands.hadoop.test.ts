@@ -11,17 +11,17 @@ import {
 } from 'node:fs';
 import { request } from 'node:http';
 import { setTimeout } from 'node:timers/promises';
-import { createHdfsResolver, webHdfs } from '@lisping/hdfs';
+import { createHdfsResolver, webHdfs } from '@lisping/storage/hdfs';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { hadoopCluster, STARTING_MS, type HadoopCluster } from '@lisping/test-support/hadoop';
-import { jobFile } from '../support/jobs.ts';
+import { hadoopCluster, STARTING_MS, type HadoopCluster } from '../../support/hadoop/index.ts';
+import { jobFile } from '../../support/jobs.ts';
 import {
   BIN,
   parseJson,
   createSandbox,
   type ProcessResult,
   type Sandbox,
-} from '../support/lisping.ts';
+} from '../../support/lisping.ts';
 
 describe('on a real HDFS', () => {
   let cluster: HadoopCluster;

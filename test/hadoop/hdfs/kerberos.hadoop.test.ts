@@ -13,10 +13,10 @@ import {
   hadoopCluster,
   STARTING_MS,
   type SecureCluster,
-} from '@lisping/test-support/hadoop';
-import { WORD_COUNT } from '../support/jobs.ts';
-import { listen } from '../support/listen.ts';
-import { useSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
+} from '../../support/hadoop/index.ts';
+import { WORD_COUNT } from '../../support/jobs.ts';
+import { listen } from '../../support/listen.ts';
+import { useSandbox, parseJson, type ProcessResult } from '../../support/lisping.ts';
 
 type Environment = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 // Mistakes in the arguments and the variables of the commands that reach HDFS, found before any
 // request.
 import { expect, test } from 'vitest';
-import { parseJson, useSandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../../support/lisping.ts';
 
 const sandbox = useSandbox({});
 

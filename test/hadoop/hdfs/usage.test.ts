@@ -1,12 +1,12 @@
 // Argument parsing for `lisping hdfs`.
 import { Parser } from '@oclif/core';
 import { expect, test } from 'vitest';
-import { CatCommand } from '../../src/commands/hdfs/cat.ts';
-import { GetCommand } from '../../src/commands/hdfs/get.ts';
-import { LsCommand } from '../../src/commands/hdfs/ls.ts';
-import { MkdirCommand } from '../../src/commands/hdfs/mkdir.ts';
-import { PutCommand } from '../../src/commands/hdfs/put.ts';
-import { RmCommand } from '../../src/commands/hdfs/rm.ts';
+import { CatCommand } from '../../../packages/cli/src/commands/hdfs/cat.ts';
+import { GetCommand } from '../../../packages/cli/src/commands/hdfs/get.ts';
+import { LsCommand } from '../../../packages/cli/src/commands/hdfs/ls.ts';
+import { MkdirCommand } from '../../../packages/cli/src/commands/hdfs/mkdir.ts';
+import { PutCommand } from '../../../packages/cli/src/commands/hdfs/put.ts';
+import { RmCommand } from '../../../packages/cli/src/commands/hdfs/rm.ts';
 
 // The last argument is the target, so the order matters even if an argument repeats.
 test.each([

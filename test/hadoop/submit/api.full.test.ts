@@ -2,15 +2,15 @@
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
 import {
   applicationState,
   createFixture,
   JOB_TIMEOUT_MS,
   waitForApplication,
 } from '../support/failures/fixture.ts';
-import { WORD_COUNT } from '../support/jobs.ts';
-import { useSandbox } from '../support/lisping.ts';
+import { WORD_COUNT } from '../../support/jobs.ts';
+import { useSandbox } from '../../support/lisping.ts';
 
 // A job file needs the built package, whereas vitest would resolve an import to the sources.
 const { submit } = createRequire(import.meta.url)('lisping') as typeof Lisping;

@@ -5,8 +5,8 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type * as Lisping from 'lisping';
 import { expect, test } from 'vitest';
-import { WORD_COUNT } from '../support/jobs.ts';
-import { useSandbox } from '../support/lisping.ts';
+import { WORD_COUNT } from '../../support/jobs.ts';
+import { useSandbox } from '../../support/lisping.ts';
 
 // A job file needs the built package, whereas vitest would resolve an import to the sources.
 const { submit } = createRequire(import.meta.url)('lisping') as typeof Lisping;

@@ -2,9 +2,9 @@
 import { createRequire } from 'node:module';
 import type * as Lisping from 'lisping';
 import { expect, test } from 'vitest';
-import { variations } from '@lisping/test-support/cases';
-import { WORD_COUNT } from '../support/jobs.ts';
-import { useSandbox } from '../support/lisping.ts';
+import { variations } from '../../support/cases.ts';
+import { WORD_COUNT } from '../../support/jobs.ts';
+import { useSandbox } from '../../support/lisping.ts';
 
 // A job file needs the built package, whereas vitest would resolve an import to the sources.
 const { job, submit } = createRequire(import.meta.url)('lisping') as typeof Lisping;

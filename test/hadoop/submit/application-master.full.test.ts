@@ -4,8 +4,8 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { JOB_TIMEOUT_MS, poll, waitForApplication } from '../support/failures/fixture.ts';
 import { findMasterPid } from '../support/failures/processes.ts';
-import { jobFile } from '../support/jobs.ts';
-import { useSandbox } from '../support/lisping.ts';
+import { jobFile } from '../../support/jobs.ts';
+import { useSandbox } from '../../support/lisping.ts';
 import { useSubmitter } from '../support/submitter.ts';
 
 const sandbox = useSandbox({ hold: '' });

@@ -1,9 +1,9 @@
 // Two jobs are submitted with the same output directory at once. One succeeds and one is rejected.
-import { webHdfs } from '@lisping/hdfs';
+import { webHdfs } from '@lisping/storage/hdfs';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { hadoopCluster, STARTING_MS, type HadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster, STARTING_MS, type HadoopCluster } from '../../support/hadoop/index.ts';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
-import { parseJson, createSandbox } from '../support/lisping.ts';
+import { parseJson, createSandbox } from '../../support/lisping.ts';
 
 const JOB = `import { job } from 'lisping';
 export default job({ name: 'NAME', map: (line, emit) => emit('NAME', line) });

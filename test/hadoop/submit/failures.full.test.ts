@@ -3,14 +3,14 @@
 // recorded-failures.test.ts. Select cases with `-t`.
 import type { ErrorReport } from '@lisping/core';
 import { test } from 'vitest';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
 import { FAILURE_CASES, RECORDED_CASES } from '../support/failures/catalog.ts';
 import type { FailureCase } from '../support/failures/failure-case.ts';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
 import { writeRecording } from '../support/failures/recording.ts';
 import { expectOutcome, runCase, type CaseResult } from '../support/failures/run-case.ts';
-import { formatError } from '../../src/render/diagnostics/error.ts';
-import { createOutput } from '../../src/render/terminal/output.ts';
+import { formatError } from '../../../packages/cli/src/render/diagnostics/error.ts';
+import { createOutput } from '../../../packages/cli/src/render/terminal/output.ts';
 
 // Much of a job's time is waiting, so the cases run concurrently.
 for (const failureCase of FAILURE_CASES) {

@@ -2,7 +2,7 @@
 // in every way that is found promptly before a job is submitted. The cases are in
 // test/support/failures.
 import { test } from 'vitest';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
 import { BASIC_CASES } from '../support/failures/catalog.ts';
 import { expectOutcome, runCase } from '../support/failures/run-case.ts';
 

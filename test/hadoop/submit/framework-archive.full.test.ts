@@ -12,7 +12,7 @@ import {
   STARTING_MS,
   streamingJar,
   type HadoopCluster,
-} from '@lisping/test-support/hadoop';
+} from '../../support/hadoop/index.ts';
 import {
   waitForApplication,
   createFixture,
@@ -20,8 +20,8 @@ import {
   JOB_TIMEOUT_MS,
 } from '../support/failures/fixture.ts';
 import { configurationWith, HOSTILE_DEFAULTS } from '../support/client-configuration.ts';
-import { jobFile } from '../support/jobs.ts';
-import { createSandbox } from '../support/lisping.ts';
+import { jobFile } from '../../support/jobs.ts';
+import { createSandbox } from '../../support/lisping.ts';
 
 const MASTER_JAR = /hadoop-mapreduce-client-app-/;
 

@@ -2,7 +2,7 @@
 // with Kerberos.
 import { expect, test } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
-import { parseJson } from '../support/lisping.ts';
+import { parseJson } from '../../support/lisping.ts';
 import { useTokenRecorder } from '../support/token-recorder.ts';
 
 const { home, sandbox, succeed, submit, validity, expectCanceledByYarn } =

@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
 import { poll } from '../support/failures/fixture.ts';
-import { parseJson, type Sandbox } from '../support/lisping.ts';
-import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
+import { parseJson, type Sandbox } from '../../support/lisping.ts';
+import { startLiveCluster, type LiveCluster } from '../../support/live-cluster.ts';
 import { useTokenRecorder } from '../support/token-recorder.ts';
 
 const REJECTED_TOKEN = {

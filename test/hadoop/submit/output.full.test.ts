@@ -7,13 +7,13 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type * as Lisping from 'lisping';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
-import { parseJson, useSandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../../support/lisping.ts';
 import { useSubmitter } from '../support/submitter.ts';
 
 // A job file needs the built package, whereas vitest would resolve an import to the sources.
 const { submit } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
-const EXAMPLES = join(import.meta.dirname, '../../../../examples');
+const EXAMPLES = join(import.meta.dirname, '../../../examples');
 
 const sandbox = useSandbox({});
 const { fixture, environmentOf, expectNoLeftovers } = useSubmitter('output');

@@ -3,17 +3,17 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { submittedApplications } from '@lisping/test-support/hadoop';
+import { submittedApplications } from '../../support/hadoop/index.ts';
 import type * as Lisping from 'lisping';
 import { expect, test } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
-import { parseJson, useSandbox } from '../support/lisping.ts';
+import { parseJson, useSandbox } from '../../support/lisping.ts';
 import { useSubmitter } from '../support/submitter.ts';
 
 // A job file needs the built package, whereas vitest would resolve an import to the sources.
 const { withHdfsCopy } = createRequire(import.meta.url)('lisping') as typeof Lisping;
 
-const EXAMPLES = join(import.meta.dirname, '../../../../examples');
+const EXAMPLES = join(import.meta.dirname, '../../../examples');
 
 const sandbox = useSandbox({});
 const { fixture, environmentOf, expectNoLeftovers } = useSubmitter('command');

@@ -4,13 +4,13 @@
 import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { isLispingError, type LispingError } from '@lisping/core';
-import type { Hdfs } from '@lisping/hdfs';
+import type { Hdfs } from '@lisping/storage/hdfs';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { diagnoseFailure } from '../../../hadoop-bridge/src/submit/diagnose/diagnose.ts';
-import { createLauncher } from '../../../hadoop-bridge/src/submit/create-launcher.ts';
-import { taskMemory } from '../../../hadoop-bridge/src/submit/memory.ts';
-import type { HttpRoute } from '../../../hadoop-bridge/src/submit/route.ts';
-import { createResourceManager } from '../../../hadoop-bridge/src/yarn/resource-manager.ts';
+import { diagnoseFailure } from '../../../packages/hadoop-bridge/src/submit/diagnose/diagnose.ts';
+import { createLauncher } from '../../../packages/hadoop-bridge/src/submit/create-launcher.ts';
+import { taskMemory } from '../../../packages/hadoop-bridge/src/submit/memory.ts';
+import type { HttpRoute } from '../../../packages/hadoop-bridge/src/submit/route.ts';
+import { createResourceManager } from '../../../packages/hadoop-bridge/src/yarn/resource-manager.ts';
 import { FAILURE_CASES, RECORDED_CASES } from '../support/failures/catalog.ts';
 import { expectError } from '../support/failures/failure-case.ts';
 import {
@@ -21,7 +21,7 @@ import {
   RECORDINGS,
   type Recording,
 } from '../support/failures/recording.ts';
-import { listen } from '../support/listen.ts';
+import { listen } from '../../support/listen.ts';
 
 test('the cases have unique names, and each recording belongs to a case', () => {
   expect(new Set(FAILURE_CASES.map(recordingName)).size).toBe(FAILURE_CASES.length);

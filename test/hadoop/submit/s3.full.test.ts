@@ -2,7 +2,7 @@
 // @module-tag needs-seaweedfs
 import { expect, test } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
-import { parseJson } from '../support/lisping.ts';
+import { parseJson } from '../../support/lisping.ts';
 import { TOTALS, useS3Submitter } from '../support/s3-submitter.ts';
 
 const { start, readOutput } = useS3Submitter('client');

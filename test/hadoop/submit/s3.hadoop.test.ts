@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
-import { parseJson } from '../support/lisping.ts';
+import { parseJson } from '../../support/lisping.ts';
 import { TOTALS, useS3Submitter } from '../support/s3-submitter.ts';
 
 const { fixture, start, readOutput, expectNoSecrets } = useS3Submitter('resumed');

@@ -2,11 +2,11 @@
 // comes first on their library path.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
 import { createFixture, JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
 import { ONE_ATTEMPT } from '../support/failures/failure-case.ts';
-import { WORD_COUNT } from '../support/jobs.ts';
-import { parseJson, useSandbox } from '../support/lisping.ts';
+import { WORD_COUNT } from '../../support/jobs.ts';
+import { parseJson, useSandbox } from '../../support/lisping.ts';
 
 const sandbox = useSandbox({ 'job.ts': WORD_COUNT, 'lib/libatomic.so.1': '' });
 

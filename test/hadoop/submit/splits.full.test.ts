@@ -3,8 +3,8 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
-import { jobFile } from '../support/jobs.ts';
-import { useSandbox } from '../support/lisping.ts';
+import { jobFile } from '../../support/jobs.ts';
+import { useSandbox } from '../../support/lisping.ts';
 import { useSubmitter } from '../support/submitter.ts';
 
 const sandbox = useSandbox({

@@ -1,12 +1,12 @@
 // Loads into a Delta Lake table with a job on YARN. engines/update.hadoop.test.ts uses the local
 // runner.
 import { randomUUID } from 'node:crypto';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
 import { expect, onTestFinished, test } from 'vitest';
 import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
-import { useSandbox } from '../support/lisping.ts';
-import { SECOND_DAY, tableCommands } from '../support/table-commands.ts';
-import { AFTER, TABLE_JOBS } from '../support/table-jobs.ts';
+import { useSandbox } from '../../support/lisping.ts';
+import { SECOND_DAY, tableCommands } from '../../support/table-commands.ts';
+import { AFTER, TABLE_JOBS } from '../../support/table-jobs.ts';
 
 const sandbox = useSandbox(TABLE_JOBS);
 const { load } = tableCommands(sandbox);

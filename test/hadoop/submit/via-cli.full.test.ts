@@ -7,7 +7,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { hadoopCluster, STARTING_MS, type HadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster, STARTING_MS, type HadoopCluster } from '../../support/hadoop/index.ts';
 import {
   waitForApplication,
   poll,
@@ -19,8 +19,8 @@ import {
 } from '../support/failures/fixture.ts';
 import { startReadOnlyProxy, startTcpProxy } from '../support/failures/stub-servers.ts';
 import { configurationWith, HOSTILE_DEFAULTS } from '../support/client-configuration.ts';
-import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
+import { jobFile, WORD_COUNT } from '../../support/jobs.ts';
+import { parseJson, createSandbox, type Sandbox } from '../../support/lisping.ts';
 
 const FILES = {
   'good.ts': WORD_COUNT,

@@ -1,6 +1,6 @@
 // Gives a test's client settings that the cluster's daemons and nodes do not have.
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import type { Sandbox } from './lisping.ts';
+import type { Sandbox } from '../../support/lisping.ts';
 
 /** Site defaults that Lisping must override: they drop long lines and compress the output. */
 export const HOSTILE_DEFAULTS = {

@@ -1,8 +1,8 @@
 // What the tests of `lisping doctor` share.
 import { afterAll, beforeAll } from 'vitest';
-import { webHdfs, type Hdfs } from '@lisping/hdfs';
-import { hadoopCluster, STARTING_MS, type HadoopCluster } from '@lisping/test-support/hadoop';
-import { parseJson, type ProcessResult, type Sandbox } from './lisping.ts';
+import { webHdfs, type Hdfs } from '@lisping/storage/hdfs';
+import { hadoopCluster, STARTING_MS, type HadoopCluster } from '../../support/hadoop/index.ts';
+import { parseJson, type ProcessResult, type Sandbox } from '../../support/lisping.ts';
 
 /** Returns the state of each check, by name. */
 export function states(result: ProcessResult): Record<string, string> {

@@ -1,11 +1,11 @@
 // Submits a program of two passes to the shared cluster. Its input, its side file and its output
 // are on a real SeaweedFS.
 import { gzipSync } from 'node:zlib';
-import { s3Connector } from '@lisping/s3';
+import { s3Connector } from '@lisping/storage/s3';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { startSeaweedFs, type S3Server } from '@lisping/test-support/seaweedfs';
-import { treeOf } from '../../../io/test/support/contract.ts';
-import { useSandbox, type Sandbox } from './lisping.ts';
+import { startSeaweedFs, type S3Server } from '../../support/seaweedfs.ts';
+import { treeOf } from '../../../packages/storage/test/io/support/contract.ts';
+import { useSandbox, type Sandbox } from '../../support/lisping.ts';
 import { useSubmitter } from './submitter.ts';
 
 const OBJECTS = {

@@ -1,10 +1,10 @@
 // Runs `lisping submit` on a terminal, which script(1) provides.
 import { spawn, type ChildProcess } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
-import { hadoopCluster } from '@lisping/test-support/hadoop';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
 import { poll, createFixture, type Fixture } from './failures/fixture.ts';
-import { jobFile } from './jobs.ts';
-import { BIN, createSandbox } from './lisping.ts';
+import { jobFile } from '../../support/jobs.ts';
+import { BIN, createSandbox } from '../../support/lisping.ts';
 
 export const CTRL_C = '\u0003';
 export const ENTER = '\r';

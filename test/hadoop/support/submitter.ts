@@ -2,7 +2,7 @@
 // but their output.
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { hadoopCluster, STARTING_MS } from '@lisping/test-support/hadoop';
+import { hadoopCluster, STARTING_MS } from '../../support/hadoop/index.ts';
 import { createFixture, type Fixture } from './failures/fixture.ts';
 
 interface Submitter {

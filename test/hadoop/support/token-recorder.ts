@@ -3,9 +3,9 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';
-import { hadoopCluster, STARTING_MS, type SecureCluster } from '@lisping/test-support/hadoop';
-import { jobFile, WORD_COUNT } from './jobs.ts';
-import { useSandbox, type ProcessResult, type Sandbox } from './lisping.ts';
+import { hadoopCluster, STARTING_MS, type SecureCluster } from '../../support/hadoop/index.ts';
+import { jobFile, WORD_COUNT } from '../../support/jobs.ts';
+import { useSandbox, type ProcessResult, type Sandbox } from '../../support/lisping.ts';
 
 const FILES = {
   'in/a': 'one\none two\n',

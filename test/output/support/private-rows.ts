@@ -1,9 +1,9 @@
 // Changes a table whose files are private in every way, and checks that they all stay private. The
 // same scenario runs on each kind of table and file system.
-import { holdsData, listFiles, type FileSystem } from '@lisping/io';
+import { holdsData, listFiles, type FileSystem } from '@lisping/storage/io';
 import { compactTable, run, type RunOptions } from 'lisping';
 import { expect } from 'vitest';
-import { BY_CITY, FORMAT, ONE_PARTITION, TABLE, writeCities } from './city-table.ts';
+import { BY_CITY, FORMAT, ONE_PARTITION, TABLE, writeCities } from '../../support/city-table.ts';
 
 interface PrivateTable {
   readonly kind: 'directory' | 'Delta Lake' | 'Iceberg';

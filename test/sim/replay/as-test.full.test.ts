@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { createSandbox, type Sandbox } from '../support/lisping.ts';
+import { createSandbox, type Sandbox } from '../../support/lisping.ts';
 import {
   BUG_NAMES,
   expectFailureUntilFixed,
@@ -23,7 +23,7 @@ import {
   vitest,
 } from '../support/regression-tests.ts';
 
-const PACKAGES = fileURLToPath(new URL('../../..', import.meta.url));
+const PACKAGES = fileURLToPath(new URL('../../../packages', import.meta.url));
 
 test('the test for each further kind of bug fails until the job is fixed', async () => {
   await expectFailureUntilFixed(BUG_NAMES.filter((name) => !LONG_BUG_NAMES.includes(name)));
@@ -57,7 +57,7 @@ const COUNTED = 'add(task.canonical.counters);';
 
 /** Adds or removes a bug that counts the counters of a retried task twice. */
 function setCounterBug(sandbox: Sandbox, broken: boolean): void {
-  const file = sandbox.file('node_modules/@lisping/protocol/dist/primary/apply.js');
+  const file = sandbox.file('node_modules/@lisping/core/protocol/dist/primary/apply.js');
   const source = readFileSync(join(PACKAGES, 'protocol/dist/primary/apply.js'), 'utf8');
   expect(source.split(COUNTED)).toHaveLength(2);
   const twice = `{ ${COUNTED} if (task.canonical.attempt.number > 0) ${COUNTED} }`;

@@ -1,7 +1,7 @@
 // The test that `--as-test` writes must fail while the bug exists, and pass once it is fixed.
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { parseJson, createSandbox } from '../support/lisping.ts';
+import { parseJson, createSandbox } from '../../support/lisping.ts';
 import { expectFailureUntilFixed, LONG_BUG_NAMES, replayOf } from '../support/regression-tests.ts';
 
 test('the tests of sim and check fail until the job is fixed', async () => {

@@ -2,11 +2,11 @@
 // protocol, the job or the input has changed.
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { jobFile, WORD_COUNT } from '../support/jobs.ts';
-import { parseJson, createSandbox, type Sandbox } from '../support/lisping.ts';
-import { decodeReplayId, encodeReplayId } from '@lisping/sim-engine';
+import { jobFile, WORD_COUNT } from '../../support/jobs.ts';
+import { parseJson, createSandbox, type Sandbox } from '../../support/lisping.ts';
+import { decodeReplayId, encodeReplayId } from '@lisping/sim/engine';
 import { job } from 'lisping';
-import { simulate } from '../../src/testing.ts';
+import { simulate } from '../../../packages/cli/src/testing.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {

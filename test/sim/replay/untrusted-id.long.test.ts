@@ -2,10 +2,10 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { decodeReplayId, encodeReplayId, type ReplayRecord } from '@lisping/sim-engine';
+import { decodeReplayId, encodeReplayId, type ReplayRecord } from '@lisping/sim/engine';
 import { beforeAll, expect, test } from 'vitest';
-import { jobFile } from '../support/jobs.ts';
-import { BIN, useSandbox, parseJson } from '../support/lisping.ts';
+import { jobFile } from '../../support/jobs.ts';
+import { BIN, useSandbox, parseJson } from '../../support/lisping.ts';
 
 const THROWS = jobFile('map(line) { throw new Error(`bad ${line}`); },');
 const ODD_NAME = "-it's a $(job).ts";

@@ -4,9 +4,9 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, vi } from 'vitest';
-import { parseJson, createSandbox, type Sandbox } from './lisping.ts';
+import { parseJson, createSandbox, type Sandbox } from '../../support/lisping.ts';
 
-export const MODULES = fileURLToPath(new URL('../../../../node_modules', import.meta.url));
+export const MODULES = fileURLToPath(new URL('../../../node_modules', import.meta.url));
 
 interface ProcessResult {
   readonly status: number | null;

@@ -1,6 +1,6 @@
 // Opens an HTML report in Chromium, and drives its page.
 import { pathToFileURL } from 'node:url';
-import { newStrictPage } from '@lisping/test-support/chromium';
+import { newStrictPage } from '../../support/chromium.ts';
 import type { Browser, Page } from 'playwright-core';
 
 /** Opens a report. The test fails if the page logs, throws or requests anything. */

@@ -1,7 +1,7 @@
 // Simulates a pipeline that records which threads have run it, for the tests of
 // `lisping sim --workers`.
 import { expect, onTestFinished } from 'vitest';
-import { createSandbox, parseJson } from './lisping.ts';
+import { createSandbox, parseJson } from '../../support/lisping.ts';
 
 /** Each thread leaves a file. The first thread is slow until a helper has run the last pass. */
 const PIPELINE = `

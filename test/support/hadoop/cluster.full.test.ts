@@ -3,10 +3,10 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { STARTING_MS, type HadoopCluster } from '../src/hadoop/index.ts';
-import { isAlive } from '../src/hadoop/processes.ts';
+import { STARTING_MS, type HadoopCluster } from './index.ts';
+import { isAlive } from './processes.ts';
 
-const main = fileURLToPath(new URL('../dist/hadoop/main.js', import.meta.url));
+const main = fileURLToPath(new URL('main.ts', import.meta.url));
 
 interface Ended {
   readonly exit: number | null;

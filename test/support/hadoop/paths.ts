@@ -7,31 +7,29 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The root of the repository. */
-export const checkout: string = realpathSync(
-  fileURLToPath(new URL('../../../..', import.meta.url)),
-);
+export const checkout: string = realpathSync(fileURLToPath(new URL('../../..', import.meta.url)));
 
 /** The Maven project that lists the jars. */
-export const pomFile: string = fileURLToPath(new URL('../../hadoop/pom.xml', import.meta.url));
+export const pomFile: string = fileURLToPath(new URL('./pom.xml', import.meta.url));
 
 /** The Maven project that lists the further jars of Hive's metastore. */
 export const metastorePomFile: string = fileURLToPath(
-  new URL('../../hadoop/metastore-pom.xml', import.meta.url),
+  new URL('./metastore-pom.xml', import.meta.url),
 );
 
 /** The class that a secure cluster needs in place of Hadoop's. */
 export const secureIoSource: string = fileURLToPath(
-  new URL('../../hadoop/SecureIOUtils.java', import.meta.url),
+  new URL('./SecureIOUtils.java', import.meta.url),
 );
 
 /** The input format with which the local runner plans the same splits as YARN. */
 export const inputFormatSource: string = fileURLToPath(
-  new URL('../../hadoop/RequestedSplitsInputFormat.java', import.meta.url),
+  new URL('./RequestedSplitsInputFormat.java', import.meta.url),
 );
 
 /** The library that keeps every process of the cluster on the loopback interface. */
 export const bindLoopbackSource: string = fileURLToPath(
-  new URL('../../hadoop/bind-loopback.c', import.meta.url),
+  new URL('./bind-loopback.c', import.meta.url),
 );
 
 /**
@@ -59,9 +57,7 @@ function jarDirectory(name: string, pom: string): string {
 }
 
 /** The names of the classes that Hadoop's JVMs load. */
-export const classListFile: string = fileURLToPath(
-  new URL('../../hadoop/classes.txt', import.meta.url),
-);
+export const classListFile: string = fileURLToPath(new URL('./classes.txt', import.meta.url));
 
 /** The class data archive of a jar cache. It is valid for only one build of the JDK. */
 export function classArchiveFile(library: string, javaHome: string): string {

@@ -17,8 +17,8 @@ export interface Leak {
   readonly environments?: readonly [Environment, Environment];
 }
 
-const HEARTBEAT_FILE = 'protocol/src/replica/heartbeat.ts';
-const SCHEDULER_FILE = 'protocol/src/primary/scheduler.ts';
+const HEARTBEAT_FILE = 'core/src/protocol/replica/heartbeat.ts';
+const SCHEDULER_FILE = 'core/src/protocol/primary/scheduler.ts';
 const SET_TIMER = 'setTimer(state, HEARTBEAT_TIMER, heartbeat);';
 
 /** Adds a declaration at module level, in front of the given text. */
@@ -100,7 +100,7 @@ export const LEAKS: readonly Leak[] = [
     divergesAt: /^replica-\d+ executed (map|reduce)-\d+/,
     edits: [
       {
-        file: 'core/src/task/counters.ts',
+        file: 'core/src/records/task/counters.ts',
         anchor: '.sort(compareStrings)',
         replacement: '.sort((a, b) => a.localeCompare(b))',
       },

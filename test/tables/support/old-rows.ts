@@ -1,9 +1,9 @@
 // Programs that update their table, append to it, or replace the partitions that get rows, with the
 // result of each.
-import { scratch } from '@lisping/test-support/cli';
+import { scratch } from '../../support/cli.ts';
 import { DELETE, fromRows, run, tryRead, type Dataset } from 'lisping';
 import { expect } from 'vitest';
-import { FORMAT, TABLE, writeCities } from './city-table.ts';
+import { FORMAT, TABLE, writeCities } from '../../support/city-table.ts';
 
 type Row = { id: number; city: string };
 /** The ids that the table has afterward, or the message of the refusal. */

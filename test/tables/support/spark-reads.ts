@@ -1,4 +1,4 @@
-// The datasets with which tests read the tables in `tables/testdata`.
+// The datasets with which tests read the tables in `storage/testdata/tables`.
 import { mapOf, parquet, read, run, type Dataset } from 'lisping';
 import { sortById } from './sorted-rows.ts';
 

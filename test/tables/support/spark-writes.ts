@@ -1,8 +1,11 @@
-// The loads with which tests change copies of the tables in `tables/testdata`.
+// The loads with which tests change copies of the tables in `storage/testdata/tables`.
 import { fromRows, parquet, read, run } from 'lisping';
 import { describe, expect, test } from 'vitest';
-import type { ServedCatalog } from '../../../tables/test/support/catalog-server.ts';
-import { copySparkTable, readSparkRows } from '../../../tables/test/support/spark-tables.ts';
+import type { ServedCatalog } from '../../../packages/storage/test/tables/support/catalog-server.ts';
+import {
+  copySparkTable,
+  readSparkRows,
+} from '../../../packages/storage/test/tables/support/spark-tables.ts';
 import { sortById } from './sorted-rows.ts';
 
 export const format = parquet({ schema: { id: 'int', day: 'string' } });

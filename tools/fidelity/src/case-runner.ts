@@ -2,12 +2,11 @@
 // engine, in a simulated cluster with faults, and on Hadoop Streaming.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { evaluateJob } from '@lisping/bundle';
-import { programOf, resolveSettings, withSettings } from '@lisping/driver';
-import { localFile, localFileSystem } from '@lisping/io';
+import { fileURLToPath } from 'node:url';
+import { evaluateJob } from '@lisping/runtime/bundle';
+import { programOf, resolveSettings, withSettings } from '@lisping/runtime/driver';
+import { localFile, localFileSystem } from '@lisping/storage/io';
 import {
   compileJobs,
   compressionOf,
@@ -31,8 +30,8 @@ import {
   PROGRAM_NAME,
   buildProgram,
 } from '@lisping/hadoop-bridge';
-import { run } from '@lisping/runtime';
-import { readWhole } from '@lisping/sim-engine';
+import { run } from '@lisping/runtime/local';
+import { readWhole } from '@lisping/sim/engine';
 import { simulate } from '@lisping/sim';
 import { StubChildren } from './stub-children.ts';
 import { propertyFlags, type LocalHadoop } from './local-hadoop.ts';
@@ -83,8 +82,8 @@ const JOBS = fileURLToPath(new URL('../jobs/', import.meta.url));
  * be a second copy.
  */
 const RUNNING = {
-  lisping: unbundled('index'),
-  'lisping/job': unbundled('job'),
+  lisping: sourceUrl('index'),
+  'lisping/job': sourceUrl('job'),
 };
 /** The parameters passed to every job. */
 export const PARAMETERS = { greeting: 'grüß "dich"' };
@@ -301,9 +300,8 @@ async function prepare(name: string): Promise<ReadyJob> {
   return { job, bundle: code };
 }
 
-function unbundled(module: string): string {
-  const manifest = createRequire(import.meta.url).resolve('lisping/package.json');
-  return new URL(`dist/${module}.js`, pathToFileURL(manifest)).href;
+function sourceUrl(module: string): string {
+  return new URL(`../../../packages/cli/src/${module}.ts`, import.meta.url).href;
 }
 
 /** Reads and hashes the files of an output directory. */

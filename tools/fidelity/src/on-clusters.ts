@@ -178,7 +178,7 @@ async function runOnThreeWorkers(): Promise<void> {
   assert.ok(!secure, 'This case has no setup for Kerberos. Omit --secure');
   assert.ok(process.getuid?.() === 0, 'This case creates namespaces. Run it as root');
   await installSoftware(); // nothing can be downloaded from inside that network
-  const script = fileURLToPath(new URL('on-three-workers.js', import.meta.url));
+  const script = fileURLToPath(new URL('on-three-workers.ts', import.meta.url));
   const [program = '', ...args] = onMaster([process.execPath, script], 3);
   // With this TMPDIR, the cluster's files are removed together with the scratch directory.
   const env = { ...process.env, TMPDIR: scratch };

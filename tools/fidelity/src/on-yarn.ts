@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { webHdfs, type Hdfs } from '@lisping/hdfs';
+import { webHdfs, type Hdfs } from '@lisping/storage/hdfs';
 import * as fc from 'fast-check';
 import { startCluster, stopCluster, type HadoopCluster } from '@lisping/test-support/hadoop';
 import {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { runDelegatedTask, type DelegatedTask } from '@lisping/hadoop-bridge';
-import { localFileSystem, splitFiles } from '@lisping/io';
+import { localFileSystem, splitFiles } from '@lisping/storage/io';
 
 const SHELL = fileURLToPath(new URL('../stub-child.sh', import.meta.url));
 const { O_NONBLOCK, O_RDONLY, O_RDWR, O_WRONLY } = constants;

@@ -30,7 +30,7 @@ export async function withHdfsCopy<T>(
   const environment = { ...process.env };
   // Imported on demand, because every job file that imports `lisping` loads this module.
   const { createHdfsResolver, upload, webHdfs, withKerberosSession } =
-    await import('@lisping/hdfs');
+    await import('@lisping/storage/hdfs');
   const { options, path } = createHdfsResolver({ nameNode, environment })(
     `/tmp/lisping-${randomUUID()}`,
   );

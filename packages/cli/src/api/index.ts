@@ -2,10 +2,21 @@
 export { ERRORS, isLispingError, LispingError } from '@lisping/core';
 export type { Counters, ErrorCode, ErrorReport, Warning } from '@lisping/core';
 export type { SubmitResult, SubmittedPass } from '@lisping/hadoop-bridge';
-export type { InMemoryFile, Input, OperatorSummary, RunInput, RunProgress } from '@lisping/driver';
-export type { PassOperator, SettingOptions } from '@lisping/driver';
-export type { RunOptions, RunOutputs, RunResult, RunResults } from '@lisping/runtime';
-export type { CheckProgress, CheckResult, Counterexample, PropertyResult } from '@lisping/check';
+export type {
+  InMemoryFile,
+  Input,
+  OperatorSummary,
+  RunInput,
+  RunProgress,
+} from '@lisping/runtime/driver';
+export type { PassOperator, SettingOptions } from '@lisping/runtime/driver';
+export type { RunOptions, RunOutputs, RunResult, RunResults } from '@lisping/runtime/local';
+export type {
+  CheckProgress,
+  CheckResult,
+  Counterexample,
+  PropertyResult,
+} from '@lisping/sim/check';
 export { check, type CheckOptions } from './check/check.ts';
 export { withHdfsCopy } from './hdfs-copy.ts';
 export { run } from './run.ts';
@@ -31,7 +42,7 @@ export type {
   RestoreResult,
   TableVersion,
   VacuumResult,
-} from '@lisping/tables';
+} from '@lisping/storage/tables';
 
 // The types of the members of results and errors.
 export type {
@@ -40,7 +51,7 @@ export type {
   ComparedRows,
   PropertyName,
   Skew,
-} from '@lisping/check';
+} from '@lisping/sim/check';
 export type {
   PassRef,
   PassRole,
@@ -51,7 +62,12 @@ export type {
   WarningCode,
   WarningSeverity,
 } from '@lisping/core';
-export type { JoinSummary, PassSummary, TableSummary, UpdateSummary } from '@lisping/driver';
+export type {
+  JoinSummary,
+  PassSummary,
+  TableSummary,
+  UpdateSummary,
+} from '@lisping/runtime/driver';
 export type { HdfsPart, Via } from '@lisping/hadoop-bridge';
 export type {
   MetastoreChanges,
@@ -59,7 +75,7 @@ export type {
   PartitionChanges,
   ReplacedDirectory,
   TableCommit,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 export type { Check, Latency, TaskTotals, TimelineLine } from '@lisping/sim';
 export type {
   CheckedInput,
@@ -67,5 +83,5 @@ export type {
   JobTime,
   ShrunkInput,
   ShrunkReply,
-} from '@lisping/sim-engine';
-export type { RetainedVersion, TableKind } from '@lisping/tables';
+} from '@lisping/sim/engine';
+export type { RetainedVersion, TableKind } from '@lisping/storage/tables';

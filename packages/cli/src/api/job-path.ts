@@ -2,7 +2,7 @@
 // `new URL('job.ts', import.meta.url)`.
 import { fileURLToPath } from 'node:url';
 import { LispingError, type Job, type Pipeline } from '@lisping/core';
-import type { Dataset, JobContext, Output } from '@lisping/dataset';
+import type { Dataset, JobContext, Output } from '@lisping/core/dataset';
 
 /** What a job file can export. */
 export type Program =

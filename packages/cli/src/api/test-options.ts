@@ -1,9 +1,9 @@
 // The options that `simulate()` and `check()` share, and how both are stopped.
 import { randomInt } from 'node:crypto';
 import { LispingError } from '@lisping/core';
-import { CallerWatch, type Input, type WithSettings } from '@lisping/driver';
-import { FileSystems } from '@lisping/io';
-import type { Supervised } from '@lisping/runtime';
+import { CallerWatch, type Input, type WithSettings } from '@lisping/runtime/driver';
+import { FileSystems } from '@lisping/storage/io';
+import type { Supervised } from '@lisping/runtime/local';
 import { connector, inSession, fileSystemSettings } from './file-systems.ts';
 
 /** The options that `check()` and `simulate()` share. */

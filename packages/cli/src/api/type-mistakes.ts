@@ -26,7 +26,7 @@ export async function findTypeError(
 ): Promise<LispingError | null> {
   if (!types) return null;
   // Imported on demand, because every job file that imports `lisping` loads this module.
-  const { findTypeMistake } = await import('@lisping/check/types');
+  const { findTypeMistake } = await import('@lisping/sim/check/types');
   const error = await findTypeMistake(job, { running: RUNNING_COPY, signal });
   return signal?.aborted === true ? null : error;
 }

@@ -40,7 +40,7 @@ Exit codes: 0 the job was canceled or had already ended, 2 invalid usage or unkn
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(CancelCommand);
-    const { cancelJob } = await import('@lisping/cluster');
+    const { cancelJob } = await import('@lisping/runtime/cluster');
     const { job_id: jobId } = args;
     const hint = 'The job may still be running. Run the command again.';
     io.onInterrupt(async () => interrupted('while waiting for the primary', {}, hint));

@@ -63,7 +63,7 @@ Exit codes: 0 success, 1 a value cannot be read or the program failed, 2 invalid
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(HeadCommand);
     const { rows = 10, namenode: nameNode, recursive } = flags;
-    const { hasJobExtension } = await import('@lisping/bundle/evaluate');
+    const { hasJobExtension } = await import('@lisping/runtime/bundle/evaluate');
     const programFlags = [flags.input, flags.export, flags.param, flags.file, flags.env];
     if (hasJobExtension(args.path) || programFlags.some((flag) => flag !== undefined)) {
       const { headProgram } = await import('../handlers/head-program.ts');

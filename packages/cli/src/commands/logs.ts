@@ -52,7 +52,7 @@ Exit codes: 0 success, 2 invalid usage or unknown job, 4 network error, 130 inte
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(LogsCommand);
-    const { readLogs } = await import('@lisping/cluster');
+    const { readLogs } = await import('@lisping/runtime/cluster');
     const { formatLogs, formatLogNotes } = await import('../render/logs.ts');
     const { job_id: jobId } = args;
     io.onInterrupt(async () => interrupted('while waiting for the primary'));

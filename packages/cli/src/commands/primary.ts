@@ -78,7 +78,7 @@ Exit codes: 0 stopped by a signal, 2 invalid usage, secret file or data director
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { flags } = await this.parse(PrimaryCommand);
     const { remoteInput, runDaemon } = await import('../handlers/daemon.ts');
-    const { addLocalReplicas, startPrimary } = await import('@lisping/cluster');
+    const { addLocalReplicas, startPrimary } = await import('@lisping/runtime/cluster');
     const { chooseReplicaSize } = await import('../handlers/replica-size.ts');
     return await runDaemon(io, flags['log-level'], async (log) => {
       const { 'secret-file': secretFile, 'data-dir': dataDir, 'local-replicas': count = 0 } = flags;

@@ -1,6 +1,6 @@
 // `lisping replica`: runs a worker of a live cluster.
 import { usageError } from '@lisping/core';
-import { MAX_SLOTS } from '@lisping/protocol/limits';
+import { MAX_SLOTS } from '@lisping/core/protocol/limits';
 import { BaseCommand } from '../base-command.ts';
 import {
   addressFlag,
@@ -85,7 +85,7 @@ SIGTERM or Ctrl-C lets the running tasks finish, then exits with 0. A second one
         `Pass at least ${TASK_MEMORY_MIB_MIN}.`,
       );
     }
-    const { startReplica } = await import('@lisping/cluster');
+    const { startReplica } = await import('@lisping/runtime/cluster');
     const { remoteInput, runDaemon } = await import('../handlers/daemon.ts');
     return await runDaemon(io, flags['log-level'], (log) =>
       startReplica({

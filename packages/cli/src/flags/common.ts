@@ -1,5 +1,5 @@
 // Flags, arguments and help text that several commands share.
-import type { OverwriteOptions } from '@lisping/io';
+import type { OverwriteOptions } from '@lisping/storage/io';
 import { Flags, type Interfaces } from '@oclif/core';
 import type { ClusterOptions } from '../api/submit/options.ts';
 import { CLUSTER, DEBUGGING, INPUT, OUTPUT, PROGRAM, TABLE, TUNING } from './groups.ts';

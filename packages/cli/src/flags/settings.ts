@@ -1,6 +1,6 @@
 // The flags for the settings of a run, and their conversion to the options of the public functions.
 import { MAX_PARTS } from '@lisping/core';
-import type { SettingOptions } from '@lisping/driver';
+import type { SettingOptions } from '@lisping/runtime/driver';
 import { Flags, type Interfaces } from '@oclif/core';
 import { INPUT, OUTPUT, PROGRAM, TUNING } from './groups.ts';
 import { integerFlag, nameValueFlag, REPEATABLE, sizeFlag, toRecord } from './types.ts';

@@ -84,7 +84,7 @@ export const serverUrlsFlag = Flags.custom<string>({
     const urls = parseServerUrls(input);
     if (urls !== undefined) return urls;
     // Imported on demand, because every command loads this module.
-    const { redactUrl } = await import('@lisping/hdfs');
+    const { redactUrl } = await import('@lisping/storage/hdfs');
     const expected =
       'http://HOST:PORT of the server itself. A gateway with a path or a password, such as Knox, is not supported';
     throw new InvalidFlagValue(name, redactUrl(input), expected);

@@ -1,6 +1,6 @@
 // Implements `lisping table compact` over the public `compactTable()`, adding progress, Ctrl-C and
 // the summary.
-import { keepNoThreads } from '@lisping/runtime';
+import { keepNoThreads } from '@lisping/runtime/local';
 import type { CompactOptions } from '../api/tables/options.ts';
 import { compactTable } from '../api/tables/tables.ts';
 import type { CommandIO } from '../lifecycle.ts';

@@ -1,6 +1,6 @@
 // Runs the primary or a replica until it fails, or until SIGTERM or Ctrl-C stops it.
-import { createLogger, type Daemon, type Logger, type LogOptions } from '@lisping/cluster';
-import type { FileSystemSettings } from '@lisping/io';
+import { createLogger, type Daemon, type Logger, type LogOptions } from '@lisping/runtime/cluster';
+import type { FileSystemSettings } from '@lisping/storage/io';
 import { connector } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';

@@ -1,10 +1,10 @@
 // Implements `lisping doctor`: runs the local checks and that of the metastore, then the bridge's
 // cluster checks, and prints each result as it arrives.
 import { isLispingError, LispingError, plural } from '@lisping/core';
-import { resolveSettings, type SettingOptions } from '@lisping/driver';
+import { resolveSettings, type SettingOptions } from '@lisping/runtime/driver';
 import { checkCluster, type Check, type DoctorOptions } from '@lisping/hadoop-bridge';
-import { probeMetastore } from '@lisping/metastore';
-import { JobEvaluator, type JobEvaluatorOptions } from '@lisping/runtime';
+import { probeMetastore } from '@lisping/storage/metastore';
+import { JobEvaluator, type JobEvaluatorOptions } from '@lisping/runtime/local';
 import { prepareJob, reportSubmitEvents } from '../api/submit/prepare.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { interrupted, type Outcome } from '../outcome.ts';

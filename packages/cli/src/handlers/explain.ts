@@ -1,5 +1,5 @@
 // Implements `lisping explain`: evaluates a program, and describes its passes as plain data.
-import { createSiteLocator, type SourceLocator } from '@lisping/bundle/evaluate';
+import { createSiteLocator, type SourceLocator } from '@lisping/runtime/bundle/evaluate';
 import {
   isOptimized,
   errorAt,
@@ -23,9 +23,9 @@ import {
   type SettingOptions,
   type TableScan,
   type WithSettings,
-} from '@lisping/driver';
-import { FileSystems } from '@lisping/io';
-import { JobEvaluator, type EvaluatedJob } from '@lisping/runtime';
+} from '@lisping/runtime/driver';
+import { FileSystems } from '@lisping/storage/io';
+import { JobEvaluator, type EvaluatedJob } from '@lisping/runtime/local';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';

@@ -1,7 +1,12 @@
 // Implements `lisping head` for a job file.
-import { withSettings } from '@lisping/driver';
-import { isRow } from '@lisping/formats';
-import { keepNoThreads, preview, type PreviewRequest, type RunOptions } from '@lisping/runtime';
+import { withSettings } from '@lisping/runtime/driver';
+import { isRow } from '@lisping/core/formats';
+import {
+  keepNoThreads,
+  preview,
+  type PreviewRequest,
+  type RunOptions,
+} from '@lisping/runtime/local';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';

@@ -13,7 +13,7 @@ import {
 import { basename, dirname, delimiter, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { LispingError, shellCommand, shellQuote, usageError } from '@lisping/core';
-import { isDesktopFile, withWriteErrors, writeError } from '@lisping/io';
+import { isDesktopFile, withWriteErrors, writeError } from '@lisping/storage/io';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
 import { listShippedFiles, listShippedNames } from '../package/shipped-files.ts';

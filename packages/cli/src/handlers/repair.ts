@@ -7,7 +7,7 @@ import {
   type Location,
   type RepairOptions,
   type RepairResult,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { connector, inSession, fileSystemSettings } from '../api/file-systems.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { success, type Outcome } from '../outcome.ts';
@@ -35,6 +35,6 @@ async function repairAt(
 ): Promise<RepairResult> {
   const metastore = isTableName(location) ? await files.openMetastore() : null;
   if (metastore === null) return await repairTable(files, location, options);
-  const { repairHiveTable } = await import('@lisping/tables');
+  const { repairHiveTable } = await import('@lisping/storage/tables');
   return await repairHiveTable(files, metastore, location, options);
 }

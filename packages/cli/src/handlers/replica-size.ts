@@ -1,8 +1,8 @@
 // Chooses the default slots and heap limit of a replica, so that its tasks fit the machine or the
 // container.
 import { availableParallelism } from 'node:os';
-import { memoryLimit, workersThatFit } from '@lisping/host';
-import { MAX_SLOTS, TASK_MEMORY_BYTES } from '@lisping/protocol/limits';
+import { memoryLimit, workersThatFit } from '@lisping/runtime/host';
+import { MAX_SLOTS, TASK_MEMORY_BYTES } from '@lisping/core/protocol/limits';
 import { REPLICA_DEFAULTS } from '../flags/cluster.ts';
 
 const MIB = 2 ** 20;

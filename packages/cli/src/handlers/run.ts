@@ -1,7 +1,7 @@
 // Implements `lisping run` over the public `run()`, adding progress, Ctrl-C and the summary.
 import { isLispingError, usageError } from '@lisping/core';
-import type { RunProgress } from '@lisping/driver';
-import { keepNoThreads, type RunOptions } from '@lisping/runtime';
+import type { RunProgress } from '@lisping/runtime/driver';
+import { keepNoThreads, type RunOptions } from '@lisping/runtime/local';
 import { run } from '../api/run.ts';
 import type { CommandIO } from '../lifecycle.ts';
 import { elapsedMilliseconds, failure, success, type Outcome } from '../outcome.ts';

@@ -2,7 +2,7 @@
 // there. Such a file would give two clones of one commit different versions.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDesktopFile } from '@lisping/io';
+import { isDesktopFile } from '@lisping/storage/io';
 
 /** The swap files, locks and backups of editors. No file of Lisping has such a name. */
 const EDITOR_NAMES: readonly RegExp[] = [

@@ -8,7 +8,7 @@ import {
   type SourceRef,
   type Warning,
 } from '@lisping/core';
-import type { InputPartitions, TableSummary } from '@lisping/driver';
+import type { InputPartitions, TableSummary } from '@lisping/runtime/driver';
 import { warningLines } from './diagnostics/warnings.ts';
 import { tableRow } from './table-row.ts';
 import { escapeControls } from './terminal/escape.ts';

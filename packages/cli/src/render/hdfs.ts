@@ -1,5 +1,5 @@
 // Formats the output of the `lisping hdfs` subcommands, one line per file.
-import type { FileStatus, Transferred } from '@lisping/hdfs';
+import type { FileStatus, Transferred } from '@lisping/storage/hdfs';
 import { escapeLine } from './terminal/escape.ts';
 import { formatBytes } from './terminal/numbers.ts';
 import type { Output } from './terminal/output.ts';

@@ -1,6 +1,6 @@
 // Formats the result of `lisping head`.
 import { isDate, isDecimal, shorten, type Warning } from '@lisping/core';
-import type { Preview } from '@lisping/formats/preview';
+import type { Preview } from '@lisping/core/formats/preview';
 import { warningLines } from './diagnostics/warnings.ts';
 import { escapeLine } from './terminal/escape.ts';
 import { header, table, wrap } from './terminal/layout.ts';

@@ -1,5 +1,5 @@
 // Formats what tasks have printed, for `lisping logs`.
-import type { JobLogs } from '@lisping/cluster';
+import type { JobLogs } from '@lisping/runtime/cluster';
 import { warningLines } from './diagnostics/warnings.ts';
 import { escapeControls, escapeLine } from './terminal/escape.ts';
 import type { Output } from './terminal/output.ts';

@@ -1,6 +1,6 @@
 // Formats the result of `lisping repair`.
 import { formatCount } from '@lisping/core';
-import { describeRecovery, type RepairResult } from '@lisping/io';
+import { describeRecovery, type RepairResult } from '@lisping/storage/io';
 import { escapeControls } from './terminal/escape.ts';
 import { formatDuration } from './terminal/numbers.ts';
 

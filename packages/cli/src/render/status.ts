@@ -1,6 +1,6 @@
 // Formats the jobs, replicas and recent failures of a live cluster for `lisping status`.
 import { describeSource, formatCount, plural } from '@lisping/core';
-import type { ClusterView, JobView } from '@lisping/report';
+import type { ClusterView, JobView } from '@lisping/sim/report';
 import { escapeLine } from './terminal/escape.ts';
 import { header, table, wrap } from './terminal/layout.ts';
 import { formatDuration } from './terminal/numbers.ts';

@@ -1,7 +1,7 @@
 // Formats the line about a table that a program reads.
 import { formatCount, plural } from '@lisping/core';
-import type { TableSummary } from '@lisping/driver';
-import type { TableCommit } from '@lisping/io';
+import type { TableSummary } from '@lisping/runtime/driver';
+import type { TableCommit } from '@lisping/storage/io';
 import { escapeControls } from './terminal/escape.ts';
 import { row } from './terminal/layout.ts';
 import type { Output } from './terminal/output.ts';

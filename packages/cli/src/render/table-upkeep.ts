@@ -7,7 +7,7 @@ import type {
   TableVersion,
   VacuumResult,
   VacuumRules,
-} from '@lisping/tables';
+} from '@lisping/storage/tables';
 import { successBadge, warningLines } from './diagnostics/warnings.ts';
 import { describeCommit } from './table-row.ts';
 import { escapeLine } from './terminal/escape.ts';

@@ -1,6 +1,6 @@
 // The sentence on which the report of a passed simulation opens: what the faults did and cost.
 import { formatCount, formatSeconds, plural } from '@lisping/core';
-import type { SimReply } from '@lisping/sim-engine';
+import type { SimReply } from '@lisping/sim/engine';
 
 type Figures = Pick<
   SimReply,

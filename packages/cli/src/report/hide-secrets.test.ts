@@ -1,4 +1,4 @@
-import type { Report } from '@lisping/report';
+import type { Report } from '@lisping/sim/report';
 import { expect, test } from 'vitest';
 import { hideSecrets } from './hide-secrets.ts';
 

@@ -1,7 +1,7 @@
 // Removes the values of `--env` from the texts of a report. A program can put a value into an error
 // message, a counter's name or its output, as when a failed request quotes its URL.
-import { mayBeSecret } from '@lisping/host';
-import type { Report } from '@lisping/report';
+import { mayBeSecret } from '@lisping/runtime/host';
+import type { Report } from '@lisping/sim/report';
 import { escapeControls, escapeRecord } from '../render/terminal/escape.ts';
 
 /** A shorter value, such as `1`, would match all kinds of unrelated text. */

@@ -1,7 +1,7 @@
 // Describes the inputs, passes and outputs of a program as the graph at the top of its report.
 import { describePass, type PassOutline } from '@lisping/core';
-import type { PassOperator, PassSummary } from '@lisping/driver';
-import type { GraphNode } from '@lisping/report';
+import type { PassOperator, PassSummary } from '@lisping/runtime/driver';
+import type { GraphNode } from '@lisping/sim/report';
 import { describeFlow, describeMove, describeSharedTime } from '../render/run/operators.ts';
 import { passTotals } from '../render/run/pass-totals.ts';
 import { visiblePass } from '../render/visible-pass.ts';

@@ -1,6 +1,6 @@
 // Lays out a failure or a warning for the HTML report, from the data that the terminal prints.
 import { formatCount, type InputBytes, type Warning } from '@lisping/core';
-import type { LabeledText, ReportedProblem } from '@lisping/report';
+import type { LabeledText, ReportedProblem } from '@lisping/sim/report';
 import {
   describeAmount,
   fit,

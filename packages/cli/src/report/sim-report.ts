@@ -1,9 +1,14 @@
 // Builds the HTML report of `lisping sim` and `lisping replay`.
 import { describePass, type PassRef } from '@lisping/core';
-import { DEFAULT_TIMING } from '@lisping/protocol';
-import { renderReport, type LabeledText, type Report, type ReportedProblem } from '@lisping/report';
+import { DEFAULT_TIMING } from '@lisping/core/protocol';
+import {
+  renderReport,
+  type LabeledText,
+  type Report,
+  type ReportedProblem,
+} from '@lisping/sim/report';
 import { describeFault } from '@lisping/sim';
-import { programOf, type Recording, type SimReply } from '@lisping/sim-engine';
+import { programOf, type Recording, type SimReply } from '@lisping/sim/engine';
 import { simError } from '../api/simulate/result.ts';
 import { otherWarnings, propertyFailure } from '../render/diagnostics/failure.ts';
 import { statusOf } from '../render/sim/checks.ts';

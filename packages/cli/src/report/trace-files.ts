@@ -2,8 +2,8 @@
 // run, but never another file, such as a job or an input that was named by mistake.
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { LispingError, usageError } from '@lisping/core';
-import { isSameLocation, toLocation } from '@lisping/io';
-import { REPORT_SIGNATURE } from '@lisping/report';
+import { isSameLocation, toLocation } from '@lisping/storage/io';
+import { REPORT_SIGNATURE } from '@lisping/sim/report';
 
 /** The first bytes of each kind of file. A trace is either JSON Lines or in Perfetto's format. */
 const SIGNATURES = { trace: ['{"at":', '{"traceEvents":['], report: [REPORT_SIGNATURE] };

@@ -33,7 +33,7 @@ import {
   type RecompileOptions,
   type RowCodec,
 } from '@lisping/core';
-import { createRowCodec } from '@lisping/formats';
+import { createRowCodec } from '@lisping/core/formats';
 import {
   analysisOf,
   readFindings,

@@ -1,6 +1,6 @@
 // Type tests: the type of a row flows from its schema through the operators.
 import { decimal, type Decimal } from '@lisping/core';
-import { csv, lines, type RowOf, type Schema } from '@lisping/formats';
+import { csv, lines, type RowOf, type Schema } from '@lisping/core/formats';
 import { expectTypeOf } from 'vitest';
 import { DELETE, desc, outputs, read, type Dataset } from './index.ts';
 

@@ -1,4 +1,4 @@
-// The exports of @lisping/dataset.
+// The exports of @lisping/core/dataset.
 export { desc, outputs } from './api/dataset.ts';
 export { fromRows, read, tryRead } from './api/sources.ts';
 export { declareSideFile, type SideFile } from './api/side-file.ts';

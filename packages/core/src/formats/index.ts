@@ -1,4 +1,4 @@
-// The exports of @lisping/formats.
+// The exports of @lisping/core/formats.
 export { avro } from './avro/avro.ts';
 export { hive } from './hive/hive.ts';
 export { bytes, type BytesFormat } from './lines/bytes.ts';

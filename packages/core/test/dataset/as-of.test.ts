@@ -1,11 +1,11 @@
 // `lookup()` with `asOf`.
 import { decimal } from '@lisping/core';
-import { jsonLines } from '@lisping/formats';
+import { jsonLines } from '@lisping/core/formats';
 import { duckdb } from '@lisping/test-support/duckdb';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { fromRows, read } from '../src/index.ts';
+import { fromRows, read } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const asOf = { at: 'at', from: 'from', until: 'until' } as const;

@@ -1,10 +1,10 @@
 // A file of a table is skipped by the ranges of its columns only if its filter rejects every value
 // in them.
 import { compileProgram, type ColumnRange } from '@lisping/core';
-import { parquet } from '@lisping/formats';
+import { parquet } from '@lisping/core/formats';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { read } from '../../src/dataset/index.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 
 type Row = { n: number | null; m: number; day: string };

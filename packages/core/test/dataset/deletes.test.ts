@@ -1,9 +1,9 @@
 // The operators that delete rows by name, and the analysis that tells them from those that merely
 // drop rows.
-import { csv, hive, json, jsonLines, parquet } from '@lisping/formats';
+import { csv, hive, json, jsonLines, parquet } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { DELETE, fromRows, outputs, read, tryRead } from '../src/index.ts';
-import { listCarriedInputs } from '../src/logical/carried-inputs.ts';
+import { DELETE, fromRows, outputs, read, tryRead } from '../../src/dataset/index.ts';
+import { listCarriedInputs } from '../../src/dataset/logical/carried-inputs.ts';
 import { planOf, type Program } from './support/plans.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 

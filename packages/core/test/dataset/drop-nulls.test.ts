@@ -1,8 +1,8 @@
 // Tests what the random programs cannot show of `dropNulls`.
 import { compileProgram } from '@lisping/core';
-import { csv, jsonLines } from '@lisping/formats';
+import { csv, jsonLines } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { read } from '../../src/dataset/index.ts';
 import { nodesOfKind, rewrite } from './support/plans.ts';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
 

@@ -1,7 +1,7 @@
 // The errors of lookups and expectations: their texts, and that no optimization hides them.
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, outputs, read, tryRead } from '../src/index.ts';
+import { fromRows, outputs, read, tryRead } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const format = csv({ header: true, schema: { id: 'int', item: 'string?', n: 'int' } });

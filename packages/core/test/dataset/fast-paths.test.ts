@@ -4,13 +4,13 @@ import { decimal, exactSum, packedCodec, RowCodec } from '@lisping/core';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { fromRows } from '../src/index.ts';
-import { currentCall } from '../src/logical/call.ts';
-import type { GroupKey } from '../src/logical/expressions.ts';
-import { textOf } from '../src/operators/encoding.ts';
-import { createGrouping } from '../src/operators/grouping.ts';
-import { TypedKey } from '../src/operators/hashing/typed-key.ts';
-import { Operator } from '../src/operators/operator.ts';
+import { fromRows } from '../../src/dataset/index.ts';
+import { currentCall } from '../../src/dataset/logical/call.ts';
+import type { GroupKey } from '../../src/dataset/logical/expressions.ts';
+import { textOf } from '../../src/dataset/operators/encoding.ts';
+import { createGrouping } from '../../src/dataset/operators/grouping.ts';
+import { TypedKey } from '../../src/dataset/operators/hashing/typed-key.ts';
+import { Operator } from '../../src/dataset/operators/operator.ts';
 import {
   addToSum,
   emptySum,
@@ -18,7 +18,7 @@ import {
   SUM_PACKING,
   sumOf,
   type Sum,
-} from '../src/operators/sum.ts';
+} from '../../src/dataset/operators/sum.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const numRuns = caseCount(300);

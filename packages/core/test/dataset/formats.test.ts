@@ -1,8 +1,8 @@
 // Formats that users write as classes, and formats that cannot be written or read.
 import { job, type InputFormat } from '@lisping/core';
-import { avro, csv, json, lines, parquet } from '@lisping/formats';
+import { avro, csv, json, lines, parquet } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { fromRows, read, tryRead } from '../src/index.ts';
+import { fromRows, read, tryRead } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 class Formatter {

@@ -1,7 +1,7 @@
 import { compileProgram, decimal, type Decimal } from '@lisping/core';
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { read } from '../../src/dataset/index.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 
 const bills = read(

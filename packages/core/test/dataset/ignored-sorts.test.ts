@@ -1,8 +1,8 @@
 // The warning about a sortBy() whose order nothing uses.
 import { WARNINGS } from '@lisping/core';
-import { jsonLines } from '@lisping/formats';
+import { jsonLines } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, outputs, type Dataset } from '../src/index.ts';
+import { fromRows, outputs, type Dataset } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const rows = fromRows([{ id: 1, n: 2 }]);

@@ -1,8 +1,8 @@
 // An error about a value that a row or a key cannot hold names the value's path, wherever the value
 // is found.
-import { csv, jsonLines, parquet } from '@lisping/formats';
+import { csv, jsonLines, parquet } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { fromRows } from '../src/index.ts';
+import { fromRows } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const ids = fromRows([{ id: 1 }]);

@@ -1,9 +1,9 @@
 // How keys of different types compare, and the warning about those that never match.
 import { decimal } from '@lisping/core';
-import { jsonLines } from '@lisping/formats';
+import { jsonLines } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import type { OrderedKey } from '../src/api/key-types.ts';
-import { desc, fromRows, read, type Dataset, type Key } from '../src/index.ts';
+import type { OrderedKey } from '../../src/dataset/api/key-types.ts';
+import { desc, fromRows, read, type Dataset, type Key } from '../../src/dataset/index.ts';
 import { encode } from './support/model.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 

@@ -1,11 +1,11 @@
 // Tests programs that are built in a loop. Planning them must neither overflow the stack, nor take
 // time that grows much faster than their length.
 import { compileProgram, type ProgramHost } from '@lisping/core';
-import { csv, lines } from '@lisping/formats';
+import { csv, lines } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, read, type Dataset } from '../src/index.ts';
-import { listPasses } from '../src/planner/pass.ts';
-import { planPasses } from '../src/planner/planner.ts';
+import { fromRows, read, type Dataset } from '../../src/dataset/index.ts';
+import { listPasses } from '../../src/dataset/planner/pass.ts';
+import { planPasses } from '../../src/dataset/planner/planner.ts';
 import { nodesOfKind, rewrite } from './support/plans.ts';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
 

@@ -1,7 +1,7 @@
 // The changes of a `merge()`: ties among them, and the keys of the rows that they insert.
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { desc, fromRows, outputs, read } from '../src/index.ts';
+import { desc, fromRows, outputs, read } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const schema = { id: 'int', at: 'int', status: 'string' } as const;

@@ -1,8 +1,8 @@
 import { runInThisContext } from 'node:vm';
 import { compileProgram, type ProgramHost, type Warning } from '@lisping/core';
-import { csv, jsonLines, lines } from '@lisping/formats';
+import { csv, jsonLines, lines } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { fromRows, read, tryRead } from '../src/index.ts';
+import { fromRows, read, tryRead } from '../../src/dataset/index.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 
 const format = csv({ header: true, schema: { id: 'int', price: 'int' } });

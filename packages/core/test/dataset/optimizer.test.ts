@@ -1,8 +1,8 @@
 // The cases in which reading fewer columns, or another way to run a join, could change a result.
 import { compileProgram, decimal } from '@lisping/core';
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, outputs, read, type Dataset } from '../src/index.ts';
+import { fromRows, outputs, read, type Dataset } from '../../src/dataset/index.ts';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
 
 const OPTIMIZED = { optimize: true, taskMemoryBytes: 1e6 };

@@ -1,7 +1,7 @@
 // Map tasks that read several files.
-import { csv, jsonLines, lines } from '@lisping/formats';
+import { csv, jsonLines, lines } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { read } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const fileOf = (path: string, text: string) => ({

@@ -1,9 +1,9 @@
 // Puts the two mistakes that Lisping finds in a function's source into every place that takes a
 // function of rows.
 import { compileProgram, decimal, type Decimal } from '@lisping/core';
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, read } from '../src/index.ts';
+import { fromRows, read } from '../../src/dataset/index.ts';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
 
 type Row = { id: number; at: string; vat: Decimal };

@@ -1,7 +1,7 @@
 // Tests the directories that `partitionBy` writes.
-import { csv, hive, jsonLines } from '@lisping/formats';
+import { csv, hive, jsonLines } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { desc, fromRows } from '../src/index.ts';
+import { desc, fromRows } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const partitioned = (p: unknown) =>

@@ -2,11 +2,17 @@
 // number of random cases.
 import { inspect } from 'node:util';
 import { compileProgram, type InputFormat, type OutputFormat } from '@lisping/core';
-import { csv, jsonLines, lines, type Schema } from '@lisping/formats';
+import { csv, jsonLines, lines, type Schema } from '@lisping/core/formats';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { declareSideFile, outputs, read, type Dataset, type RowContext } from '../src/index.ts';
+import {
+  declareSideFile,
+  outputs,
+  read,
+  type Dataset,
+  type RowContext,
+} from '../../src/dataset/index.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 import { runOnTable, type RunOptions, type Table } from './support/run-on-table.ts';
 

@@ -1,7 +1,7 @@
 // The number of parts of an output, and how a sort fills them.
-import { jsonLines, lines } from '@lisping/formats';
+import { jsonLines, lines } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { outputs, read, tryRead } from '../src/index.ts';
+import { outputs, read, tryRead } from '../../src/dataset/index.ts';
 import { linesOf, rowsOf } from './support/lines.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 

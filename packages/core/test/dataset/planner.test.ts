@@ -1,9 +1,9 @@
 // Tests how the planner cuts a plan into passes: what it fuses, stores, counts and validates, and
 // what forbids each.
 import { compileProgram, outlineProgram } from '@lisping/core';
-import { csv, jsonLines } from '@lisping/formats';
+import { csv, jsonLines } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
+import { fromRows, outputs, read, tryRead, type Dataset } from '../../src/dataset/index.ts';
 import {
   auxiliaryPassesOf,
   branchesOf,
@@ -13,8 +13,8 @@ import {
   type Branch,
   type FusedStep,
   type Pass,
-} from '../src/planner/pass.ts';
-import { planPasses } from '../src/planner/planner.ts';
+} from '../../src/dataset/planner/pass.ts';
+import { planPasses } from '../../src/dataset/planner/planner.ts';
 import { OPTIMIZER, rewrite, type Program } from './support/plans.ts';
 import { HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 

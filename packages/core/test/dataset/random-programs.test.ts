@@ -2,12 +2,12 @@
 // other engines, with and without the optimizer. FC_RUNS sets the number of cases.
 import { crc32 } from 'node:zlib';
 import { decimal } from '@lisping/core';
-import type { OperatorSummary } from '@lisping/driver';
-import { csv, jsonLines, parquet } from '@lisping/formats';
+import type { OperatorSummary } from '@lisping/runtime/driver';
+import { csv, jsonLines, parquet } from '@lisping/core/formats';
 import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import type { Scalar } from '../src/api/key-types.ts';
+import type { Scalar } from '../../src/dataset/api/key-types.ts';
 import {
   DELETE,
   desc,
@@ -21,10 +21,10 @@ import {
   type Key,
   type RowContext,
   type SortKey,
-} from '../src/index.ts';
-import type { Node } from '../src/logical/nodes.ts';
-import { functionsOf, PARENT_USES } from '../src/logical/parent-uses.ts';
-import { nodesOf, parentsOf } from '../src/logical/traverse.ts';
+} from '../../src/dataset/index.ts';
+import type { Node } from '../../src/dataset/logical/nodes.ts';
+import { functionsOf, PARENT_USES } from '../../src/dataset/logical/parent-uses.ts';
+import { nodesOf, parentsOf } from '../../src/dataset/logical/traverse.ts';
 import {
   BrokenRuleError,
   encode,

@@ -1,9 +1,9 @@
 // Which filters and joins let the Parquet reader drop rows. The random programs check the answers
 // more widely.
 import { adaptParsers, type InputBytes } from '@lisping/core';
-import { parquet } from '@lisping/formats';
+import { parquet } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, read, tryRead, type Dataset } from '../src/index.ts';
+import { fromRows, read, tryRead, type Dataset } from '../../src/dataset/index.ts';
 import { parquetFile } from './support/parquet-file.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 

@@ -1,11 +1,11 @@
 // What `tryRead` and `tryMap` reject, and how it prints. The random programs test them with other
 // operators.
 import { decimal, type InputFormat } from '@lisping/core';
-import { csv, jsonLines, lines } from '@lisping/formats';
+import { csv, jsonLines, lines } from '@lisping/core/formats';
 import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
+import { fromRows, outputs, read, tryRead, type Dataset } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 import { runOnTable } from './support/run-on-table.ts';
 

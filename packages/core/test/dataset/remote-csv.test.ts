@@ -1,9 +1,9 @@
 // A remote CSV file is divided tentatively, and scanned if a split begins within quotes (ADR 84).
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { read, tryRead } from '../src/index.ts';
+import { read, tryRead } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const format = csv({ header: true, schema: { id: 'int', note: 'string?' } });

@@ -1,7 +1,7 @@
 // The rows into and out of each operator. The random programs compare them across strategies.
-import { csv, parquet } from '@lisping/formats';
+import { csv, parquet } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
+import { fromRows, outputs, read, tryRead, type Dataset } from '../../src/dataset/index.ts';
 import { parquetFile } from './support/parquet-file.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 

@@ -2,13 +2,13 @@
 // The random programs show that a rewrite keeps the rows, but seldom reach the edge of a condition,
 // and do not notice a missing rewrite.
 import { WHOLE, type Projection } from '@lisping/core';
-import { csv, jsonLines, lines, parquet, type Table } from '@lisping/formats';
+import { csv, jsonLines, lines, parquet, type Table } from '@lisping/core/formats';
 import { describe, expect, test, vi } from 'vitest';
-import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
-import type { Node } from '../src/logical/nodes.ts';
-import { parentsOf } from '../src/logical/traverse.ts';
-import { updateFactsOf } from '../src/logical/update-path.ts';
-import type { RuleContext } from '../src/rules/context.ts';
+import { fromRows, outputs, read, tryRead, type Dataset } from '../../src/dataset/index.ts';
+import type { Node } from '../../src/dataset/logical/nodes.ts';
+import { parentsOf } from '../../src/dataset/logical/traverse.ts';
+import { updateFactsOf } from '../../src/dataset/logical/update-path.ts';
+import type { RuleContext } from '../../src/dataset/rules/context.ts';
 import { nodesOfKind, OPTIMIZER, planOf, rewrite, type Program } from './support/plans.ts';
 
 const schema = { k: 'int', n: 'int', x: 'int', y: 'int' } as const;

@@ -1,8 +1,8 @@
 // Which rows `sample` keeps, and how often `cache` computes them. The random programs test the
 // rest.
-import { lines } from '@lisping/formats';
+import { lines } from '@lisping/core/formats';
 import { expect, test, vi } from 'vitest';
-import { outputs, read, type Dataset } from '../src/index.ts';
+import { outputs, read, type Dataset } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const KEYS = 4000;

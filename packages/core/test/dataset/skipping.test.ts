@@ -2,12 +2,12 @@
 // (ADR 102). FC_RUNS sets the number of random cases.
 import { readFileSync } from 'node:fs';
 import type { InputBytes, InputFormat, OutputFormat, TableFile } from '@lisping/core';
-import { csv, hive, jsonLines, orc, parquet } from '@lisping/formats';
-import { encodeDeletedRows } from '@lisping/formats/tables';
+import { csv, hive, jsonLines, orc, parquet } from '@lisping/core/formats';
+import { encodeDeletedRows } from '@lisping/core/formats/tables';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
+import { fromRows, outputs, read, tryRead, type Dataset } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 import { runOnTable } from './support/run-on-table.ts';
 
@@ -27,7 +27,7 @@ const STORED = {
 const schema = { ...STORED, part: 'int' } as const;
 
 const load = (name: string): Buffer =>
-  readFileSync(new URL(`../testdata/skipping/${name}`, import.meta.url));
+  readFileSync(new URL(`../../testdata/dataset/skipping/${name}`, import.meta.url));
 const inPartitions = (...files: Uint8Array[]): InputBytes[] =>
   files.map((bytes, part) => ({ path: `t/part=${part}/file`, base: { directory: 't/' }, bytes }));
 

@@ -1,8 +1,8 @@
 // Tests that a sort fills its parts evenly, with enough rows for the sample to leave most of them
 // out.
-import { csv, lines } from '@lisping/formats';
+import { csv, lines } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { read } from '../../src/dataset/index.ts';
 import { linesOf, rowsOf } from './support/lines.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 

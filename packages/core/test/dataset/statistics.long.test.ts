@@ -1,8 +1,8 @@
 // Distinct counts and quantiles, against DuckDB, and the errors of their sketches.
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { beforeAll, expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { read } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const table = read('t', csv({ header: true, schema: { g: 'int', x: 'number?', s: 'string' } }));

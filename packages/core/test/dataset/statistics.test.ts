@@ -1,8 +1,8 @@
 // Statistical aggregates on a few rows, and on a group that does not fit in memory.
 import { decimal, type Decimal } from '@lisping/core';
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, read } from '../src/index.ts';
+import { fromRows, read } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const table = read('t', csv({ header: true, schema: { g: 'int', x: 'number?', s: 'string' } }));

@@ -1,7 +1,7 @@
 // The optimizer reads only the fields of a struct that a program uses.
-import { nullable, parquet } from '@lisping/formats';
+import { nullable, parquet } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { read } from '../../src/dataset/index.ts';
 import { runOnTable } from './support/run-on-table.ts';
 
 const part = parquet({

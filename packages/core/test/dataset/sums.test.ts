@@ -1,8 +1,8 @@
 // The types and the exactness of sums, in any order of the rows and any division into tasks.
 import { decimal, RowCodec, type Decimal } from '@lisping/core';
-import { lines } from '@lisping/formats';
+import { lines } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { fromRows, read } from '../src/index.ts';
+import { fromRows, read } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 type Term = number | bigint | Decimal | null;

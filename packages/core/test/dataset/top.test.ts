@@ -1,8 +1,8 @@
 // A `limit` gives the first rows of the whole sort, whether or not they fit in a task's memory.
 import { statisticsOf } from '@lisping/core';
-import { jsonLines } from '@lisping/formats';
+import { jsonLines } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { read } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 /**

@@ -1,9 +1,9 @@
 // The client marks the passes of jobs and datasets whose values may wait for a custom fold.
-import { createAnalyzer } from '@lisping/bundle/analysis';
+import { createAnalyzer } from '@lisping/runtime/bundle/analysis';
 import { job, outlineProgram, sum, type ProgramHost } from '@lisping/core';
-import { compileExport } from '@lisping/host';
+import { compileExport } from '@lisping/runtime/host';
 import { expect, test } from 'vitest';
-import { fromRows } from '../src/index.ts';
+import { fromRows } from '../../src/dataset/index.ts';
 
 const analyzer = createAnalyzer();
 

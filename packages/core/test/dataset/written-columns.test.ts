@@ -1,7 +1,7 @@
 // The columns that `write(csv({ header: true }))` takes from the plan.
-import { csv, jsonLines } from '@lisping/formats';
+import { csv, jsonLines } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { fromRows, outputs, read, tryRead, type Dataset } from '../src/index.ts';
+import { fromRows, outputs, read, tryRead, type Dataset } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const format = csv({ header: true, schema: { shop: 'string', id: 'int', n: 'int?' } });

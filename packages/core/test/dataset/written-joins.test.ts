@@ -1,8 +1,8 @@
 // A join whose rows reach an output without another shuffle. Its strategy shows in the output, so
 // it must be the same on every engine (ADR 66).
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { read } from '../src/index.ts';
+import { read } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 const table = (name: string) => read(name, csv({ schema: { k: 'int', n: 'int' }, header: true }));

@@ -1,6 +1,6 @@
 // Tests schemas with names that JavaScript reorders.
 import { expect, test } from 'vitest';
-import { csv, hive, jsonLines } from '../src/index.ts';
+import { csv, hive, jsonLines } from '../../src/formats/index.ts';
 import { readRows } from './support/orc-files.ts';
 import { writeFile } from './support/write-file.ts';
 

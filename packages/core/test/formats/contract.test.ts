@@ -1,11 +1,11 @@
 // What the optimizer and the engines expect of every format that takes a schema.
 import { errorCode, job, type FileBase, type InputFormat } from '@lisping/core';
 import { assert, describe, expect, test } from 'vitest';
-import * as publicApi from '../../cli/src/job.ts';
-import { read, tryRead, type Dataset } from '../../dataset/src/index.ts';
-import { runInMemory } from '../../dataset/test/support/run-in-memory.ts';
-import { runOnTable } from '../../dataset/test/support/run-on-table.ts';
-import * as formats from '../src/index.ts';
+import * as publicApi from '../../../cli/src/job.ts';
+import { read, tryRead, type Dataset } from '../../src/dataset/index.ts';
+import { runInMemory } from '../dataset/support/run-in-memory.ts';
+import { runOnTable } from '../dataset/support/run-on-table.ts';
+import * as formats from '../../src/formats/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 import { SCHEMA_FORMATS, toObjects, type Content, type Options } from './support/schema-formats.ts';
 import { writeFile } from './support/write-file.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import type { InputFormat, OutputFormat } from '@lisping/core';
 import { allRecords, readSplits } from './support/read-splits.ts';
-import { csv, type CsvDialect, type CsvTableOptions } from '../src/index.ts';
+import { csv, type CsvDialect, type CsvTableOptions } from '../../src/formats/index.ts';
 
 const TEXT = { delimiter: '\t', quote: false, escape: '\\' } as const;
 const schema = { a: 'string?', b: 'string?' } as const;

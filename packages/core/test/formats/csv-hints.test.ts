@@ -3,7 +3,7 @@
 import { decimal, isLispingError } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { allRecords, readSplits } from './support/read-splits.ts';
-import { csv, type CsvOptions, type Schema } from '../src/index.ts';
+import { csv, type CsvOptions, type Schema } from '../../src/formats/index.ts';
 
 /**
  * Reads the column `v`. After an error, it makes the changes that the hint names, and reads again.

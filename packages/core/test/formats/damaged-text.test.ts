@@ -3,7 +3,7 @@ import { isLispingError, type InputFormat } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { csv, hive, json, jsonLines } from '../src/index.ts';
+import { csv, hive, json, jsonLines } from '../../src/formats/index.ts';
 import { createSource, previewSources } from './support/preview.ts';
 import { readSplits } from './support/read-splits.ts';
 

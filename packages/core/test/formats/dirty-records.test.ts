@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { HEADER_BYTES_MAX, type InputFormat } from '@lisping/core';
 import { allRecords, readSplits } from './support/read-splits.ts';
-import { csv, jsonLines, lines } from '../src/index.ts';
+import { csv, jsonLines, lines } from '../../src/formats/index.ts';
 
 /** Reads `text` with several split and chunk sizes, which must all give the same result. */
 function read<R>(format: InputFormat<R>, text: string) {

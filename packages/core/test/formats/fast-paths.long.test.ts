@@ -7,7 +7,7 @@ describe('in a process of its own', () => {
   /** Runs `body` with the built package. It can call `read(format, text, onRecord)`. */
   function run(flag: string, body: string): string {
     const script = `
-      import { createDecoder, csv, jsonLines } from '${new URL('../dist/index.js', import.meta.url).href}';
+      import { createDecoder, csv, jsonLines } from '${new URL('../../src/formats/index.ts', import.meta.url).href}';
       function read(format, text, onRecord) {
         const split = { file: 'f', fileSize: Infinity, start: 0, length: Infinity };
         const parser = format.open(split, onRecord, { decode: createDecoder() });

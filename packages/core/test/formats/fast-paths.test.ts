@@ -5,11 +5,11 @@ import { Parser } from 'csv-parse';
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { utf8Csv } from '../src/csv/csv.ts';
-import { checkCsvOptions, type CsvOptions } from '../src/csv/options.ts';
-import { createDecoder, csv, jsonLines, type Schema } from '../src/index.ts';
-import { createColumnMatcher } from '../src/schema/column-matcher.ts';
-import { textFormat } from '../src/text/text-format.ts';
+import { utf8Csv } from '../../src/formats/csv/csv.ts';
+import { checkCsvOptions, type CsvOptions } from '../../src/formats/csv/options.ts';
+import { createDecoder, csv, jsonLines, type Schema } from '../../src/formats/index.ts';
+import { createColumnMatcher } from '../../src/formats/schema/column-matcher.ts';
+import { textFormat } from '../../src/formats/text/text-format.ts';
 import { readSplits } from './support/read-splits.ts';
 
 const numRuns = caseCount(500, { quick: 30 });

@@ -17,8 +17,12 @@ import {
   parquet,
   sequenceFile,
   wholeFiles,
-} from '../src/index.ts';
-import { readFileStart, readWholeFile, type FileStart } from '../src/preview/file-start.ts';
+} from '../../src/formats/index.ts';
+import {
+  readFileStart,
+  readWholeFile,
+  type FileStart,
+} from '../../src/formats/preview/file-start.ts';
 import { complete } from './support/complete.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
@@ -44,7 +48,7 @@ function expectFirstRecords(
 }
 
 const testdata = (name: string): Buffer =>
-  readFileSync(new URL(`../testdata/${name}`, import.meta.url));
+  readFileSync(new URL(`../../testdata/formats/${name}`, import.meta.url));
 
 test.each<[string, InputFormat<unknown>, Buffer]>([
   ['lines', lines(), Buffer.from('a first line\r\n'.repeat(20))],

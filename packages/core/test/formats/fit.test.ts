@@ -6,8 +6,8 @@ import type { OutputFormat } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { compareWithFile, type Fate } from '../src/fit/index.ts';
-import { csv, jsonLines, lines, mapOf, parquet, type Schema } from '../src/index.ts';
+import { compareWithFile, type Fate } from '../../src/formats/fit/index.ts';
+import { csv, jsonLines, lines, mapOf, parquet, type Schema } from '../../src/formats/index.ts';
 
 const directory = useDirectory();
 

@@ -2,8 +2,16 @@
 import { readFileSync } from 'node:fs';
 import type { OutputFormat } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { compareWithFile, hasOtherCalendar } from '../src/fit/index.ts';
-import { csv, hive, jsonLines, lines, mapOf, parquet, type Schema } from '../src/index.ts';
+import { compareWithFile, hasOtherCalendar } from '../../src/formats/fit/index.ts';
+import {
+  csv,
+  hive,
+  jsonLines,
+  lines,
+  mapOf,
+  parquet,
+  type Schema,
+} from '../../src/formats/index.ts';
 import { complete } from './support/complete.ts';
 import { writeFile } from './support/write-file.ts';
 
@@ -24,7 +32,7 @@ const NESTED = {
 } as const;
 
 const load = (name: string): Buffer =>
-  readFileSync(new URL(`../testdata/hive/${name}`, import.meta.url));
+  readFileSync(new URL(`../../testdata/formats/hive/${name}`, import.meta.url));
 const text = (schema: Schema, delimiter = '\x01') =>
   csv({ schema, header: false, delimiter, quote: false, nulls: ['\\N'] });
 

@@ -3,14 +3,14 @@
 import { readFileSync } from 'node:fs';
 import { decimal, isDecimal, type InputFormat } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { avro, hive, mapOf, nullable, orc, parquet, type Schema } from '../src/index.ts';
+import { avro, hive, mapOf, nullable, orc, parquet, type Schema } from '../../src/formats/index.ts';
 import { allRecords, readSplits, type ReadOptions } from './support/read-splits.ts';
 
 const timeZone = 'America/New_York';
 const EXTENSIONS = ['txt', 'seq', 'avro', 'orc', 'parquet'];
 
 const load = (name: string): Buffer =>
-  readFileSync(new URL(`../testdata/hive/${name}`, import.meta.url));
+  readFileSync(new URL(`../../testdata/formats/hive/${name}`, import.meta.url));
 
 function read<R>(
   format: InputFormat<R>,

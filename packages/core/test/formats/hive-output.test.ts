@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { decimal, fromUnscaled } from '@lisping/core';
 import { parquetMetadata, parquetReadObjects } from 'hyparquet';
 import { expect, test, vi } from 'vitest';
-import { hive, mapOf, type Schema } from '../src/index.ts';
+import { hive, mapOf, type Schema } from '../../src/formats/index.ts';
 import { writeFile } from './support/write-file.ts';
 
 const NEW_YORK = 'America/New_York';
@@ -47,7 +47,7 @@ test.each(PRECISIONS.map((precision, at) => [precision, at + 1] as const))(
 
 test('times are stored as Hive stored them, without bounds or a count of nulls', async () => {
   const ofHive = new Uint8Array(
-    readFileSync(new URL('../testdata/hive/flat.parquet', import.meta.url)),
+    readFileSync(new URL('../../testdata/formats/hive/flat.parquet', import.meta.url)),
   );
   const file = write({ a: 'datetime?' }, [
     '2016-01-15T23:30:00.000000',

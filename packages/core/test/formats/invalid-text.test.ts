@@ -2,7 +2,15 @@
 import { readFileSync } from 'node:fs';
 import type { InputFormat } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { hive, json, jsonLines, keyValue, lines, sequenceFile, wholeFiles } from '../src/index.ts';
+import {
+  hive,
+  json,
+  jsonLines,
+  keyValue,
+  lines,
+  sequenceFile,
+  wholeFiles,
+} from '../../src/formats/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 import { SCHEMA_FORMATS, type Options } from './support/schema-formats.ts';
 
@@ -112,7 +120,7 @@ test('JSON that another encoding has made invalid gets the hint about the encodi
 });
 
 test('the key of a SequenceFile counts, except in hive(), which ignores it', () => {
-  const url = new URL('../testdata/sequence-file/words-none.seq', import.meta.url);
+  const url = new URL('../../testdata/formats/sequence-file/words-none.seq', import.meta.url);
   const words = raw(readFileSync(url, 'latin1').replace('\xc3\xa9\n', '\xff\xa9\n'));
   expect(() => read(sequenceFile(), words)).toThrow(failure('must be UTF-8'));
 

@@ -1,7 +1,7 @@
 // Tests JSON Lines as other systems write it, and the hints for what cannot be read.
 import { decimal, isLispingError, type InputFormat, type LispingError } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { jsonLines, mapOf, nullable, type Schema } from '../src/index.ts';
+import { jsonLines, mapOf, nullable, type Schema } from '../../src/formats/index.ts';
 import { readSplits } from './support/read-splits.ts';
 
 type Declaration = Schema[string];

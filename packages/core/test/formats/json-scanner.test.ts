@@ -3,10 +3,10 @@ import { inspect } from 'node:util';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { jsonLines, type Schema } from '../src/index.ts';
-import { createJsonRowReader } from '../src/json/rows.ts';
-import { createColumnMatcher } from '../src/schema/column-matcher.ts';
-import { columnsOf } from '../src/schema/schema.ts';
+import { jsonLines, type Schema } from '../../src/formats/index.ts';
+import { createJsonRowReader } from '../../src/formats/json/rows.ts';
+import { createColumnMatcher } from '../../src/formats/schema/column-matcher.ts';
+import { columnsOf } from '../../src/formats/schema/schema.ts';
 import { nestedTables, recordingContext } from './support/nested-rows.ts';
 
 const numRuns = caseCount(600, { quick: 25 });

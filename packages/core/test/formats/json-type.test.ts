@@ -1,7 +1,7 @@
 // Tests the column type `json`.
 import { expect, test } from 'vitest';
-import { csv, hive, jsonLines, mapOf, parquet } from '../src/index.ts';
-import { toTableColumn } from '../src/tables/columns.ts';
+import { csv, hive, jsonLines, mapOf, parquet } from '../../src/formats/index.ts';
+import { toTableColumn } from '../../src/formats/tables/columns.ts';
 import { readRows } from './support/orc-files.ts';
 import { writeFile } from './support/write-file.ts';
 

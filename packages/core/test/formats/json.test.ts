@@ -2,7 +2,7 @@
 import { json as jsonCodec, parseJson, type InputFormat } from '@lisping/core';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { json } from '../src/index.ts';
+import { json } from '../../src/formats/index.ts';
 import { allRecords, readSplits, type OffsetRecord } from './support/read-splits.ts';
 
 const schema = { id: 'int' } as const;

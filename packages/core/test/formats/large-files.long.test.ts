@@ -2,14 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { withSettings } from '@lisping/driver';
+import { withSettings } from '@lisping/runtime/driver';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { fromRows } from '../../dataset/src/index.ts';
-import { run } from '../../runtime/src/index.ts';
-import { avro, json, parquet } from '../src/index.ts';
+import { fromRows } from '../../src/dataset/index.ts';
+import { run } from '../../../runtime/src/local/index.ts';
+import { avro, json, parquet } from '../../src/formats/index.ts';
 import { createSource, previewSources } from './support/preview.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
@@ -29,7 +29,9 @@ test('a preview stops at the budget, and does not reject the record that it cuts
 });
 
 test('avro() reads a file that is larger than a piece, with few requests', () => {
-  const small = readFileSync(new URL('../testdata/avro/sales-null.avro', import.meta.url));
+  const small = readFileSync(
+    new URL('../../testdata/formats/avro/sales-null.avro', import.meta.url),
+  );
   const blocks = small.subarray(small.indexOf(small.subarray(-16)) + 16);
   const bytes = Buffer.concat([small, ...Array.from({ length: 2000 }, () => blocks)]);
   let requests = 0;

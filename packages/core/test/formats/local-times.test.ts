@@ -1,7 +1,7 @@
 // A time that is declared as a string ends in Z only if it is in UTC.
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { avro, orc, parquet } from '../src/index.ts';
+import { avro, orc, parquet } from '../../src/formats/index.ts';
 import { orcFile, readRows } from './support/orc-files.ts';
 import { writeFile } from './support/write-file.ts';
 
@@ -26,7 +26,7 @@ test('orc() gives a local time no zone', () => {
 });
 
 test('avro() gives a local time no zone', () => {
-  const file = readFileSync(new URL('../testdata/avro/types.avro', import.meta.url));
+  const file = readFileSync(new URL('../../testdata/formats/avro/types.avro', import.meta.url));
   const format = avro({ schema: { local: 'string', nanos: 'string' } });
   expect(readRows(format, file)[0]).toEqual({
     local: TIME,

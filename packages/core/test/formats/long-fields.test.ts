@@ -1,7 +1,7 @@
 // Fields of a million characters are read or refused in linear time.
 import { decimal, type InputFormat } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { csv, hive, jsonLines, type Schema } from '../src/index.ts';
+import { csv, hive, jsonLines, type Schema } from '../../src/formats/index.ts';
 import { createSource, previewSources } from './support/preview.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 

@@ -2,8 +2,8 @@
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { orc } from '../src/index.ts';
-import { ENCODING, FOOTER, STRIPE_FOOTER, TYPE } from '../src/orc/message.ts';
+import { orc } from '../../src/formats/index.ts';
+import { ENCODING, FOOTER, STRIPE_FOOTER, TYPE } from '../../src/formats/orc/message.ts';
 import { createSource, previewSources } from './support/preview.ts';
 import { forgeOrc, KIND, orcFile, readRows, type Forgery } from './support/orc-files.ts';
 

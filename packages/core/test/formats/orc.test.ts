@@ -1,10 +1,10 @@
 // orc() gives the values that the scripts in testdata/orc gave to the writers of Hive and pyarrow.
 import { decimal, decodeUtf8, type ColumnTest, type InputFormat } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { tableInput } from '../src/binary/table-input.ts';
-import { mapOf, nullable, orc } from '../src/index.ts';
-import { TYPE } from '../src/orc/message.ts';
-import { orcInput } from '../src/orc/reader.ts';
+import { tableInput } from '../../src/formats/binary/table-input.ts';
+import { mapOf, nullable, orc } from '../../src/formats/index.ts';
+import { TYPE } from '../../src/formats/orc/message.ts';
+import { orcInput } from '../../src/formats/orc/reader.ts';
 import { forgeOrc, KIND, orcFile, readRows } from './support/orc-files.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 

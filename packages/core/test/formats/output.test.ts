@@ -13,7 +13,15 @@ import { parse } from 'csv-parse/sync';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { bytes, csv, json, inputFormatOf, jsonLines, keyValue, lines } from '../src/index.ts';
+import {
+  bytes,
+  csv,
+  json,
+  inputFormatOf,
+  jsonLines,
+  keyValue,
+  lines,
+} from '../../src/formats/index.ts';
 
 type Pair = readonly [unknown, unknown?];
 

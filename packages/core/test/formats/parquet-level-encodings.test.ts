@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { useDirectory } from '@lisping/test-support/directory';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { expect, test } from 'vitest';
-import { parquet } from '../src/index.ts';
+import { parquet } from '../../src/formats/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 const root = useDirectory();

@@ -3,8 +3,8 @@
 import { ByteWriter } from 'hyparquet-writer';
 import { serializeTCompactProtocol } from 'hyparquet-writer/src/thrift.js';
 import { expect, test } from 'vitest';
-import { parquet } from '../src/index.ts';
-import { readFooter } from '../src/parquet/footer.ts';
+import { parquet } from '../../src/formats/index.ts';
+import { readFooter } from '../../src/formats/parquet/footer.ts';
 import { readRows } from './support/orc-files.ts';
 import { createSource, previewSources } from './support/preview.ts';
 

@@ -9,7 +9,7 @@ import { caseCount } from '@lisping/test-support/cases';
 import { useDirectory } from '@lisping/test-support/directory';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { startLakePeers } from '@lisping/test-support/lake';
-import { parquet, type Schema } from '../src/index.ts';
+import { parquet, type Schema } from '../../src/formats/index.ts';
 import { nestedTables, read, write } from './support/nested-rows.ts';
 
 const numRuns = caseCount(100);

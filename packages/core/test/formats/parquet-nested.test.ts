@@ -5,9 +5,9 @@ import { type InputFormat } from '@lisping/core';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { tableInput } from '../src/binary/table-input.ts';
-import { nullable, parquet, type Schema } from '../src/index.ts';
-import { parquetInput } from '../src/parquet/reader.ts';
+import { tableInput } from '../../src/formats/binary/table-input.ts';
+import { nullable, parquet, type Schema } from '../../src/formats/index.ts';
+import { parquetInput } from '../../src/formats/parquet/reader.ts';
 import { nestedTables, read, write } from './support/nested-rows.ts';
 
 const numRuns = caseCount(400, { quick: 15 });

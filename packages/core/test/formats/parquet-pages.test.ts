@@ -6,13 +6,13 @@ import { ByteWriter } from 'hyparquet-writer';
 import { writeRleBitPackedHybrid } from 'hyparquet-writer/src/encoding.js';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { readRuns } from '../src/parquet/runs.ts';
-import { converterOf } from '../src/parquet/values.ts';
-import { vectorValues } from '../src/parquet/vectors.ts';
-import { convertValue } from '../src/schema/typed-values.ts';
-import { createToRows } from '../src/schema/vectors.ts';
-import type { ScalarType } from '../src/types/column-type.ts';
-import { parseScalar, SCALAR_NAMES } from '../src/types/declaration.ts';
+import { readRuns } from '../../src/formats/parquet/runs.ts';
+import { converterOf } from '../../src/formats/parquet/values.ts';
+import { vectorValues } from '../../src/formats/parquet/vectors.ts';
+import { convertValue } from '../../src/formats/schema/typed-values.ts';
+import { createToRows } from '../../src/formats/schema/vectors.ts';
+import type { ScalarType } from '../../src/formats/types/column-type.ts';
+import { parseScalar, SCALAR_NAMES } from '../../src/formats/types/declaration.ts';
 
 const numRuns = caseCount(500);
 

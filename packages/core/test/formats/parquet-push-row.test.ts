@@ -4,7 +4,7 @@ import { decimal, InvalidValueError, isStruct } from '@lisping/core';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { parquet, type Schema } from '../src/index.ts';
+import { parquet, type Schema } from '../../src/formats/index.ts';
 import { nestedTables } from './support/nested-rows.ts';
 
 const numRuns = caseCount(600, { quick: 40 });

@@ -9,8 +9,8 @@ import { expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { parquet, type Schema } from '../src/index.ts';
-import { orNull, SCALAR_NAMES } from '../src/types/declaration.ts';
+import { parquet, type Schema } from '../../src/formats/index.ts';
+import { orNull, SCALAR_NAMES } from '../../src/formats/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 const numRuns = caseCount(100, { quick: 5 });

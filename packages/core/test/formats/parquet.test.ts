@@ -2,17 +2,17 @@
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { job, pipeline, type InputFormat } from '@lisping/core';
-import { withSettings } from '@lisping/driver';
+import { withSettings } from '@lisping/runtime/driver';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { fromRows, read } from '../../dataset/src/index.ts';
-import { run } from '../../runtime/src/index.ts';
-import { createDecoder, mapOf, nullable, parquet, type Schema } from '../src/index.ts';
+import { fromRows, read } from '../../src/dataset/index.ts';
+import { run } from '../../../runtime/src/local/index.ts';
+import { createDecoder, mapOf, nullable, parquet, type Schema } from '../../src/formats/index.ts';
 import { createSource, previewSources } from './support/preview.ts';
-import { orNull } from '../src/types/declaration.ts';
+import { orNull } from '../../src/formats/types/declaration.ts';
 import { complete } from './support/complete.ts';
 
 const root = useDirectory();

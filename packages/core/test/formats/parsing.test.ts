@@ -1,7 +1,15 @@
 // Tests the options, edge cases and errors of csv(), jsonLines(), keyValue() and wholeFiles().
 import { describe, expect, test } from 'vitest';
 import { allRecords, readSplits } from './support/read-splits.ts';
-import { bytes, csv, json, jsonLines, keyValue, lines, wholeFiles } from '../src/index.ts';
+import {
+  bytes,
+  csv,
+  json,
+  jsonLines,
+  keyValue,
+  lines,
+  wholeFiles,
+} from '../../src/formats/index.ts';
 
 const malformed = (offset: number, message: RegExp): unknown =>
   expect.objectContaining({

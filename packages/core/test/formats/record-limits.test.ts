@@ -3,7 +3,16 @@ import { decodeUtf8, type InputFormat } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { bytes, csv, hive, json, jsonLines, keyValue, lines, wholeFiles } from '../src/index.ts';
+import {
+  bytes,
+  csv,
+  hive,
+  json,
+  jsonLines,
+  keyValue,
+  lines,
+  wholeFiles,
+} from '../../src/formats/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 const MIB = 1024 * 1024;

@@ -9,9 +9,16 @@ import { expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
-import { createPartitionNamer, csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
+import {
+  createPartitionNamer,
+  csv,
+  jsonLines,
+  mapOf,
+  parquet,
+  type Schema,
+} from '../../src/formats/index.ts';
 import { createSource, previewSources } from './support/preview.ts';
-import { orNull } from '../src/types/declaration.ts';
+import { orNull } from '../../src/formats/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 const numRuns = caseCount(300, { quick: 15 });

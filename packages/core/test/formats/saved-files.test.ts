@@ -3,7 +3,7 @@
 import { isLispingError, type InputFormat, type OutputFormat } from '@lisping/core';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { csv, type CsvOptions } from '../src/index.ts';
+import { csv, type CsvOptions } from '../../src/formats/index.ts';
 import { allRecords, readSplits, type ReadOptions } from './support/read-splits.ts';
 import { SPELLED_TYPES, spelledValue, spellingOptions } from './support/spellings.ts';
 

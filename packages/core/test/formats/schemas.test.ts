@@ -3,7 +3,7 @@ import { decimal, type InputFormat, type OutputFormat } from '@lisping/core';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { csv, jsonLines, mapOf, parquet, type Schema } from '../src/index.ts';
+import { csv, jsonLines, mapOf, parquet, type Schema } from '../../src/formats/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 function read(format: InputFormat<unknown>, text: string) {

@@ -3,9 +3,18 @@ import { decimal, type InputFormat } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { utf8Csv } from '../src/csv/csv.ts';
-import { checkCsvOptions } from '../src/csv/options.ts';
-import { csv, datetime, day, hive, json, jsonLines, mapOf, timestamp } from '../src/index.ts';
+import { utf8Csv } from '../../src/formats/csv/csv.ts';
+import { checkCsvOptions } from '../../src/formats/csv/options.ts';
+import {
+  csv,
+  datetime,
+  day,
+  hive,
+  json,
+  jsonLines,
+  mapOf,
+  timestamp,
+} from '../../src/formats/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 import { SPELLED_TYPES, spelledValue, spellingOptions } from './support/spellings.ts';
 import { writeFile } from './support/write-file.ts';

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import type { InputFormat } from '@lisping/core';
 import { caseCount } from '@lisping/test-support/cases';
 import { allRecords, type OffsetRecord, readSplits } from './support/read-splits.ts';
-import { bytes, csv, jsonLines, keyValue, lines } from '../src/index.ts';
+import { bytes, csv, jsonLines, keyValue, lines } from '../../src/formats/index.ts';
 
 const piece = fc
   .oneof(

@@ -5,12 +5,12 @@ import { isLispingError, type InputFormat } from '@lisping/core';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { avro, sequenceFile } from '../src/index.ts';
+import { avro, sequenceFile } from '../../src/formats/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 function fileOf(name: string): Buffer {
   const folder = name.endsWith('.avro') ? 'avro' : 'sequence-file';
-  return readFileSync(new URL(`../testdata/${folder}/${name}`, import.meta.url));
+  return readFileSync(new URL(`../../testdata/formats/${folder}/${name}`, import.meta.url));
 }
 
 function read(format: InputFormat<unknown>, bytes: Uint8Array, splitBytes = 1e9, path = 'f') {

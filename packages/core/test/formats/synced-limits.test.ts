@@ -2,7 +2,7 @@
 import { deflateRawSync } from 'node:zlib';
 import type { InputFormat } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { avro, sequenceFile } from '../src/index.ts';
+import { avro, sequenceFile } from '../../src/formats/index.ts';
 import { avroFile, avroHeader, MARKER, record, sized, varint } from './support/avro-files.ts';
 import { createSource, previewSources } from './support/preview.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';

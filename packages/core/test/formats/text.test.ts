@@ -2,7 +2,15 @@
 import { deflateSync, gzipSync } from 'node:zlib';
 import { decodeUtf8, type FormatContext, type InputFormat, job, pipeline } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { bytes, csv, json, jsonLines, keyValue, lines, wholeFiles } from '../src/index.ts';
+import {
+  bytes,
+  csv,
+  json,
+  jsonLines,
+  keyValue,
+  lines,
+  wholeFiles,
+} from '../../src/formats/index.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
 const raw = (text: string): Buffer => Buffer.from(text, 'latin1');

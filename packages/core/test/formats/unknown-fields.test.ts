@@ -1,7 +1,7 @@
 // Tests `unknown: 'fail'`.
 import { assert, type InputFormat } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { csv, jsonLines, mapOf } from '../src/index.ts';
+import { csv, jsonLines, mapOf } from '../../src/formats/index.ts';
 import { readRows } from './support/orc-files.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 

@@ -1,7 +1,7 @@
 // Files with 30,000 columns, on which a cost that is quadratic in the columns would time out.
 import type { InputFormat } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { csv, hive, jsonLines } from '../src/index.ts';
+import { csv, hive, jsonLines } from '../../src/formats/index.ts';
 import { createSource, previewSources } from './support/preview.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 

@@ -10,7 +10,7 @@ import {
   sum,
 } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { inputFormatOf } from '../src/index.ts';
+import { inputFormatOf } from '../../src/formats/index.ts';
 
 function run(wordCount: AnyJob, text: string, splitBytes: number, reduces: number): string[] {
   const bytes = encodeUtf8(text);

@@ -1,6 +1,6 @@
 // Checks that a long-lived cluster does not accumulate state as jobs and replicas come and go.
 import { expect, test } from 'vitest';
-import { DEFAULT_TIMING, jobId, type JournalEntry } from '../src/index.ts';
+import { DEFAULT_TIMING, jobId, type JournalEntry } from '../../src/protocol/index.ts';
 import { perform } from './support/transcript/effects.ts';
 import { PRIMARY, replicaNode } from './support/transcript/names.ts';
 import { runCommand } from './support/transcript/replay.ts';

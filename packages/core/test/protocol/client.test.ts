@@ -9,7 +9,7 @@ import {
   type Client,
   type Effect,
   type JobStatus,
-} from '../src/index.ts';
+} from '../../src/protocol/index.ts';
 import {
   EPOCH,
   ERROR,

@@ -8,7 +8,7 @@ import { perform } from './support/transcript/effects.ts';
 import type { PausePoint } from './support/transcript/process.ts';
 import { PRIMARY, SUCCESSOR, nodeName, replicaNode } from './support/transcript/names.ts';
 import { World } from './support/transcript/world.ts';
-import { DEFAULT_TIMING } from '../src/index.ts';
+import { DEFAULT_TIMING } from '../../src/protocol/index.ts';
 
 /** Timed transcript commands, with one scenario for each final job status. */
 const SCENARIOS: Record<string, readonly [at: number, command: string][]> = {

@@ -1,5 +1,5 @@
 // Replays the golden transcripts in ../testdata against the real state machines. To re-record them:
-//   REWRITE=1 npx vitest run packages/protocol/test/transcripts.test.ts
+//   REWRITE=1 npx vitest run packages/core/test/protocol/transcripts.test.ts
 // Review the resulting diff, because it shows a change in the protocol's behavior.
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,8 +7,10 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { replayTranscript } from './support/transcript/replay.ts';
 
-const directory = fileURLToPath(new URL('../testdata', import.meta.url));
-const protocolDoc = fileURLToPath(new URL('../../../docs/internals/protocol.md', import.meta.url));
+const directory = fileURLToPath(new URL('../../testdata/protocol', import.meta.url));
+const protocolDoc = fileURLToPath(
+  new URL('../../../../docs/internals/protocol.md', import.meta.url),
+);
 const names = readdirSync(directory).filter((name) => name.endsWith('.txt'));
 const isRewriting = process.env['REWRITE'] === '1';
 

@@ -11,9 +11,9 @@ import {
   sameAttempt,
   timingForLease,
   versionElement,
-} from '../src/index.ts';
-import { withItem, without } from '../src/lists.ts';
-import { JobList } from '../src/primary/job-list.ts';
+} from '../../src/protocol/index.ts';
+import { withItem, without } from '../../src/protocol/lists.ts';
+import { JobList } from '../../src/protocol/primary/job-list.ts';
 import { attempt, neighborsOf } from './support/fixtures.ts';
 
 function expectDistinct(values: readonly number[]): void {

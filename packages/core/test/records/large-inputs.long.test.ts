@@ -1,6 +1,6 @@
 // Tests the limits and the tables of the core with more data than a quick test can afford.
 import { expect, test } from 'vitest';
-import { job, json, sum } from '../src/index.ts';
+import { job, json, sum } from '../../src/records/index.ts';
 import { runRecords } from './support/run-records.ts';
 
 test('the JSON codec rejects a circular reference', () => {

@@ -4,10 +4,10 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { runRecords } from './support/run-records.ts';
-import { sum } from '../src/fold/sum.ts';
-import { type AnyJob } from '../src/job/any-job.ts';
-import type { Emit } from '../src/job/functions.ts';
-import { job } from '../src/job/job.ts';
+import { sum } from '../../src/records/fold/sum.ts';
+import { type AnyJob } from '../../src/records/job/any-job.ts';
+import type { Emit } from '../../src/records/job/functions.ts';
+import { job } from '../../src/records/job/job.ts';
 
 type Combiner = 'none' | 'fold' | 'function' | 'user-fold';
 

@@ -3,17 +3,17 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { runMap, runRecords } from './support/run-records.ts';
-import type { Codec } from '../src/codec/codec.ts';
-import { int } from '../src/codec/int.ts';
-import { json } from '../src/codec/json.ts';
-import { text } from '../src/codec/text.ts';
-import { tuple } from '../src/codec/tuple.ts';
-import { warningsIn } from '../src/index.ts';
-import { sortableInt } from '../src/codec/sortable-int.ts';
-import { hashKey, partitionOfHash } from '../src/bytes/hash.ts';
-import { sum } from '../src/fold/sum.ts';
-import type { Emit } from '../src/job/functions.ts';
-import { job } from '../src/job/job.ts';
+import type { Codec } from '../../src/records/codec/codec.ts';
+import { int } from '../../src/records/codec/int.ts';
+import { json } from '../../src/records/codec/json.ts';
+import { text } from '../../src/records/codec/text.ts';
+import { tuple } from '../../src/records/codec/tuple.ts';
+import { warningsIn } from '../../src/records/index.ts';
+import { sortableInt } from '../../src/records/codec/sortable-int.ts';
+import { hashKey, partitionOfHash } from '../../src/records/bytes/hash.ts';
+import { sum } from '../../src/records/fold/sum.ts';
+import type { Emit } from '../../src/records/job/functions.ts';
+import { job } from '../../src/records/job/job.ts';
 
 const byFirst = job({
   sortValues: true,

@@ -1,7 +1,7 @@
 // Runs the doctor's checks and tracks their dependencies. A failure skips only the checks that
 // depend on it, so one run reports as many problems as possible.
 import { isLispingError, type LispingError } from '@lisping/core';
-import { isKerberosError, sessionPrincipal } from '@lisping/hdfs';
+import { isKerberosError, sessionPrincipal } from '@lisping/storage/hdfs';
 
 /** The result of one check. */
 export type Check = {

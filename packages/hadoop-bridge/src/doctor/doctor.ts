@@ -13,7 +13,7 @@ import {
   type Configuration,
   type Hdfs,
   type RetryConfig,
-} from '@lisping/hdfs';
+} from '@lisping/storage/hdfs';
 import { configuredQueue, readClusterConfig } from '../submit/cluster-config.ts';
 import { findHadoopCommand } from '../submit/cli/hadoop-command.ts';
 import { resolveJobConfiguration } from '../submit/job-configuration.ts';

@@ -1,7 +1,14 @@
 // The doctor's HDFS checks: NameNode reachability, write permission and a DataNode round trip.
 import { randomBytes } from 'node:crypto';
 import { isLispingError, LispingError, shellCommand, type InputFile } from '@lisping/core';
-import { childOf, exists, parentOf, webHdfs, type Hdfs, type HdfsOptions } from '@lisping/hdfs';
+import {
+  childOf,
+  exists,
+  parentOf,
+  webHdfs,
+  type Hdfs,
+  type HdfsOptions,
+} from '@lisping/storage/hdfs';
 import type { Finding } from './check.ts';
 import { withPeers, type Peer } from './peers.ts';
 

@@ -5,14 +5,14 @@ import {
   findFiles,
   type OnNotice,
   type WalkOptions,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import {
   createWriteProbe,
   hdfsFileSystem,
   parentOf,
   type Hdfs,
   type HdfsOptions,
-} from '@lisping/hdfs';
+} from '@lisping/storage/hdfs';
 import { CLUSTER } from '../submit/engine.ts';
 import {
   toClusterInput,

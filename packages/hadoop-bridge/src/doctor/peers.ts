@@ -1,5 +1,5 @@
 // Describes the other members of a highly available service in the doctor's report.
-import { redactUrl } from '@lisping/hdfs';
+import { redactUrl } from '@lisping/storage/hdfs';
 import type { Finding } from './check.ts';
 
 export interface Peer {

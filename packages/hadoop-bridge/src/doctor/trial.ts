@@ -3,9 +3,9 @@
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileJobs, outlineProgram } from '@lisping/core';
-import { programOf, resolveSettings } from '@lisping/driver';
-import type { Hdfs } from '@lisping/hdfs';
-import { toLocation } from '@lisping/io';
+import { programOf, resolveSettings } from '@lisping/runtime/driver';
+import type { Hdfs } from '@lisping/storage/hdfs';
+import { toLocation } from '@lisping/storage/io';
 import { bundleForHadoop } from '../streaming/bundle.ts';
 import type { SubmitOptions } from '../submit/options.ts';
 import { Submission } from '../submit/submission.ts';
@@ -40,8 +40,7 @@ export async function startTrial(
   directory: string,
   settings: TrialOptions,
 ): Promise<Trial> {
-  // Tests run this module from src/, everything else from dist/.
-  const file = fileURLToPath(new URL(`trial-job.${EXTENSION}`, import.meta.url));
+  const file = fileURLToPath(new URL('trial-job.ts', import.meta.url));
   const compiled = compileJobs(trialJob);
   const submission = new Submission({
     ...settings,
@@ -57,8 +56,6 @@ export async function startTrial(
   });
   return { message: readTrialOutput(hdfs, submission), kill: () => submission.kill() };
 }
-
-const EXTENSION = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
 
 async function readTrialOutput(hdfs: Hdfs, { result }: Submission): Promise<string> {
   const { output } = await result;

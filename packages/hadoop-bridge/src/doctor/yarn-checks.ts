@@ -1,6 +1,6 @@
 // The doctor's YARN checks: the ResourceManager, the NodeManagers and the history server.
 import { isLispingError, LispingError } from '@lisping/core';
-import { asksForPassword, passwordError, redactUrl } from '@lisping/hdfs';
+import { asksForPassword, passwordError, redactUrl } from '@lisping/storage/hdfs';
 import * as v from 'valibot';
 import { resolveJobConfiguration } from '../submit/job-configuration.ts';
 import { readMemoryLimits } from '../submit/memory.ts';

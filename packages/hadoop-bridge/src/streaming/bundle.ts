@@ -8,13 +8,9 @@ import {
   sha256Of,
   type PortableBundle,
   type PortableBundleOptions,
-} from '@lisping/bundle';
+} from '@lisping/runtime/bundle';
 import { NODE_CHECK } from './node-check.ts';
 
-// Tests run this module from src/, everything else from dist/.
-const EXTENSION = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
-const siblingPath = (name: string): string =>
-  fileURLToPath(new URL(`./${name}.${EXTENSION}`, import.meta.url));
 /** The free variable from which the host module takes the text of the job's module. */
 const JOB_CODE = '__lispingJobCode';
 
@@ -27,7 +23,7 @@ const JOB_CODE = '__lispingJobCode';
  * const { code, hash } = await bundleForHadoop({ file: '/home/me/job.ts', jobApi });
  */
 export async function bundleForHadoop(options: PortableBundleOptions): Promise<PortableBundle> {
-  const file = siblingPath('child');
+  const file = fileURLToPath(new URL('child.ts', import.meta.url));
   const entry = `import { runChild } from ${JSON.stringify(file)};
 import * as api from 'lisping';
 export * from 'lisping';
@@ -54,7 +50,7 @@ let hdfsAccess: Uint8Array | undefined;
  * so a process builds it once.
  */
 export async function bundleHdfsAccess(): Promise<Uint8Array> {
-  const file = siblingPath('hdfs-access');
+  const file = fileURLToPath(new URL('hdfs-access.ts', import.meta.url));
   const entry = `export * from ${JSON.stringify(file)};`;
   hdfsAccess ??= (await buildHostBundle({ file, entry, jobApi: import.meta.url })).code;
   return hdfsAccess;

@@ -13,7 +13,7 @@ import {
   webHdfs,
   type Hdfs,
   type HdfsOptions,
-} from '@lisping/hdfs/task';
+} from '@lisping/storage/hdfs/task';
 import {
   connectToThread,
   createFileChannel,
@@ -29,8 +29,8 @@ import {
   type FileChannel,
   type PartNaming,
   type SplitFilesOptions,
-} from '@lisping/io';
-import type { S3FileSystem } from '@lisping/s3';
+} from '@lisping/storage/io';
+import type { S3FileSystem } from '@lisping/storage/s3';
 import { THREAD_LIMITS } from './heartbeat.ts';
 import { RESULTS_DIRECTORY, S3_SECRET_NAME, type HdfsSettings } from './plan.ts';
 import { storePart } from './store-part.ts';
@@ -62,7 +62,7 @@ function clientOptions({ hdfs, tokenFile }: AccessOptions): HdfsOptions {
 
 /** Connects with the credentials that the submitter has given to the application. */
 async function openS3({ tokenFile }: AccessOptions, location: string): Promise<S3FileSystem> {
-  const { s3Connector } = await import('@lisping/s3');
+  const { s3Connector } = await import('@lisping/storage/s3');
   const secret = tokenFile && readContainerSecret(readFileSync(tokenFile), S3_SECRET_NAME);
   const [origin] = splitOrigin(location);
   const credentials = credentialsFor(secret ?? '', origin);

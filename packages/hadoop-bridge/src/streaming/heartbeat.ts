@@ -12,7 +12,7 @@ import {
   describeSharedRecord,
   type CurrentRecord,
   type SharedRecord,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import { POSITION_PREFIX, REPORTER_PREFIX } from './reporter.ts';
 
 /** The main thread's handle on the heartbeat thread. */

@@ -8,7 +8,7 @@ import {
   type TaskSlices,
   type WithBase,
 } from '@lisping/core';
-import type { FileRef } from '@lisping/io';
+import type { FileRef } from '@lisping/storage/io';
 import type { ByteStream } from './standard-input.ts';
 
 export interface ManifestLine {

@@ -13,8 +13,8 @@ import {
   type RecordRef,
   runMapTask,
 } from '@lisping/core';
-import { inputFormatOf, NUMBERED_LINES } from '@lisping/formats';
-import type { CurrentRecord } from '@lisping/host';
+import { inputFormatOf, NUMBERED_LINES } from '@lisping/core/formats';
+import type { CurrentRecord } from '@lisping/runtime/host';
 import type { ReadSplit } from './hdfs-access.ts';
 import type { ManifestLine } from './manifest.ts';
 import { createPairOutput } from './pair-output.ts';

@@ -1,6 +1,6 @@
 // The command lines and properties with which Hadoop Streaming produces the bytes of `lisping run`.
 import { asOnlyPass, job, outlinePass, type InputOutline, type PassOutline } from '@lisping/core';
-import { DEFAULT_NAMING } from '@lisping/io';
+import { DEFAULT_NAMING } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
 import { planStreaming, type StreamingOptions } from './plan.ts';
 import { inputModeOf } from './wire-format.ts';

@@ -8,7 +8,7 @@ import {
   type SegmentSource,
   type TaskConfig,
 } from '@lisping/core';
-import { createLfSplitter } from '@lisping/formats';
+import { createLfSplitter } from '@lisping/core/formats';
 import type { ChildResult, MapChild } from './map-child.ts';
 import type { ChildSettings } from './plan.ts';
 import type { ByteStream } from './standard-input.ts';

@@ -1,6 +1,6 @@
 // Stores the part of a task that has not written through Streaming: as files in HDFS, or as uploads
 // to S3.
-import { commitPart } from '@lisping/driver';
+import { commitPart } from '@lisping/runtime/driver';
 import {
   contentOf,
   localFileSystem,
@@ -8,8 +8,8 @@ import {
   type FileRef,
   type OutputFile,
   type PartNaming,
-} from '@lisping/io';
-import type { S3FileSystem } from '@lisping/s3';
+} from '@lisping/storage/io';
+import type { S3FileSystem } from '@lisping/storage/s3';
 
 export interface PartDestination {
   /** Whether the part is an archive, which packs several files, such as one per partition. */

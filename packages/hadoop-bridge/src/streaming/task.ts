@@ -12,8 +12,8 @@ import {
   type RecordRef,
   type TaskConfig,
 } from '@lisping/core';
-import { NATIVE_TEXT } from '@lisping/formats';
-import { THREAD_HEAP } from '@lisping/host';
+import { NATIVE_TEXT } from '@lisping/core/formats';
+import { THREAD_HEAP } from '@lisping/runtime/host';
 import { taskEnvironment, type TaskEnvironment } from './environment.ts';
 import type { ReadSplit } from './hdfs-access.ts';
 import { readManifestLine } from './manifest.ts';

@@ -2,8 +2,8 @@
 // `lisping submit`, to save the start of a YARN application. It stores their output files as Hadoop
 // would (ADR 69).
 import { assert, isLispingError, LispingError, withMemoryRemedy } from '@lisping/core';
-import { CallerWatch, type Engine, type PassPlan } from '@lisping/driver';
-import { childOf, DEFAULT_NAMING, inParallel, type FileSystem } from '@lisping/io';
+import { CallerWatch, type Engine, type PassPlan } from '@lisping/runtime/driver';
+import { childOf, DEFAULT_NAMING, inParallel, type FileSystem } from '@lisping/storage/io';
 import { storePart, type PartDestination } from '../streaming/store-part.ts';
 import { flagForMoreMemory } from './diagnose/memory-hints.ts';
 import type { TaskMemory } from './memory.ts';

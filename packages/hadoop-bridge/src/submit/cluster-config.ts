@@ -1,6 +1,6 @@
 // Extracts the settings that a submission needs from the job's configuration, falling back to
 // Hadoop's defaults.
-import { historyServerUrl, parseCommaList, type Configuration } from '@lisping/hdfs';
+import { historyServerUrl, parseCommaList, type Configuration } from '@lisping/storage/hdfs';
 import { readSize } from './container-sizes.ts';
 import {
   applicationAcls,

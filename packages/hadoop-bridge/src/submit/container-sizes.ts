@@ -5,7 +5,7 @@
 // unit, as in `2Gi`. If such a resource name is set, Hadoop ignores the classic one. The rules are
 // those of `TaskAttemptImpl.populateResourceCapability` and `YARNRunner.generateResourceRequests`.
 import { LispingError } from '@lisping/core';
-import type { Configuration } from '@lisping/hdfs';
+import type { Configuration } from '@lisping/storage/hdfs';
 import type { Properties } from './http/job-xml.ts';
 
 export type ContainerKind = 'map' | 'reduce' | 'master';

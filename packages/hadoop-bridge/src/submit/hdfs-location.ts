@@ -8,8 +8,8 @@ import {
   parseServer,
   resolveInHome,
   stripDefaultRpcPort,
-} from '@lisping/hdfs';
-import { assertNotViewFs, toInputLocation, type Location } from '@lisping/io';
+} from '@lisping/storage/hdfs';
+import { assertNotViewFs, toInputLocation, type Location } from '@lisping/storage/io';
 
 /** The user and the cluster that paths are resolved against. */
 export interface PathContext {

@@ -1,6 +1,6 @@
 // The errors that tell the user what has become of an interrupted submission.
 import { describePass, isUrl, LispingError, shellCommand, type PassRef } from '@lisping/core';
-import { isHdfs } from '@lisping/io';
+import { isHdfs } from '@lisping/storage/io';
 
 const CLEANUP_FAILED = 'HDFS is not responding. Hidden files may remain next to the output.';
 

@@ -13,7 +13,7 @@ import {
   localConfiguration,
   unexpandedConfiguration,
   type Configuration,
-} from '@lisping/hdfs';
+} from '@lisping/storage/hdfs';
 import { assertOneSpelling, overrideSiteSizes } from './container-sizes.ts';
 import type { Properties } from './http/job-xml.ts';
 import { isInheritable } from './reserved-properties.ts';

@@ -1,8 +1,8 @@
 // The interface through which the engine starts a Streaming job and follows it. It hides the route:
 // `http/launcher.ts` implements it with YARN's REST API, and `cli/launcher.ts` with the `hadoop`
 // command.
-import type { OnProgress } from '@lisping/driver';
-import type { Hdfs, HdfsOptions } from '@lisping/hdfs';
+import type { OnProgress } from '@lisping/runtime/driver';
+import type { Hdfs, HdfsOptions } from '@lisping/storage/hdfs';
 import type { ResourceManager } from '../yarn/resource-manager.ts';
 import type { Service } from '../yarn/rest.ts';
 import type { Properties } from './http/job-xml.ts';

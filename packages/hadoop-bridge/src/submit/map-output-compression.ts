@@ -1,6 +1,6 @@
 // Compresses map output, which Hadoop does not do by default. The shuffled rows are text, and
 // shrink a lot.
-import type { Configuration } from '@lisping/hdfs';
+import type { Configuration } from '@lisping/storage/hdfs';
 import { COMPRESS_MAP_OUTPUT } from '../yarn/resource-manager.ts';
 import type { Properties } from './http/job-xml.ts';
 

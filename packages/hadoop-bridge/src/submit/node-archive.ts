@@ -4,9 +4,9 @@
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { isLispingError, LispingError } from '@lisping/core';
-import { exists, homeOf, type Hdfs } from '@lisping/hdfs';
+import { exists, homeOf, type Hdfs } from '@lisping/storage/hdfs';
 import type { CacheEntry } from './streaming-job.ts';
 
 const NAME = 'lisping-node';

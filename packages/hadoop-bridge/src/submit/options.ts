@@ -1,9 +1,21 @@
 // The options of a submission, and the events that it reports.
-import type { PortableBundle } from '@lisping/bundle';
+import type { PortableBundle } from '@lisping/runtime/bundle';
 import type { PassRef, ProgramOutline } from '@lisping/core';
-import type { Engine, InputArgument, Program, RunProgress, RunSettings } from '@lisping/driver';
-import type { HdfsOptions } from '@lisping/hdfs';
-import type { FileRef, FileSystems, Location, OverwriteOptions, WriteMode } from '@lisping/io';
+import type {
+  Engine,
+  InputArgument,
+  Program,
+  RunProgress,
+  RunSettings,
+} from '@lisping/runtime/driver';
+import type { HdfsOptions } from '@lisping/storage/hdfs';
+import type {
+  FileRef,
+  FileSystems,
+  Location,
+  OverwriteOptions,
+  WriteMode,
+} from '@lisping/storage/io';
 import type { RouteOptions, Via } from './route.ts';
 import type { PassPlace } from './pass-runner.ts';
 

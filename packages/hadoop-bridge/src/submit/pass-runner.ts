@@ -1,7 +1,7 @@
 // The interfaces of the two runners that can run a pass of a submission: YARN and the client.
 import type { Counters } from '@lisping/core';
-import type { OnProgress, PassPlan } from '@lisping/driver';
-import type { PartNaming } from '@lisping/io';
+import type { OnProgress, PassPlan } from '@lisping/runtime/driver';
+import type { PartNaming } from '@lisping/storage/io';
 import type { PartDestination } from '../streaming/store-part.ts';
 
 /** A request to run a pass. */

@@ -1,7 +1,7 @@
 // Hadoop properties that users may not set. Lisping uses them to define the job, and changing one
 // could make the output differ from that of `lisping run`.
 import { LispingError } from '@lisping/core';
-import type { Configuration } from '@lisping/hdfs';
+import type { Configuration } from '@lisping/storage/hdfs';
 import type { Properties } from './http/job-xml.ts';
 
 /**

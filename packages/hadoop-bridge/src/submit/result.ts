@@ -1,7 +1,7 @@
 // The result of a submission: the driver's summary, with the applications that ran its passes.
 import { assert, shellCommand, type Warning } from '@lisping/core';
-import type { PassSummary, RunSummary } from '@lisping/driver';
-import type { PartitionChanges, TableCommits } from '@lisping/io';
+import type { PassSummary, RunSummary } from '@lisping/runtime/driver';
+import type { PartitionChanges, TableCommits } from '@lisping/storage/io';
 import { WARNING_PREFIX } from '../streaming/reporter.ts';
 import type { HdfsPart } from './output/parts.ts';
 import type { Via } from './route.ts';

@@ -4,7 +4,7 @@
 // For example, a node has 3,072 MB. YARN rounds the master's 1,536 MB up to 2,048 MB, which leaves
 // 1,024 MB. A default task then keeps that size, and a task that requests more is refused.
 import { LispingError, shellQuote } from '@lisping/core';
-import type { Configuration } from '@lisping/hdfs';
+import type { Configuration } from '@lisping/storage/hdfs';
 import { roomBesideMaster, roundRequest, type SingleNode } from '../yarn/single-node.ts';
 import { sizeProperty } from './container-sizes.ts';
 import type { Properties } from './http/job-xml.ts';

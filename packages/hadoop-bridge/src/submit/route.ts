@@ -18,8 +18,8 @@ import {
   unknownNameNode,
   type Configuration,
   type HdfsOptions,
-} from '@lisping/hdfs';
-import { assertNotViewFs } from '@lisping/io';
+} from '@lisping/storage/hdfs';
+import { assertNotViewFs } from '@lisping/storage/io';
 import type { YarnOptions } from '../yarn/failover.ts';
 import {
   fetchConfiguration,

@@ -1,8 +1,8 @@
 // The keys that the tasks of a pass get, from a server that issues them as a container's agent does
 // ("Container credential provider" in the AWS SDKs and Tools Reference Guide).
 import { join } from 'node:path';
-import { credentialsFor, FileSystems } from '@lisping/io';
-import { s3Connector } from '@lisping/s3';
+import { credentialsFor, FileSystems } from '@lisping/storage/io';
+import { s3Connector } from '@lisping/storage/s3';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { serveStub } from '../../test/support/stub-server.ts';
 import { temporaryDirectory } from '../../test/support/temporary-directory.ts';

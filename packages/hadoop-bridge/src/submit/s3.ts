@@ -1,9 +1,9 @@
 // S3 support for submissions. Tasks read and upload objects themselves, so the cluster needs no S3
 // library.
 import { isLispingError, LispingError } from '@lisping/core';
-import type { InputArgument, RunSettings } from '@lisping/driver';
-import { FileSystems, isS3 } from '@lisping/io';
-import type { S3FileSystem } from '@lisping/s3';
+import type { InputArgument, RunSettings } from '@lisping/runtime/driver';
+import { FileSystems, isS3 } from '@lisping/storage/io';
+import type { S3FileSystem } from '@lisping/storage/s3';
 import type { Via } from './route.ts';
 
 interface Paths {
@@ -41,7 +41,7 @@ export function lazyS3(
 ): (origin: string) => Promise<S3FileSystem> {
   const buckets = new Map<string, Promise<S3FileSystem>>();
   const load = async () =>
-    (await import('@lisping/s3')).s3Connector({ environment, onWait, signal });
+    (await import('@lisping/storage/s3')).s3Connector({ environment, onWait, signal });
   let connector: ReturnType<typeof load> | undefined;
   return (origin) => {
     if (!buckets.has(origin))
@@ -64,7 +64,7 @@ export async function keysForPass(
   client: Pick<FileSystems, 'delegate'>,
 ): Promise<string | null> {
   if (locations.length === 0) return null;
-  const { s3Connector } = await import('@lisping/s3');
+  const { s3Connector } = await import('@lisping/storage/s3');
   const fresh = new FileSystems(s3Connector({ environment, onWait() {} }));
   try {
     return await fresh.delegate(locations);

@@ -1,7 +1,7 @@
 // Recognizes the properties that hold passwords and keys. They must stay out of job.xml, which the
 // history server keeps and shows, and which Streaming copies into the environment of each task.
 import { LispingError } from '@lisping/core';
-import { parseCommaList, type Configuration } from '@lisping/hdfs';
+import { parseCommaList, type Configuration } from '@lisping/storage/hdfs';
 
 const SECRET_NAMES: readonly RegExp[] = [
   /(password|passwd|passphrase|secret|credentials?|token)$/i,

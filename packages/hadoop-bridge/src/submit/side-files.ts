@@ -1,7 +1,7 @@
 // Prepares side files for Hadoop's distributed cache. A file in HDFS is referenced where it is, and
 // any other is uploaded with the job.
 import { sideFileSuffix } from '@lisping/core';
-import { isHdfs, readAll, splitOrigin, type FileRef, type FileSystem } from '@lisping/io';
+import { isHdfs, readAll, splitOrigin, type FileRef, type FileSystem } from '@lisping/storage/io';
 import type { CacheEntry, ShippedFile } from './streaming-job.ts';
 
 interface SideFiles {

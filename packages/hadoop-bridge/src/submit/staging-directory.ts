@@ -1,6 +1,6 @@
 // The directory in HDFS that holds the files of a submitted job. It is the same on both routes.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Hdfs } from '@lisping/hdfs';
+import type { Hdfs } from '@lisping/storage/hdfs';
 import { jobIdOf } from '../yarn/mapreduce-job.ts';
 import type { ClusterConfig } from './cluster-config.ts';
 

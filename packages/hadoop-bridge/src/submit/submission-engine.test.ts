@@ -20,8 +20,8 @@ import {
   runPasses,
   type Engine,
   type PassPlan,
-} from '@lisping/driver';
-import { DEFAULT_NAMING, FileSystems, localFile, toLocation } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import { DEFAULT_NAMING, FileSystems, localFile, toLocation } from '@lisping/storage/io';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ClientPasses } from './client-passes.ts';
 import { taskMemory } from './memory.ts';

@@ -4,7 +4,7 @@
 //
 // For example, a task that copies Parquet would reserve over 20 GiB. With the flags of this file,
 // it reserves at most 5,256 MB, so its container needs 2,503 MB.
-import type { Configuration } from '@lisping/hdfs';
+import type { Configuration } from '@lisping/storage/hdfs';
 
 const IS_CHECKED = 'yarn.nodemanager.vmem-check-enabled';
 const USES_CGROUPS = 'yarn.nodemanager.resource.memory.enforced';

@@ -1,6 +1,6 @@
 // The preflight checks of what a job requests from YARN.
 import { LispingError } from '@lisping/core';
-import type { Configuration } from '@lisping/hdfs';
+import type { Configuration } from '@lisping/storage/hdfs';
 import { findQueue, type Queue } from '../yarn/resource-manager.ts';
 import { readSize, sizeProperty } from './container-sizes.ts';
 

@@ -2,8 +2,8 @@
 // that a standby redirects to, then to the others. If none is active, it waits for a failover.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
-import { parseCommaList, redactUrl } from '@lisping/hdfs';
-import { growBackoff, HttpError, isTlsFailure, withJitter } from '@lisping/http';
+import { parseCommaList, redactUrl } from '@lisping/storage/hdfs';
+import { growBackoff, HttpError, isTlsFailure, withJitter } from '@lisping/storage/http';
 import { reasonOf, request, type RestCall, type RestResponse, type Service } from './rest.ts';
 
 const FAILOVER_TIMEOUT_MS = 120_000;

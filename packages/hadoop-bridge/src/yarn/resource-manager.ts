@@ -1,6 +1,11 @@
 // A client for the parts of the ResourceManager's REST API that Lisping uses.
 import { LispingError } from '@lisping/core';
-import { asksForPassword, passwordError, redactUrl, resourceManagerUrls } from '@lisping/hdfs';
+import {
+  asksForPassword,
+  passwordError,
+  redactUrl,
+  resourceManagerUrls,
+} from '@lisping/storage/hdfs';
 import * as v from 'valibot';
 import type { ContainerRef } from './container-log.ts';
 import { Failover, type FailoverCall, type YarnOptions } from './failover.ts';

@@ -3,8 +3,8 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { unescape } from 'node:querystring';
 import { buffer } from 'node:stream/consumers';
 import { errorCode, errorMessage, isLispingError, LispingError, parseJson } from '@lisping/core';
-import { redactUrl, sendAuthenticated } from '@lisping/hdfs';
-import { HttpClient, HttpError, isTlsFailure, TLS_HINT } from '@lisping/http';
+import { redactUrl, sendAuthenticated } from '@lisping/storage/hdfs';
+import { HttpClient, HttpError, isTlsFailure, TLS_HINT } from '@lisping/storage/http';
 import * as v from 'valibot';
 
 const TIMEOUT_MS = 30_000;

@@ -1,7 +1,7 @@
 // Finds out whether a cluster has a single node, which a job's tasks must then share with its
 // application master.
 import { isLispingError } from '@lisping/core';
-import type { Configuration } from '@lisping/hdfs';
+import type { Configuration } from '@lisping/storage/hdfs';
 import * as v from 'valibot';
 import type { ResourceManager } from './resource-manager.ts';
 import { parseResponse } from './rest.ts';

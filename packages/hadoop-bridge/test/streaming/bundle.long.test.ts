@@ -14,7 +14,7 @@ beforeAll(() => {
   scratch = mkdtempSync(join(tmpdir(), 'lisping-bundle-'));
   return () => rmSync(scratch, { recursive: true });
 });
-const jobApi = new URL('../../../cli/dist/job.js', import.meta.url).href;
+const jobApi = new URL('../../../cli/src/job.ts', import.meta.url).href;
 
 const HELPER = `export const words = (line: string): string[] => line.split(' ');\n`;
 const JOB = `import { job, sum } from 'lisping';

@@ -2,8 +2,8 @@
 // report.
 import { join } from 'node:path';
 import { asOnlyPass, job, outlinePass, sum, type AnyJob, type InputFormat } from '@lisping/core';
-import { csv } from '@lisping/formats';
-import { localFile } from '@lisping/io';
+import { csv } from '@lisping/core/formats';
+import { localFile } from '@lisping/storage/io';
 import { describe, expect, test } from 'vitest';
 import { taskEnvironment } from '../../src/streaming/environment.ts';
 import { encodeManifest, readManifestLine } from '../../src/streaming/manifest.ts';

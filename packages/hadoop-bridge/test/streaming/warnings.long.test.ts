@@ -1,6 +1,6 @@
 // A Streaming child applies the job's environment, and its warnings survive Hadoop's counters.
 import { job, warningKindOf, warningsIn, withInstructions } from '@lisping/core';
-import { digestOfPath, jobEnvironment, NODE_MAJOR } from '@lisping/host';
+import { digestOfPath, jobEnvironment, NODE_MAJOR } from '@lisping/runtime/host';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { findSymptom } from '../../src/submit/diagnose/symptoms.ts';
 import { jobCounters } from '../../src/submit/output/counters.ts';

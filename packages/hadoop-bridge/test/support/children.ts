@@ -34,7 +34,7 @@ interface JobOptions extends Partial<Omit<StreamingOptions, 'outline'>> {
   readonly siblings?: Readonly<Record<string, string>>;
 }
 
-const jobApi = new URL('../../../cli/dist/job.js', import.meta.url).href;
+const jobApi = new URL('../../../cli/src/job.ts', import.meta.url).href;
 
 /**
  * Bundles `source`, with `siblings` beside it. The plan is made from `shape`, a stub job with the

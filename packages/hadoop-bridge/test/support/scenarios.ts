@@ -1,12 +1,12 @@
 // Commands that a scheduler may repeat, for each kind of output and of change, with the rows of one
 // clean run.
 import { compareStrings, isLispingError } from '@lisping/core';
-import { outputs, read } from '@lisping/dataset';
-import { hive, lines, parquet } from '@lisping/formats';
-import { FileSystems, type WriteMode } from '@lisping/io';
+import { outputs, read } from '@lisping/core/dataset';
+import { hive, lines, parquet } from '@lisping/core/formats';
+import { FileSystems, type WriteMode } from '@lisping/storage/io';
 import { expect, onTestFinished, vi } from 'vitest';
-import { serveCatalog } from '../../../tables/test/support/catalog-server.ts';
-import { MemoryMetastore } from '../../../tables/test/support/memory-metastore.ts';
+import { serveCatalog } from '../../../storage/test/tables/support/catalog-server.ts';
+import { MemoryMetastore } from '../../../storage/test/tables/support/memory-metastore.ts';
 import { runToEnd, runUntil, type Command, type Position } from './pausable-client.ts';
 import { FILE_SYSTEM } from './staged-job.ts';
 import { StubCluster, type StubSubmitOptions } from './stub-cluster.ts';

@@ -8,9 +8,9 @@ import {
   withRestarts,
   type RunSettings,
   type SettingOptions,
-} from '@lisping/driver';
-import { compileExport } from '@lisping/host';
-import { asLocation } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import { compileExport } from '@lisping/runtime/host';
+import { asLocation } from '@lisping/storage/io';
 import { assert } from 'vitest';
 import type { SubmitEvent, SubmitOptions } from '../../src/submit/options.ts';
 import type { HadoopCounter } from '../../src/submit/output/counters.ts';

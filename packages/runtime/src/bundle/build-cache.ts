@@ -65,13 +65,13 @@ export async function cachedBuild(
 }
 
 /**
- * Identifies the build tools, for the cache key. It includes this package's code, which changes
+ * Identifies the build tools, for the cache key. It includes this folder's code, which changes
  * without a new version during development.
  */
 function builderVersion(): string[] {
   const here = new URL('.', import.meta.url);
   const code = readdirSync(here).filter((name) => /^[\w-]+\.[jt]s$/.test(name));
-  const manifests = ['../package.json', 'esbuild/package.json'].map((name) =>
+  const manifests = ['../../package.json', 'esbuild/package.json'].map((name) =>
     createRequire(import.meta.url).resolve(name),
   );
   const files = [...code.map((name) => new URL(name, here)), ...manifests];

@@ -146,11 +146,13 @@ function clientOnlyPlugin(): Plugin {
   return {
     name: 'client-only',
     setup(build) {
-      build.onResolve({ filter: /^@lisping\/(formats\/fit|metastore)$/ }, () => ({
+      build.onResolve({ filter: /^@lisping\/(core\/formats\/fit|storage\/metastore)$/ }, () => ({
         external: true,
       }));
       build.onResolve({ filter: /^\.\/aws-providers\.[jt]s$/ }, ({ importer }) =>
-        /[\\/]s3[\\/](dist|src)[\\/]access\.[jt]s$/.test(importer) ? { external: true } : undefined,
+        /[\\/]storage[\\/](dist|src)[\\/]s3[\\/]access\.[jt]s$/.test(importer)
+          ? { external: true }
+          : undefined,
       );
     },
   };
@@ -164,10 +166,14 @@ function librariesPlugin(): Plugin {
   return {
     name: 'libraries',
     setup(build) {
-      build.onLoad({ filter: /[\\/]formats[\\/]dist[\\/]libraries\.js$/ }, ({ path }) => ({
-        contents: readFileSync(path, 'utf8').replaceAll(/^.*createRequire.*$/gm, ''),
-      }));
-      build.onLoad({ filter: /[\\/]dist[\\/]compression[\\/]zstddec-text\.js$/ }, () => ({
+      build.onLoad(
+        { filter: /[\\/]core[\\/](dist|src)[\\/]formats[\\/]libraries\.[jt]s$/ },
+        ({ path }) => ({
+          contents: readFileSync(path, 'utf8').replaceAll(/^.*createRequire.*$/gm, ''),
+          loader: 'default',
+        }),
+      );
+      build.onLoad({ filter: /[\\/]formats[\\/]compression[\\/]zstddec-text\.[jt]s$/ }, () => ({
         contents: `import text from 'zstddec/stream' with { type: 'text' };
           export const readZstddecText = () => text;`,
       }));

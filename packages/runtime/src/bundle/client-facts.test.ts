@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { digestOfPath, jobEnvironment } from '@lisping/host';
+import { digestOfPath, jobEnvironment } from '@lisping/runtime/host';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeSources, withClientFacts } from './client-facts.ts';
 

@@ -3,7 +3,7 @@
 // copy, and one that looks for `blocked.txt` cannot know that a local run would have found it.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { digestOfPath, isLibraryFile, type JobEnvironment } from '@lisping/host';
+import { digestOfPath, isLibraryFile, type JobEnvironment } from '@lisping/runtime/host';
 import { nullOnError } from './cache-directory.ts';
 import { entriesOf } from './left-behind.ts';
 

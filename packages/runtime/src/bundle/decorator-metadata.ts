@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createWarning, type Warning } from '@lisping/core';
-import { DECORATE_HOOK } from '@lisping/host';
+import { DECORATE_HOOK } from '@lisping/runtime/host';
 import type { Metafile } from 'esbuild';
 import { isVirtualModule } from './input-names.ts';
 import { findProject } from './tsconfig.ts';

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import type { PassOutline } from '@lisping/core';
 import type { Plugin } from 'esbuild';
 
-/** The tables of each encoding, by the name that @lisping/formats gives it. */
+/** The tables of each encoding, by the name that @lisping/core/formats gives it. */
 const TABLES: Readonly<Record<string, readonly string[]>> = {
   big5: ['cp950', 'big5-added'],
   cp950: ['cp950'],

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Loader, Plugin } from 'esbuild';
-import { PLACEHOLDER_DIRECTORY, REQUIRE_HOOK } from '@lisping/host';
+import { PLACEHOLDER_DIRECTORY, REQUIRE_HOOK } from '@lisping/runtime/host';
 import { adjustKeptNames } from './kept-names.ts';
 import { readOptionsOfFile } from './tsconfig.ts';
 

@@ -1,4 +1,4 @@
-// The exports of @lisping/bundle.
+// The exports of @lisping/runtime/bundle.
 export type { ModuleOptions } from './build-module.ts';
 export { evict, nullOnError, privateDirectory, writeEntry } from './cache-directory.ts';
 export { withClientFacts } from './client-facts.ts';

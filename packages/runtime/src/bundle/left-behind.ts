@@ -7,7 +7,7 @@
 import { readdirSync, readFileSync, type Dirent } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { compareStrings } from '@lisping/core';
-import { LEFT_BEHIND_HOOK, LIBRARY_PREFIX } from '@lisping/host';
+import { LEFT_BEHIND_HOOK, LIBRARY_PREFIX } from '@lisping/runtime/host';
 import { nullOnError } from './cache-directory.ts';
 
 /** What esbuild's output has if any source may load something at run time. */

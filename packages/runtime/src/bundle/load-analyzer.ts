@@ -8,7 +8,7 @@ import {
   type CompiledProgram,
   type SourceAnalyzer,
 } from '@lisping/core';
-import { compileExport } from '@lisping/host';
+import { compileExport } from '@lisping/runtime/host';
 import { CALLER_LOCATOR } from './evaluate/source-locator.ts';
 
 /** The settings of a run that determine the passes of its program. */

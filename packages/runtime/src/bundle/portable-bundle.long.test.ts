@@ -6,8 +6,8 @@ import { buildHostBundle } from './portable-bundle.ts';
 test('decodes zstd without node_modules', async () => {
   const { code } = await buildHostBundle({
     file: fileURLToPath(import.meta.url),
-    jobApi: new URL('../../cli/dist/job.js', import.meta.url).href,
-    entry: `import { decompressAll } from '@lisping/formats/decompress';
+    jobApi: new URL('../../../cli/src/job.ts', import.meta.url).href,
+    entry: `import { decompressAll } from '@lisping/core/formats/decompress';
       export const text = String(Buffer.from(decompressAll('f', 'zstd', Buffer.from('28b52ffd200109000078', 'hex'))));`,
   });
   const url = `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`;
@@ -17,7 +17,7 @@ test('decodes zstd without node_modules', async () => {
 test('has the table of a multi-byte encoding only if a pass reads it', async () => {
   const { code } = await buildHostBundle({
     file: fileURLToPath(import.meta.url),
-    jobApi: new URL('../../cli/dist/job.js', import.meta.url).href,
+    jobApi: new URL('../../../cli/src/job.ts', import.meta.url).href,
     passes: [{ inputs: [{ encoding: 'big5' }] }] as never, // nothing else of a pass matters
     entry: `import { lines } from 'lisping';
       export function firstLine(encoding) {

@@ -10,7 +10,7 @@ import {
   isLibraryFile,
   LIBRARY_PREFIX,
   LISPING_PREFIX,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import { buildModule, sourcesOf, virtualModule, type ModuleOptions } from './build-module.ts';
 import { describeSources, type ProgramSources } from './client-facts.ts';
 import { listMultiByteEncodings } from './encoding-tables.ts';
@@ -130,7 +130,7 @@ function removeModuleLabels(script: string, paths: readonly string[]): string {
 }
 
 /** The directory that contains Lisping's packages. */
-const PACKAGES_ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const PACKAGES_ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** Removes machine-specific paths from a source map. */
 function toPortableMap(text: string, directory: string): string {

@@ -2,7 +2,7 @@
 // where esbuild would leave a call that throws. Each one is redirected to a one-line virtual
 // module. The calls that esbuild cannot follow go to a `require` that reports them.
 import { isBuiltin } from 'node:module';
-import { REQUIRE_HOOK } from '@lisping/host';
+import { REQUIRE_HOOK } from '@lisping/runtime/host';
 import type { OnResolveResult, Plugin } from 'esbuild';
 
 const BUILTIN = 'builtin';

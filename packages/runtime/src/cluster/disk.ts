@@ -2,7 +2,7 @@
 import { open, rm, writeFile, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { errorCode } from '@lisping/core';
-import { renameWithRetry } from '@lisping/io';
+import { renameWithRetry } from '@lisping/storage/io';
 
 const REMOVE_RETRIES = 5;
 

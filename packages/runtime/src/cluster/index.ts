@@ -1,4 +1,4 @@
-// The exports of @lisping/cluster: the daemons and the client of a live cluster.
+// The exports of @lisping/runtime/cluster: the daemons and the client of a live cluster.
 export { formatNodeId } from './transport/address.ts';
 export type { Daemon } from './transport/daemon.ts';
 export { createLogger, type Logger, type LogOptions } from './transport/log.ts';

@@ -16,9 +16,9 @@ import {
   type Split,
   type TableColumn,
 } from '@lisping/core';
-import type { JobEnvironment } from '@lisping/host';
-import type { FileSystemSettings } from '@lisping/io';
-import { jobIdSchema, natural } from '@lisping/protocol';
+import type { JobEnvironment } from '@lisping/runtime/host';
+import type { FileSystemSettings } from '@lisping/storage/io';
+import { jobIdSchema, natural } from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { partNameSchema, sha256Schema } from './transport/primary-api.ts';
 

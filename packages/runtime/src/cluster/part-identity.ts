@@ -1,6 +1,6 @@
 // Converts a part on disk to the identity that the protocol journals and compares.
-import type { Part } from '@lisping/io';
-import type { PartIdentity } from '@lisping/protocol';
+import type { Part } from '@lisping/storage/io';
+import type { PartIdentity } from '@lisping/core/protocol';
 
 /**
  * Returns a part's length and checksum. The checksum is the first 52 bits of its SHA-256, which fit

@@ -11,8 +11,8 @@ import type {
   TableTarget,
   Warning,
 } from '@lisping/core';
-import type { JobEnvironment } from '@lisping/host';
-import type { FileRef } from '@lisping/io';
+import type { JobEnvironment } from '@lisping/runtime/host';
+import type { FileRef } from '@lisping/storage/io';
 
 /** Everything that determines the output of one pass, apart from its code. It is plain data. */
 export interface PassPlan extends Omit<PassOutline, 'inputs' | 'reduces' | 'sideFiles'> {

@@ -1,4 +1,4 @@
-// The exports of @lisping/driver, in the order in which a run uses them.
+// The exports of @lisping/runtime/driver, in the order in which a run uses them.
 export {
   changedSettings,
   identifyingChanges,
@@ -94,7 +94,7 @@ export {
 export { type OutputPlan, prepareRun } from './output/output-target.ts';
 export type { PassOperator } from './summary/pass-operators.ts';
 export type { OperatorSummary } from './summary/operator-rows.ts';
-export type { Compaction } from '@lisping/tables';
+export type { Compaction } from '@lisping/storage/tables';
 export type { UpdateSummary } from './output/update.ts';
 
 export { unlessGone } from './output/append-input.ts';

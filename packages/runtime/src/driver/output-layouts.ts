@@ -1,6 +1,6 @@
 // Describes the outputs of a program to the committer.
 import type { PassOutline, ProgramOutline } from '@lisping/core';
-import type { OutputLayout } from '@lisping/io';
+import type { OutputLayout } from '@lisping/storage/io';
 
 /** Describes the directories that the passes of a program write. */
 export function outputLayouts(passes: readonly PassOutline[]): OutputLayout[] {

@@ -1,8 +1,8 @@
 // Counts the reads with which a program plans its passes.
 import { setImmediate } from 'node:timers/promises';
 import { compileJobs, graph, job, type InputFormat } from '@lisping/core';
-import { csv, lines, parquet } from '@lisping/formats';
-import { FileSystems, type FileRef, type FileSystem } from '@lisping/io';
+import { csv, lines, parquet } from '@lisping/core/formats';
+import { FileSystems, type FileRef, type FileSystem } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
 import { programOf } from './program.ts';
 

@@ -20,9 +20,9 @@ import {
   type RangeReader,
   type SimilarField,
 } from '@lisping/core';
-import { firstRecords, visitRecords } from '@lisping/formats/first-records';
-import { isClockReplaced, observingImpureSources } from '@lisping/host';
-import { requestAll, runRangeReader, type FileRef, type FileSystem } from '@lisping/io';
+import { firstRecords, visitRecords } from '@lisping/core/formats/first-records';
+import { isClockReplaced, observingImpureSources } from '@lisping/runtime/host';
+import { requestAll, runRangeReader, type FileRef, type FileSystem } from '@lisping/storage/io';
 import { ReadCache } from './read-cache.ts';
 
 export interface Program extends ProgramOutline {

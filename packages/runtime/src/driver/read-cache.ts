@@ -2,7 +2,7 @@
 // those files. The cache holds bytes and not splits, because passes differ in their formats and
 // split sizes.
 import { isUrl, type ByteRange } from '@lisping/core';
-import { readAll, type FileRef, type FileSystem } from '@lisping/io';
+import { readAll, type FileRef, type FileSystem } from '@lisping/storage/io';
 
 /**
  * The capacity, enough for the footers of about 8,000 Parquet files. Further ranges are not cached.

@@ -16,8 +16,8 @@ import {
   newEvaluationConditions,
   type JobEnvironment,
   type EvaluationConditions,
-} from '@lisping/host';
-import { toLocation } from '@lisping/io';
+} from '@lisping/runtime/host';
+import { toLocation } from '@lisping/storage/io';
 
 type Named = Readonly<Record<string, string>>;
 

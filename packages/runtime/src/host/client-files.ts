@@ -1,5 +1,5 @@
 // Recognizes a file that a task on a cluster lacks, although its client has it. The client lists
-// its files in `bundle/src/client-facts.ts`.
+// its files in `runtime/src/bundle/client-facts.ts`.
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { join, relative, resolve, sep } from 'node:path';

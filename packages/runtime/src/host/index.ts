@@ -1,4 +1,4 @@
-// The exports of @lisping/host: what runs beside a user's code on every host. It ships with the
+// The exports of @lisping/runtime/host: what runs beside a user's code on every host. It ships with the
 // job.
 export {
   compileExport,

@@ -13,8 +13,8 @@ import {
   type Result,
   type RowCodec,
 } from '@lisping/core';
-import { createRowCodec } from '@lisping/formats';
-import type { FileWriter } from '@lisping/io';
+import { createRowCodec } from '@lisping/core/formats';
+import type { FileWriter } from '@lisping/storage/io';
 
 /** Records the output pairs of one attempt. */
 interface Capture {

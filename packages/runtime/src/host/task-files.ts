@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { assert, type Context, type SpillFile } from '@lisping/core';
-import { withTemporaryErrors, withWriteErrors } from '@lisping/io/errors';
+import { withTemporaryErrors, withWriteErrors } from '@lisping/storage/io/errors';
 import { allowSideEffects } from './side-effects.ts';
 
 const CHUNK_BYTES = 64 * 1024;

@@ -1,4 +1,4 @@
-// The exports of @lisping/runtime: the local engine and worker threads.
+// The exports of @lisping/runtime/local: the local engine and worker threads.
 export {
   preview,
   run,

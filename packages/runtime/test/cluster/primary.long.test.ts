@@ -13,11 +13,11 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { encodeManifest } from '../src/manifest.ts';
-import { randomNodeId } from '../src/transport/address.ts';
-import { connectToPrimary, type LinkOptions } from '../src/transport/links.ts';
+import { encodeManifest } from '../../src/cluster/manifest.ts';
+import { randomNodeId } from '../../src/cluster/transport/address.ts';
+import { connectToPrimary, type LinkOptions } from '../../src/cluster/transport/links.ts';
 import {
   EMPTY_MANIFEST,
   attemptOf,
@@ -28,7 +28,7 @@ import {
   VERSION,
 } from './support/fixtures.ts';
 import { POLL, startNodes } from './support/nodes.ts';
-import { planJob } from '../src/primary/plan.ts';
+import { planJob } from '../../src/cluster/primary/plan.ts';
 
 const DATA = randomBytes(1_000_000);
 const blob = { kind: 'blob', sha256: sha256Of(DATA) } as const;

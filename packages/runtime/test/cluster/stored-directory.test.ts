@@ -1,15 +1,15 @@
 // Starts a primary on the data directory that the first release wrote, and on damaged copies of it.
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { copyStored, readTree } from '@lisping/test-support/stored';
 import { expect, test } from 'vitest';
-import { readStatus } from '../src/client/connection.ts';
-import { startPrimary } from '../src/primary/primary.ts';
-import { HttpClient } from '../src/transport/http.ts';
-import { createLogger } from '../src/transport/log.ts';
-import { PrimaryApi } from '../src/transport/primary-api.ts';
-import { readSecret } from '../src/transport/secret.ts';
+import { readStatus } from '../../src/cluster/client/connection.ts';
+import { startPrimary } from '../../src/cluster/primary/primary.ts';
+import { HttpClient } from '../../src/cluster/transport/http.ts';
+import { createLogger } from '../../src/cluster/transport/log.ts';
+import { PrimaryApi } from '../../src/cluster/transport/primary-api.ts';
+import { readSecret } from '../../src/cluster/transport/secret.ts';
 import { temporaryDirectory, VERSION } from './support/fixtures.ts';
 
 const JOURNAL = 'journal/epoch-2';

@@ -1,6 +1,6 @@
 // Which remote CSV files the driver scans after a task has failed.
 import { compileProgram, LispingError, type RecordRef } from '@lisping/core';
-import { outputs, read } from '@lisping/dataset';
+import { outputs, read } from '@lisping/core/dataset';
 import {
   DISCARDED,
   programOf,
@@ -8,9 +8,9 @@ import {
   runPasses,
   type Engine,
   type Program,
-} from '@lisping/driver';
-import { csv } from '@lisping/formats';
-import { jobEnvironment } from '@lisping/host';
+} from '@lisping/runtime/driver';
+import { csv } from '@lisping/core/formats';
+import { jobEnvironment } from '@lisping/runtime/host';
 import { expect, test } from 'vitest';
 import { HOST_WITHOUT_FILES } from './support/dry-run.ts';
 

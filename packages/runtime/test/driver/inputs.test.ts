@@ -1,8 +1,8 @@
 // Tests how the driver binds paths to the inputs of a program, lists them and warns of them, on
 // files in memory.
-import { createAnalyzer } from '@lisping/bundle/analysis';
+import { createAnalyzer } from '@lisping/runtime/bundle/analysis';
 import { compileProgram, counterOf, type PartitionVerdict } from '@lisping/core';
-import { fromRows, type Dataset } from '@lisping/dataset';
+import { fromRows, type Dataset } from '@lisping/core/dataset';
 import {
   countPartitions,
   programOf,
@@ -11,13 +11,19 @@ import {
   resolveSettings,
   withFiltersOfTasks,
   type Program,
-} from '@lisping/driver';
-import { FileSystems, localFileSystem, readAll, toLocation, type FileRef } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import {
+  FileSystems,
+  localFileSystem,
+  readAll,
+  toLocation,
+  type FileRef,
+} from '@lisping/storage/io';
 import { describe, expect, test } from 'vitest';
-import { sampleHeaders, warningsWithHeaders } from '../src/inputs/headers.ts';
-import type { InputRequest } from '../src/inputs/input-request.ts';
-import { inputFilesOf } from '../src/inputs/inputs.ts';
-import { InputJudge } from '../src/inputs/skipped-partitions.ts';
+import { sampleHeaders, warningsWithHeaders } from '../../src/driver/inputs/headers.ts';
+import type { InputRequest } from '../../src/driver/inputs/input-request.ts';
+import { inputFilesOf } from '../../src/driver/inputs/inputs.ts';
+import { InputJudge } from '../../src/driver/inputs/skipped-partitions.ts';
 import { dryRun, HOST_WITHOUT_FILES, table } from './support/dry-run.ts';
 
 const ROOT = 'lisping-memory:///';

@@ -2,9 +2,9 @@
 // its sides. `planning/joins/chooser.ts` defines the terms. Sizes are in MiB. By default, a task
 // has room for a table of 50.
 import { instructionsIn, type JoinSide } from '@lisping/core';
-import { read, type Dataset } from '@lisping/dataset';
-import type { PassPlan } from '@lisping/driver';
-import { csv } from '@lisping/formats';
+import { read, type Dataset } from '@lisping/core/dataset';
+import type { PassPlan } from '@lisping/runtime/driver';
+import { csv } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
 import {
   BYTE,

@@ -1,12 +1,12 @@
 // Tests each threshold and condition by which the driver chooses the splits, the reduce tasks and
 // the samples of a dataset's passes, and the rounds of its loops. Sizes are in MiB.
 import { createWarning, instructionsIn, LispingError, splitLength } from '@lisping/core';
-import { outputs, read, type Dataset } from '@lisping/dataset';
-import { DISCARDED, isDiscardable, stepsMax, type PassPlan } from '@lisping/driver';
-import { csv, parquet } from '@lisping/formats';
+import { outputs, read, type Dataset } from '@lisping/core/dataset';
+import { DISCARDED, isDiscardable, stepsMax, type PassPlan } from '@lisping/runtime/driver';
+import { csv, parquet } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { PassCursor } from '../src/planning/pass-cursor.ts';
-import { storedOutput } from '../src/planning/stored-outputs.ts';
+import { PassCursor } from '../../src/driver/planning/pass-cursor.ts';
+import { storedOutput } from '../../src/driver/planning/stored-outputs.ts';
 import { BYTE, dryRun, MIB, table, type DryRunOptions, type Report } from './support/dry-run.ts';
 
 const [t, u] = [table('t'), table('u')];

@@ -5,10 +5,10 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { job, json, text, type Emit, type Job } from '@lisping/core';
-import { withSettings } from '@lisping/driver';
-import { bytes, csv, jsonLines } from '@lisping/formats';
+import { withSettings } from '@lisping/runtime/driver';
+import { bytes, csv, jsonLines } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { run } from '../src/run/run.ts';
+import { run } from '../../src/local/run/run.ts';
 
 type Content = string | { readonly base64: string } | readonly (readonly [string, number])[];
 
@@ -23,7 +23,7 @@ interface Vector {
   readonly error?: string;
 }
 
-const path = new URL('../testdata/hadoop-vectors.json', import.meta.url);
+const path = new URL('../../testdata/local/hadoop-vectors.json', import.meta.url);
 const { cases } = JSON.parse(readFileSync(path, 'utf8')) as { readonly cases: readonly Vector[] };
 
 const TAB = 0x09;

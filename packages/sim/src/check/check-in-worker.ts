@@ -1,6 +1,6 @@
 // Starts the thread of `lisping check`.
-import type { RunningCopy } from '@lisping/bundle';
-import { superviseTest, type Supervised, type SupervisorOptions } from '@lisping/runtime';
+import type { RunningCopy } from '@lisping/runtime/bundle';
+import { superviseTest, type Supervised, type SupervisorOptions } from '@lisping/runtime/local';
 import type { CheckSettings } from './request.ts';
 import type { CheckProgress, CheckResult } from './result.ts';
 
@@ -16,6 +16,6 @@ export function checkInWorker(
   options: SupervisorOptions<CheckProgress>,
 ): Supervised<CheckResult> {
   const { job, running, run } = request;
-  const entry = new URL('worker.js', import.meta.url);
+  const entry = new URL('worker.ts', import.meta.url);
   return superviseTest({ entry, job, running, timeZone: run.env['TZ'], task: request }, options);
 }

@@ -12,9 +12,9 @@ import {
   type InputBytes,
   type Pipeline,
 } from '@lisping/core';
-import { resolveSettings } from '@lisping/driver';
-import { csv, keyValue, parquet } from '@lisping/formats';
-import { MemoryFileSystem, type FileRef } from '@lisping/io';
+import { resolveSettings } from '@lisping/runtime/driver';
+import { csv, keyValue, parquet } from '@lisping/core/formats';
+import { MemoryFileSystem, type FileRef } from '@lisping/storage/io';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { checkProgram } from './check-program.ts';

@@ -1,7 +1,7 @@
 // Checks a program on the calling thread. A dataset program is audited: it runs on its input while
 // the calls of its functions are watched and repeated. A job or a pipeline runs many times on a
 // sample, and the outputs are compared. Both then run twice on as much of the input as time allows.
-import { withJobDirectory } from '@lisping/bundle/evaluate';
+import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
   hasSkipped,
@@ -13,16 +13,16 @@ import {
   type InputProgram,
   type ResolvedInputs,
   type TableVersions,
-} from '@lisping/driver';
+} from '@lisping/runtime/driver';
 import {
   interceptSideEffects,
   jobEnvironment,
   NO_WATCHERS,
   printSynchronously,
   usedBytes,
-} from '@lisping/host';
-import { FileSystems, localFileSystem } from '@lisping/io';
-import { createGarbageLimiter } from '@lisping/runtime';
+} from '@lisping/runtime/host';
+import { FileSystems, localFileSystem } from '@lisping/storage/io';
+import { createGarbageLimiter } from '@lisping/runtime/local';
 import { auditDataset } from './audit/audit.ts';
 import { Budget, Meter } from './budget.ts';
 import { guardPartitionFilters, interceptExit } from './guard.ts';

@@ -7,14 +7,14 @@ import {
   type PartitionVerdict,
   type RecordRef,
 } from '@lisping/core';
-import { intercept, sharePatch } from '@lisping/host';
+import { intercept, sharePatch } from '@lisping/runtime/host';
 import {
   runWithWatchdog,
   suppressSideEffects,
   WatchdogTimeout,
   type Step,
-} from '@lisping/host/instruments';
-import { processExitError } from '@lisping/runtime';
+} from '@lisping/runtime/host/instruments';
+import { processExitError } from '@lisping/runtime/local';
 
 /** How long the job may spend on one record, key or value. */
 export const CALL_TIMEOUT_MS = 5000;

@@ -1,4 +1,4 @@
-// The public API of @lisping/check.
+// The public API of @lisping/sim/check.
 export { SIM_ROW_LIMITS } from './budget.ts';
 export { checkInWorker } from './check-in-worker.ts';
 export { checkProgram } from './check-program.ts';

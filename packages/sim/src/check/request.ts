@@ -7,9 +7,9 @@ import type {
   ResolvedInputs,
   RunRequest,
   RunSettings,
-} from '@lisping/driver';
-import type { Watchers } from '@lisping/host';
-import type { FileSystems } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import type { Watchers } from '@lisping/runtime/host';
+import type { FileSystems } from '@lisping/storage/io';
 import type { Budget, Limit } from './budget.ts';
 import type { SubjectOptions } from './harness/harness.ts';
 import type { PropertyName } from './result.ts';

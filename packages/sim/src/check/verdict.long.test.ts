@@ -9,8 +9,8 @@ import {
   type Emit,
   type Pipeline,
 } from '@lisping/core';
-import { resolveSettings } from '@lisping/driver';
-import { keyValue } from '@lisping/formats';
+import { resolveSettings } from '@lisping/runtime/driver';
+import { keyValue } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
 import { checkProgram } from './check-program.ts';
 

@@ -8,7 +8,7 @@ import {
   type Warning,
   type WarningCode,
 } from '@lisping/core';
-import type { ResolvedInputs } from '@lisping/driver';
+import type { ResolvedInputs } from '@lisping/runtime/driver';
 import type { CheckSettings } from './request.ts';
 import type { CheckResult, PropertyResult } from './result.ts';
 

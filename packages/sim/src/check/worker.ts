@@ -1,7 +1,7 @@
 // The worker thread of `lisping check`. It evaluates the job file in a task's environment and
 // checks it.
-import { interceptSideEffects, jobEnvironment, watchPendingWork } from '@lisping/host';
-import { testWorkerMain, watchForAsyncWork } from '@lisping/runtime';
+import { interceptSideEffects, jobEnvironment, watchPendingWork } from '@lisping/runtime/host';
+import { testWorkerMain, watchForAsyncWork } from '@lisping/runtime/local';
 import type { CheckRequest } from './check-in-worker.ts';
 import { checkProgram } from './check-program.ts';
 import type { CheckProgress, CheckResult } from './result.ts';

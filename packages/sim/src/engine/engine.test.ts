@@ -1,8 +1,8 @@
 // Tests how the schedules of a simulation carry over from one pass to the next.
 import { compileJobs, job, pipeline, sum, type AnyJob } from '@lisping/core';
-import { programOf, resolveSettings } from '@lisping/driver';
-import { NO_WATCHERS } from '@lisping/host';
-import { FileSystems } from '@lisping/io';
+import { programOf, resolveSettings } from '@lisping/runtime/driver';
+import { NO_WATCHERS } from '@lisping/runtime/host';
+import { FileSystems } from '@lisping/storage/io';
 import type { SimulationResult, TraceEvent } from '@lisping/sim';
 import { assert, beforeAll, expect, test } from 'vitest';
 import { simulatePasses, type EngineOptions, type PassesResult } from './engine.ts';

@@ -23,9 +23,9 @@ import {
   type PassResult,
   type RunRequest,
   type RunSummary,
-} from '@lisping/driver';
-import { jobEnvironment, watchTask } from '@lisping/host';
-import type { FileRef } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import { jobEnvironment, watchTask } from '@lisping/runtime/host';
+import type { FileRef } from '@lisping/storage/io';
 import {
   scheduleSeed,
   simulate,

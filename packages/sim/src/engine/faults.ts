@@ -3,7 +3,7 @@
 // Knobs are overrides of the simulated cluster's settings. A replay record is the decoded content
 // of a replay id.
 import { BLOCK_BYTES_DEFAULT } from '@lisping/core';
-import { reducesOf } from '@lisping/driver';
+import { reducesOf } from '@lisping/runtime/driver';
 import {
   createSwarm,
   NO_KNOBS,

@@ -1,8 +1,13 @@
 // The input and the intermediate output of a simulation. The driver plans with references to these
 // files, and the simulator reads their bytes.
 import type { InputBytes } from '@lisping/core';
-import { isSource, type PassPlan, type ResolvedInputs, type TaskPart } from '@lisping/driver';
-import type { FileRef, FileSystems } from '@lisping/io';
+import {
+  isSource,
+  type PassPlan,
+  type ResolvedInputs,
+  type TaskPart,
+} from '@lisping/runtime/driver';
+import type { FileRef, FileSystems } from '@lisping/storage/io';
 import type { PreparedSimulation } from './prepare.ts';
 import { sideFileName } from './single-pass.ts';
 

@@ -1,4 +1,4 @@
-// The public API of @lisping/sim-engine.
+// The public API of @lisping/sim/engine.
 export { describeJobTime, type JobTime } from './job-time.ts';
 export {
   type FiguresSoFar,

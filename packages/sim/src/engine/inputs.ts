@@ -7,8 +7,8 @@ import {
   type ResolvedInputs,
   type InputArgument,
   type Program,
-} from '@lisping/driver';
-import { readAll, type FileRef, type FileSystems, type OnNotice } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import { readAll, type FileRef, type FileSystems, type OnNotice } from '@lisping/storage/io';
 import { contentHash } from './files/content-hash.ts';
 import type { SimRequest } from './messages.ts';
 import type { HashedFile, ReplayRecord } from './replay/record.ts';

@@ -1,13 +1,13 @@
 // The messages between the main thread and the simulation worker.
-import type { Caller, CheckResult, PropertyResult } from '@lisping/check';
+import type { Caller, CheckResult, PropertyResult } from '@lisping/sim/check';
 import type {
   InputArgument,
   OperatorSummary,
   PassOutput,
   PassSummary,
   RunSettings,
-} from '@lisping/driver';
-import type { RunningCopy } from '@lisping/bundle';
+} from '@lisping/runtime/driver';
+import type { RunningCopy } from '@lisping/runtime/bundle';
 import type {
   ErrorReport,
   InputBytes,
@@ -25,7 +25,7 @@ import type {
   TimelineLine,
   TaskProgress,
 } from '@lisping/sim';
-import type { EncodedRun, ScheduleTimes } from '@lisping/report';
+import type { EncodedRun, ScheduleTimes } from '@lisping/sim/report';
 import type { ExpectedFailure } from './expected-failures.ts';
 import type { JobTime } from './job-time.ts';
 import type { SimSubject } from './subject.ts';

@@ -11,10 +11,10 @@ import {
   type InputFormat,
   type Warning,
 } from '@lisping/core';
-import { bytesOf, type PassPlan, type ResolvedInputs } from '@lisping/driver';
-import { inputFormatOf } from '@lisping/formats';
-import { readFileStart, type FileStart } from '@lisping/formats/file-start';
-import { runRangeReader, type FileRef, type FileSystems } from '@lisping/io';
+import { bytesOf, type PassPlan, type ResolvedInputs } from '@lisping/runtime/driver';
+import { inputFormatOf } from '@lisping/core/formats';
+import { readFileStart, type FileStart } from '@lisping/core/formats/file-start';
+import { runRangeReader, type FileRef, type FileSystems } from '@lisping/storage/io';
 
 /**
  * The most input to simulate. The sequential reference run holds the records of a pass as objects,

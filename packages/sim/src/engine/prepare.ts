@@ -1,8 +1,8 @@
 // Evaluates the job and reads the inputs to simulate. For a replay, it also verifies that they
 // match the hashes in the replay id.
-import { evaluateJob, type EvaluatedJob } from '@lisping/bundle';
-import { CALLER_LOCATOR, type SourceLocator } from '@lisping/bundle/evaluate';
-import { guardPartitionFilters, sharedStateWarnings } from '@lisping/check';
+import { evaluateJob, type EvaluatedJob } from '@lisping/runtime/bundle';
+import { CALLER_LOCATOR, type SourceLocator } from '@lisping/runtime/bundle/evaluate';
+import { guardPartitionFilters, sharedStateWarnings } from '@lisping/sim/check';
 import {
   compileJobs,
   LispingError,
@@ -15,10 +15,10 @@ import {
   programOf as outline,
   type Program,
   type RunSettings,
-} from '@lisping/driver';
-import { interceptSideEffects, NO_WATCHERS, type Watchers } from '@lisping/host';
-import type { FileSystems } from '@lisping/io';
-import type { EvaluateJobFile } from '@lisping/runtime';
+} from '@lisping/runtime/driver';
+import { interceptSideEffects, NO_WATCHERS, type Watchers } from '@lisping/runtime/host';
+import type { FileSystems } from '@lisping/storage/io';
+import type { EvaluateJobFile } from '@lisping/runtime/local';
 import { referenceWorkload } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { ReplayRecord } from './replay/record.ts';

@@ -3,7 +3,10 @@ import { expect, test } from 'vitest';
 import { OMISSIONS } from './properties.ts';
 
 test('the guide lists the properties that sim leaves out', () => {
-  const guide = readFileSync(new URL('../../../docs/guide/simulating.md', import.meta.url), 'utf8');
+  const guide = readFileSync(
+    new URL('../../../../docs/guide/simulating.md', import.meta.url),
+    'utf8',
+  );
   const rows = Array.from(guide.matchAll(/^\| `([\w-]+)` +\| ([^|]*?) +\|$/gm), (row) =>
     row.slice(1),
   );

@@ -7,7 +7,7 @@ import {
   SIM_ROW_LIMITS,
   type CheckResult,
   type PropertyName,
-} from '@lisping/check';
+} from '@lisping/sim/check';
 import { errorCode, mainPassesOf, passAt, type CompiledProgram } from '@lisping/core';
 import { DEFAULT_TASK_TIMEOUT_MS, type Check } from '@lisping/sim';
 import type { PreparedSimulation } from './prepare.ts';

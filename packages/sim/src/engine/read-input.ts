@@ -1,16 +1,16 @@
 // Reads the input files of a simulation into memory, and decompresses them.
 import { readFileSync, statSync } from 'node:fs';
 import { type CompiledProgram, compressionOf, type InputBytes } from '@lisping/core';
-import { bytesOf, type ResolvedInputs } from '@lisping/driver';
-import { decompressAll } from '@lisping/formats/decompress';
-import { readWholeFile } from '@lisping/formats/file-start';
+import { bytesOf, type ResolvedInputs } from '@lisping/runtime/driver';
+import { decompressAll } from '@lisping/core/formats/decompress';
+import { readWholeFile } from '@lisping/core/formats/file-start';
 import {
   readAll,
   runRangeReader,
   withReadErrors,
   type FileRef,
   type FileSystems,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { isRegularFile } from './files/regular-file.ts';
 import { formatOfInput, readWithinBudget, type ReadFile } from './partial-input.ts';
 

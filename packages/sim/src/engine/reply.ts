@@ -1,8 +1,8 @@
 // Builds the header and the reply of a simulation.
 import { createHash } from 'node:crypto';
-import { locatePass } from '@lisping/check';
+import { locatePass } from '@lisping/sim/check';
 import { passAt, type ErrorReport, type LispingError } from '@lisping/core';
-import { hintForMixedInput, reducesOf } from '@lisping/driver';
+import { hintForMixedInput, reducesOf } from '@lisping/runtime/driver';
 import type { SimulationResult } from '@lisping/sim';
 import { describeFailureGroups } from './failure-groups.ts';
 import type { SimFaults } from './faults.ts';

@@ -1,6 +1,6 @@
 // The worker thread that simulates a job file.
 import type { MessagePort } from 'node:worker_threads';
-import { testWorkerMain } from '@lisping/runtime';
+import { testWorkerMain } from '@lisping/runtime/local';
 import { evaluateSubject } from './prepare.ts';
 import type { SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { simulateEvaluated } from './simulate-evaluated.ts';

@@ -1,10 +1,10 @@
 // Simulates an evaluated job, writes the requested files, and builds the replay id. It runs in a
 // worker for a job file, and on the calling thread for a job object.
-import { withJobDirectory } from '@lisping/bundle/evaluate';
+import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import type { MessagePort } from 'node:worker_threads';
 import { errorCode, isLispingError, rejectWarnings, type LispingError } from '@lisping/core';
-import type { FileSystems } from '@lisping/io';
-import { processExitError, watchForAsyncWork } from '@lisping/runtime';
+import type { FileSystems } from '@lisping/storage/io';
+import { processExitError, watchForAsyncWork } from '@lisping/runtime/local';
 import { networkWithLatency } from '@lisping/sim';
 import { faultsOf, NO_FAULTS, type SimFaults } from './faults.ts';
 import { Recorder } from './files/recorder.ts';

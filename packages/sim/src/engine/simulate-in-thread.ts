@@ -1,7 +1,7 @@
 // Simulates job objects, which cannot be sent to a worker.
 import type { CompiledProgram } from '@lisping/core';
-import { interceptSideEffects, printSynchronously } from '@lisping/host';
-import type { FileSystems } from '@lisping/io';
+import { interceptSideEffects, printSynchronously } from '@lisping/runtime/host';
+import type { FileSystems } from '@lisping/storage/io';
 import { fromJobObjects } from './prepare.ts';
 import type { SimProgress, SimReply, SimRequest } from './messages.ts';
 import { simulateEvaluated } from './simulate-evaluated.ts';

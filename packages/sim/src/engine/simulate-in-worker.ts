@@ -6,7 +6,7 @@ import {
   superviseTest,
   type Supervised,
   type SupervisorOptions,
-} from '@lisping/runtime';
+} from '@lisping/runtime/local';
 import { SIMULATION_LIMITS } from '@lisping/sim';
 import type { SimProgress, SimReply, SimRequest, WorkerProgress } from './messages.ts';
 import { notMinimized } from './not-minimized.ts';
@@ -27,7 +27,7 @@ export function simulateInWorker(
     const port = channels[index]?.port2;
     if (port === undefined || helpers.has(index)) return;
     const helper = supervise<never, void>(
-      new URL('pool/helper.js', import.meta.url),
+      new URL('pool/helper.ts', import.meta.url),
       { request, port },
       {
         onProgress: () => undefined,
@@ -52,7 +52,7 @@ export function simulateInWorker(
   const program = programOf(request.subject);
   const worker = superviseTest<WorkerProgress, SimReply>(
     {
-      entry: new URL('sim-worker.js', import.meta.url),
+      entry: new URL('sim-worker.ts', import.meta.url),
       job: program.kind === 'job' ? program.path : null,
       running: request.running,
       timeZone: request.settings.env['TZ'],

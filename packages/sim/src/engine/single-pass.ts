@@ -11,7 +11,7 @@ import {
   type PassOutline,
   type ProgramOutline,
 } from '@lisping/core';
-import type { InputArgument } from '@lisping/driver';
+import type { InputArgument } from '@lisping/runtime/driver';
 import type { SimulationOptions } from '@lisping/sim';
 import type { SimInput } from './read-input.ts';
 

@@ -1,7 +1,7 @@
 // The audit of dataset programs: what it finds, what it accepts, and how it keeps to a limit.
 import { NOTHING } from '@lisping/core';
-import { fromRows } from '@lisping/dataset';
-import { csv } from '@lisping/formats';
+import { fromRows } from '@lisping/core/dataset';
+import { csv } from '@lisping/core/formats';
 import { describe, expect, test, vi } from 'vitest';
 import {
   analyzer,

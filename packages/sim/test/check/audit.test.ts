@@ -3,13 +3,13 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { checkProgram } from '@lisping/check';
+import { checkProgram } from '@lisping/sim/check';
 import { type PartitionVerdict } from '@lisping/core';
-import { read } from '@lisping/dataset';
-import { resolveSettings } from '@lisping/driver';
-import { csv } from '@lisping/formats';
-import { compileExport } from '@lisping/host';
-import { toLocation } from '@lisping/io';
+import { read } from '@lisping/core/dataset';
+import { resolveSettings } from '@lisping/runtime/driver';
+import { csv } from '@lisping/core/formats';
+import { compileExport } from '@lisping/runtime/host';
+import { toLocation } from '@lisping/storage/io';
 import { expect, onTestFinished, test } from 'vitest';
 import { analyzer, failureOf } from './support/audit.ts';
 

@@ -1,10 +1,10 @@
 // An audit that has skipped rows which the verdict needs is repeated with the time that remains.
 // The time of these tests passes only when the program says so.
-import type { CheckProgress } from '@lisping/check';
+import type { CheckProgress } from '@lisping/sim/check';
 import { CounterSet, type Counters } from '@lisping/core';
-import { NO_WATCHERS } from '@lisping/host';
+import { NO_WATCHERS } from '@lisping/runtime/host';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Meter } from '../src/budget.ts';
+import { Meter } from '../../src/check/budget.ts';
 import { audit, ROWS, table } from './support/audit.ts';
 
 const SECONDS = 30;

@@ -1,14 +1,14 @@
 // What the check of a job says about its sample: the hints of a failure, the share of the input,
 // and the reason why it has run out of time.
 import { gzipSync } from 'node:zlib';
-import { checkProgram, type CheckResult } from '@lisping/check';
+import { checkProgram, type CheckResult } from '@lisping/sim/check';
 import { job, type InputFormat } from '@lisping/core';
-import { resolveSettings } from '@lisping/driver';
-import { csv, lines } from '@lisping/formats';
-import { compileExport } from '@lisping/host';
+import { resolveSettings } from '@lisping/runtime/driver';
+import { csv, lines } from '@lisping/core/formats';
+import { compileExport } from '@lisping/runtime/host';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Meter } from '../src/budget.ts';
-import type { CheckSettings } from '../src/request.ts';
+import { Meter } from '../../src/check/budget.ts';
+import type { CheckSettings } from '../../src/check/request.ts';
 
 function check(
   program: unknown,

@@ -4,12 +4,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cloneValue, feedParser, type FormatContext, type InputFormat } from '@lisping/core';
-import * as formats from '@lisping/formats';
+import * as formats from '@lisping/core/formats';
 import { expect, onTestFinished, test } from 'vitest';
-import { createSource, previewSources } from '../../formats/test/support/preview.ts';
-import { readSplits } from '../../formats/test/support/read-splits.ts';
-import { SCHEMA_FORMATS, type Content } from '../../formats/test/support/schema-formats.ts';
-import { Spool } from '../src/engine/spool.ts';
+import { createSource, previewSources } from '../../../core/test/formats/support/preview.ts';
+import { readSplits } from '../../../core/test/formats/support/read-splits.ts';
+import { SCHEMA_FORMATS, type Content } from '../../../core/test/formats/support/schema-formats.ts';
+import { Spool } from '../../src/check/engine/spool.ts';
 
 const { avro, bytes, csv, json, jsonLines, keyValue, lines, orc, parquet } = formats;
 const { sequenceFile, wholeFiles } = formats;
@@ -42,7 +42,7 @@ const ROW_OF_ALL_TYPES =
   '{"big":"9007199254740993","price":"1.50","day":"2026-03-02","at":"2026-03-02T08:00:00Z","local":"2026-03-02T08:00:00","tags":["a",null],"counts":{"x":1},"any":{"a":[1]}}';
 
 const load = (path: string): Buffer =>
-  readFileSync(new URL(`../../formats/testdata/${path}`, import.meta.url));
+  readFileSync(new URL(`../../../core/testdata/formats/${path}`, import.meta.url));
 
 /** Returns the case of a file that another tool wrote, with the schema that `head` suggests. */
 async function withOwnSchema(create: typeof parquet | typeof orc | typeof avro, path: string) {

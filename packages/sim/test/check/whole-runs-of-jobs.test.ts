@@ -1,7 +1,7 @@
 // The two whole runs of a job find the bugs that need a record outside its sample, and fail no job
 // that the sample would pass. The input has 3,000 long lines, of which the sample lacks the last.
 import { appendFileSync } from 'node:fs';
-import { checkProgram, type CheckProgress, type CheckResult } from '@lisping/check';
+import { checkProgram, type CheckProgress, type CheckResult } from '@lisping/sim/check';
 import {
   count,
   job,
@@ -12,12 +12,12 @@ import {
   type CompiledProgram,
   type InputFormat,
 } from '@lisping/core';
-import { resolveSettings, type SettingOptions } from '@lisping/driver';
-import { lines, wholeFiles } from '@lisping/formats';
-import { compileExport } from '@lisping/host';
+import { resolveSettings, type SettingOptions } from '@lisping/runtime/driver';
+import { lines, wholeFiles } from '@lisping/core/formats';
+import { compileExport } from '@lisping/runtime/host';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { Meter } from '../src/budget.ts';
-import type { CheckSettings } from '../src/request.ts';
+import { Meter } from '../../src/check/budget.ts';
+import type { CheckSettings } from '../../src/check/request.ts';
 
 const RECORDS = 3000;
 const LAST = RECORDS - 1;

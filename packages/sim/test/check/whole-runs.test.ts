@@ -1,9 +1,9 @@
 // The two whole runs of `check` find the bugs that need a rare row, and name their cause. The table
 // has 5,000 rows with a different `id` each, so the audit repeats calls only on its first fifth,
 // and tests a fold only on its first 4,096 keys.
-import type { CheckResult } from '@lisping/check';
-import { outputs, type Dataset } from '@lisping/dataset';
-import { csv, jsonLines } from '@lisping/formats';
+import type { CheckResult } from '@lisping/sim/check';
+import { outputs, type Dataset } from '@lisping/core/dataset';
+import { csv, jsonLines } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
 import { audit, count, failureOf, lists, ROWS, table } from './support/audit.ts';
 

@@ -2,14 +2,14 @@
 import { describeFaultEnd, describeFault, parseFaults, type TraceEvent } from '@lisping/sim';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { tracedRun, type Traced } from './support/traced-run.ts';
-import { decodeRun, nodeName, shapeOf, textOf } from '../src/viewer/model.ts';
-import { NodeStates } from '../src/viewer/node-state.ts';
-import { search } from '../src/viewer/search.ts';
-import { spansOf } from '../src/viewer/spans.ts';
-import { firstRun, firstView } from '../src/viewer/view.ts';
-import { describeRecord } from '../src/viewer/describe.ts';
-import { taskBars } from '../src/timeline/bars.ts';
-import { encodeRun } from '../src/write/encode-run.ts';
+import { decodeRun, nodeName, shapeOf, textOf } from '../../src/report/viewer/model.ts';
+import { NodeStates } from '../../src/report/viewer/node-state.ts';
+import { search } from '../../src/report/viewer/search.ts';
+import { spansOf } from '../../src/report/viewer/spans.ts';
+import { firstRun, firstView } from '../../src/report/viewer/view.ts';
+import { describeRecord } from '../../src/report/viewer/describe.ts';
+import { taskBars } from '../../src/report/timeline/bars.ts';
+import { encodeRun } from '../../src/report/write/encode-run.ts';
 
 const second = 1_000_000;
 const faults = parseFaults(

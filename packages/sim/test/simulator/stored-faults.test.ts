@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { locateStored } from '@lisping/test-support/stored';
 import { expect, test } from 'vitest';
-import { parseFaults } from '../src/cluster/faults/parse.ts';
+import { parseFaults } from '../../src/simulator/cluster/faults/parse.ts';
 
 test('every stored fault is accepted with its values', () => {
   const faults = JSON.parse(readFileSync(locateStored('faults.json'), 'utf8')) as object[];

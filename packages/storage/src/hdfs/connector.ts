@@ -1,5 +1,5 @@
 // Connects a run to the clusters that its URLs name, with the user's flags and environment.
-import type { Connect } from '@lisping/io';
+import type { Connect } from '@lisping/storage/io';
 import { parseServer, urlOf } from './client/http/server.ts';
 import type { HdfsOptions } from './client/options.ts';
 import { createHdfsResolver, selectClient } from './client/resolve.ts';

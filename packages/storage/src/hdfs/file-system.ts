@@ -6,7 +6,7 @@ import {
   splitOrigin,
   type FileStatus,
   type FileSystem,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { nullIfMissing } from './client/exists.ts';
 import type { FileStatus as HdfsStatus, FileVersion, Hdfs } from './client/hdfs.ts';
 import { normalizePath, parentOf } from './client/hdfs-path.ts';

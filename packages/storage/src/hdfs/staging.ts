@@ -7,7 +7,7 @@ import {
   workspaceTag,
   type FileSystem,
   type StagingArea,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { exists } from './client/exists.ts';
 import type { Hdfs } from './client/hdfs.ts';
 import { childOf, normalizePath, parentOf } from './client/hdfs-path.ts';

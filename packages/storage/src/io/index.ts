@@ -1,4 +1,4 @@
-// The exports of @lisping/io.
+// The exports of @lisping/storage/io.
 export { isDesktopFile } from './desktop-files.ts';
 export { checksumOf, hashContent } from './checksum.ts';
 export type { Checksum } from './file-system.ts';

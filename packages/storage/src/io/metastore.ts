@@ -1,5 +1,5 @@
 // The interface to a Hive metastore: the service that knows a warehouse's tables, their columns,
-// and the directories of their partitions. @lisping/metastore implements it, and @lisping/tables
+// and the directories of their partitions. @lisping/storage/metastore implements it, and @lisping/storage/tables
 // gives its answers their meaning. All values are plain data, so that they can pass between
 // threads.
 

@@ -1,13 +1,13 @@
 // Implements the interface `Metastore` by calls to a Hive metastore.
 import { LispingError } from '@lisping/core';
-import { escapePathName } from '@lisping/formats/partitions';
+import { escapePathName } from '@lisping/core/formats/partitions';
 import type {
   LoadedPartition,
   Metastore,
   MetastorePartition,
   MetastoreTable,
   TableName,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import * as methods from './methods.ts';
 import { RpcClient } from './rpc.ts';
 import { findSettings, type Environment, type MetastoreSettings } from './settings.ts';

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { GssapiContext } from '@lisping/hdfs';
+import { GssapiContext } from '@lisping/storage/hdfs';
 import type { MetastoreSettings } from './settings.ts';
 import { encodeMessage, MESSAGE, readMessage, type Message } from './thrift/binary.ts';
 import { logInWithKerberos } from './thrift/sasl.ts';

@@ -1,7 +1,7 @@
 // The methods of hive_metastore.thrift that Lisping calls. Hive is replacing each method by one
 // that ends in `_req` and takes a single struct, and 4.0.1 began to remove the old ones. The
 // alternative that most versions have comes first.
-import type { MetastorePartition, MetastoreTable, TableName } from '@lisping/io';
+import type { MetastorePartition, MetastoreTable, TableName } from '@lisping/storage/io';
 import { RESULT, type Alternatives, type Call } from './rpc.ts';
 import { readPartition, readTable, type Fetched } from './structs.ts';
 import {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LispingError } from '@lisping/core';
-import { hadoopUser, parseCommaList, readConfiguration, redactUrl } from '@lisping/hdfs';
+import { hadoopUser, parseCommaList, readConfiguration, redactUrl } from '@lisping/storage/hdfs';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -6,7 +6,7 @@ import type {
   MetastorePartition,
   MetastoreTable,
   StorageDescriptor,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import {
   readBool,
   readI32,

@@ -4,7 +4,7 @@
 // bundles.
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { isLispingError, LispingError, shellQuote } from '@lisping/core';
-import { Backoff, Transport } from '@lisping/http';
+import { Backoff, Transport } from '@lisping/storage/http';
 import { getProfileName, parseKnownFiles } from '@smithy/core/config';
 
 const IDLE_TIMEOUT_MS = 10_000;

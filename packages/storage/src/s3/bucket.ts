@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { unescape } from 'node:querystring';
 import { errorCode, LispingError, type ByteRange } from '@lisping/core';
-import { inParallel, inputChangedError, type Content, type Speculation } from '@lisping/io';
+import { inParallel, inputChangedError, type Content, type Speculation } from '@lisping/storage/io';
 import * as v from 'valibot';
 import type { Client, Request } from './client.ts';
 import { parseXml } from './xml.ts';

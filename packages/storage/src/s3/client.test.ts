@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { LispingError } from '@lisping/core';
-import { Backoff } from '@lisping/http';
+import { Backoff } from '@lisping/storage/http';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { RenewalError, type Access } from './access.ts';
 import { Client } from './client.ts';

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { errorCode, isLispingError, LispingError } from '@lisping/core';
-import { Backoff, Transport, type Pause } from '@lisping/http';
+import { Backoff, Transport, type Pause } from '@lisping/storage/http';
 import { AwsV4Signer } from 'aws4fetch';
 import * as v from 'valibot';
 import { RenewalError, type Access } from './access.ts';

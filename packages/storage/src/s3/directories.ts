@@ -1,6 +1,6 @@
 // Presents the keys of a bucket as directories. The keys `t/a` and `t/b/c` give the directory `t/`
 // with the entries `a` and `b`, and the directory `t/b/` with the entry `c`.
-import type { DirectoryEntry, FileStatus } from '@lisping/io';
+import type { DirectoryEntry, FileStatus } from '@lisping/storage/io';
 import {
   CONCURRENCY,
   pathError,

@@ -2,8 +2,8 @@
 // ETag.
 import { randomUUID } from 'node:crypto';
 import { LispingError, parseJson } from '@lisping/core';
-import { Backoff } from '@lisping/http';
-import { inParallel, splitOrigin, type Content, type FileSystem } from '@lisping/io';
+import { Backoff } from '@lisping/storage/http';
+import { inParallel, splitOrigin, type Content, type FileSystem } from '@lisping/storage/io';
 import { accessFrom, parseAccess, type Access, type Variables } from './access.ts';
 import { Bucket, CONCURRENCY, pathError, type PendingUpload, type StoredObject } from './bucket.ts';
 import { Client } from './client.ts';

@@ -6,7 +6,7 @@ import {
   type FoundWorkspace,
   type OutputFile,
   type StagingArea,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { CONCURRENCY, type Bucket, type PendingUpload, type UploadId } from './bucket.ts';
 
 const PART = /\/part-\d+[^/]*$/;

@@ -1,5 +1,5 @@
 // Counts what differs between two versions of a table.
-import { requestAll, type TableCommit } from '@lisping/io';
+import { requestAll, type TableCommit } from '@lisping/storage/io';
 import type { DataFile, LakeTable } from './lake-table.ts';
 
 type ChangeCounts = Omit<TableCommit, 'version' | 'isDuplicate'>;

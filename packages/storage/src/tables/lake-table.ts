@@ -6,8 +6,8 @@
 // `--append NAME`. The table records it with the commit, so that a repeated run does not add its
 // rows twice.
 import type { ColumnRange, ColumnTexts, PartitionField, TableColumn, Warning } from '@lisping/core';
-import type { ColumnStatistics } from '@lisping/formats/tables';
-import type { PartitionValues } from '@lisping/io';
+import type { ColumnStatistics } from '@lisping/core/formats/tables';
+import type { PartitionValues } from '@lisping/storage/io';
 import type { Table, TableKind } from './table.ts';
 
 export type { PartitionValues };

@@ -1,7 +1,7 @@
 // Finds the place where a table is changed: the log of a Delta Lake directory, or a name in an
 // Iceberg catalog.
 import { LispingError } from '@lisping/core';
-import { isTableName, type FileSystem } from '@lisping/io';
+import { isTableName, type FileSystem } from '@lisping/storage/io';
 import { restTable } from './catalog/catalog.ts';
 import { RestClient } from './catalog/rest-client.ts';
 import { deltaStore } from './delta/store.ts';

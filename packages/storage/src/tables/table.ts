@@ -1,7 +1,7 @@
 // What a run needs to know about any table that it reads: a lake table (lake-table.ts) or a Hive
 // table (hive/table.ts).
 import type { ColumnTexts, InputDirectory, TableColumn, Warning } from '@lisping/core';
-import { splitOrigin, type FileRef } from '@lisping/io';
+import { splitOrigin, type FileRef } from '@lisping/storage/io';
 
 export type TableKind = 'Delta Lake' | 'Iceberg' | 'Hive';
 

@@ -4,9 +4,9 @@ import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { createHdfsResolver } from '../src/client/resolve.ts';
-import { mayShareFileSystem, resourceManagerList } from '../src/conf/addresses.ts';
-import { localConfiguration } from '../src/conf/local-configuration.ts';
+import { createHdfsResolver } from '../../src/hdfs/client/resolve.ts';
+import { mayShareFileSystem, resourceManagerList } from '../../src/hdfs/conf/addresses.ts';
+import { localConfiguration } from '../../src/hdfs/conf/local-configuration.ts';
 
 let directory: string;
 beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), 'lisping-conf-'))));

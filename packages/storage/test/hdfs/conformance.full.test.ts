@@ -13,7 +13,7 @@ import {
   useGateway,
 } from './support/conformance/transports.ts';
 import { withFixture } from './support/fixture.ts';
-import { loadNpmWebHdfs } from '../src/client/npm-webhdfs.ts';
+import { loadNpmWebHdfs } from '../../src/hdfs/client/npm-webhdfs.ts';
 
 describe('the npm package webhdfs', () => {
   for (const { name, run } of CONFORMANCE_CASES) {

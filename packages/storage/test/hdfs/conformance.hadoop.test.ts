@@ -6,8 +6,8 @@ import { hadoopCluster } from '@lisping/test-support/hadoop';
 import { NPM_WEBHDFS_FAILURES } from './support/conformance/npm-webhdfs-failures.ts';
 import { CONFORMANCE_CASES } from './support/conformance/index.ts';
 import { withFixture } from './support/fixture.ts';
-import { loadNpmWebHdfs } from '../src/client/npm-webhdfs.ts';
-import { webHdfs } from '../src/client/webhdfs.ts';
+import { loadNpmWebHdfs } from '../../src/hdfs/client/npm-webhdfs.ts';
+import { webHdfs } from '../../src/hdfs/client/webhdfs.ts';
 
 describe('the built-in client', () => {
   for (const { name, run } of CONFORMANCE_CASES)

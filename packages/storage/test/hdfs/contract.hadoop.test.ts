@@ -1,10 +1,10 @@
 // The contracts of a file system, a committer and a load, on a real HDFS.
 import { beforeAll, describe } from 'vitest';
 import { hadoopCluster, STARTING_MS } from '@lisping/test-support/hadoop';
-import { testCommitter } from '../../io/test/support/committer-contract.ts';
-import { testLoads } from '../../io/test/support/load-contract.ts';
-import { testFileSystem, type WithFileSystem } from '../../io/test/support/contract.ts';
-import { hdfsFileSystem, webHdfs } from '../src/index.ts';
+import { testCommitter } from '../io/support/committer-contract.ts';
+import { testLoads } from '../io/support/load-contract.ts';
+import { testFileSystem, type WithFileSystem } from '../io/support/contract.ts';
+import { hdfsFileSystem, webHdfs } from '../../src/hdfs/index.ts';
 import { withFixture } from './support/fixture.ts';
 
 const withHdfs: WithFileSystem = async (use) =>

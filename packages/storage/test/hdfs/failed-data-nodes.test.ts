@@ -1,8 +1,8 @@
 // A client avoids a DataNode that has failed, although the NameNode still redirects to it.
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { createClient } from '../src/client/http/client.ts';
-import { withDataNode } from '../src/client/http/data-node.ts';
-import { HdfsFailure } from '../src/client/failure.ts';
+import { createClient } from '../../src/hdfs/client/http/client.ts';
+import { withDataNode } from '../../src/hdfs/client/http/data-node.ts';
+import { HdfsFailure } from '../../src/hdfs/client/failure.ts';
 import { serve } from './support/serve.ts';
 
 const [FIRST, SECOND] = ['127.0.0.2', '127.0.0.3'];

@@ -9,7 +9,7 @@ import {
   useGateway,
 } from './support/conformance/transports.ts';
 import { collect, type Fixture } from './support/fixture.ts';
-import { webHdfs } from '../src/client/webhdfs.ts';
+import { webHdfs } from '../../src/hdfs/client/webhdfs.ts';
 
 describe('through HttpFS', () => {
   const gateway = useGateway();

@@ -1,7 +1,7 @@
 // What the client concludes from a NameNode's state: whether it is active, and whether a file in a
 // snapshot is still open.
 import { expect, onTestFinished, test } from 'vitest';
-import { webHdfs } from '../src/client/webhdfs.ts';
+import { webHdfs } from '../../src/hdfs/client/webhdfs.ts';
 import { serve } from './support/serve.ts';
 
 const FILE = {

@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { readAll } from '@lisping/io';
+import { readAll } from '@lisping/storage/io';
 import { expect, onTestFinished, test } from 'vitest';
-import { webHdfs } from '../src/client/webhdfs.ts';
-import { hdfsFileSystem } from '../src/file-system.ts';
+import { webHdfs } from '../../src/hdfs/client/webhdfs.ts';
+import { hdfsFileSystem } from '../../src/hdfs/file-system.ts';
 import { serve } from './support/serve.ts';
 
 const FILE = { path: '/a', location: 'hdfs:///a', size: 9, version: '1 9 1' };

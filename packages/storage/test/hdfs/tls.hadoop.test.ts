@@ -9,10 +9,10 @@ import type { Certificate } from './support/fault-proxy.ts';
 import { CONFORMANCE_CASES } from './support/conformance/index.ts';
 import { interruptsTransfer, testOverTls } from './support/conformance/transports.ts';
 import { collect, withFixture, pseudorandomBytes } from './support/fixture.ts';
-import { DEFAULT_RETRY_CONFIG } from '../src/client/options.ts';
-import { applyHostMap, parseServer } from '../src/client/http/server.ts';
-import { openTransport } from '../src/client/http/transport.ts';
-import { webHdfs } from '../src/client/webhdfs.ts';
+import { DEFAULT_RETRY_CONFIG } from '../../src/hdfs/client/options.ts';
+import { applyHostMap, parseServer } from '../../src/hdfs/client/http/server.ts';
+import { openTransport } from '../../src/hdfs/client/http/transport.ts';
+import { webHdfs } from '../../src/hdfs/client/webhdfs.ts';
 
 describe('over TLS', () => {
   let cluster: HadoopCluster;

@@ -10,9 +10,9 @@ import {
   type CommitterOptions,
   type FileSystem,
   type JobSetup,
-} from '../src/index.ts';
-import { MEMORY, MemoryFileSystem } from '../src/memory.ts';
-import { INTENT, isInternal, LOCK, readRecord } from '../src/table/names.ts';
+} from '../../src/io/index.ts';
+import { MEMORY, MemoryFileSystem } from '../../src/io/memory.ts';
+import { INTENT, isInternal, LOCK, readRecord } from '../../src/io/table/names.ts';
 import {
   commit,
   createTree,

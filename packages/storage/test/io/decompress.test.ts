@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { compressionOf, job } from '@lisping/core';
-import { withSettings } from '@lisping/driver';
+import { withSettings } from '@lisping/runtime/driver';
 import { caseCount } from '@lisping/test-support/cases';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { run } from '../../runtime/src/index.ts';
+import { run } from '../../../runtime/src/local/index.ts';
 import {
   createDecompressingParser,
   decompressAll,
-} from '../../formats/src/compression/decompress.ts';
+} from '../../../core/src/formats/compression/decompress.ts';
 
 const FIRST = Buffer.from('a\nbb\r\nccc');
 const SECOND = Buffer.from('X\nY\n');

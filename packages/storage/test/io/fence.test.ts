@@ -2,9 +2,9 @@
 // work.
 import { errorCode, LispingError } from '@lisping/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { TableLock } from '../src/commit/lock.ts';
-import { repairTable, toLocation, type FileSystem } from '../src/index.ts';
-import { MemoryFileSystem } from '../src/memory.ts';
+import { TableLock } from '../../src/io/commit/lock.ts';
+import { repairTable, toLocation, type FileSystem } from '../../src/io/index.ts';
+import { MemoryFileSystem } from '../../src/io/memory.ts';
 import {
   commit,
   createTree,

@@ -4,8 +4,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { copyStored, readTree } from '@lisping/test-support/stored';
 import { expect, test } from 'vitest';
-import { localFileSystem, repairTable, toLocation } from '../src/index.ts';
-import { INTENT, LOCK } from '../src/table/names.ts';
+import { localFileSystem, repairTable, toLocation } from '../../src/io/index.ts';
+import { INTENT, LOCK } from '../../src/io/table/names.ts';
 
 /** The lock's owner was on another machine, so the user has to declare it dead. */
 const repair = (table: string) =>

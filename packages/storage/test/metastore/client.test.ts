@@ -2,9 +2,9 @@
 // show.
 import { LispingError } from '@lisping/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { explainFailures } from '../src/failures.ts';
-import { probeMetastore } from '../src/index.ts';
-import { findSettings } from '../src/settings.ts';
+import { explainFailures } from '../../src/metastore/failures.ts';
+import { probeMetastore } from '../../src/metastore/index.ts';
+import { findSettings } from '../../src/metastore/settings.ts';
 import {
   i32,
   readList,
@@ -16,7 +16,7 @@ import {
   text,
   textList,
   textMap,
-} from '../src/testing.ts';
+} from '../../src/metastore/testing.ts';
 import { openClient, serve, writeHiveSite, type Handler } from './support/fixture.ts';
 
 const SALES = { database: 'shop', table: 'sales' };

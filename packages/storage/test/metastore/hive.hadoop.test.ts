@@ -2,7 +2,7 @@
 // this with `--mode built`.
 import { hadoopCluster, hiveMetastore } from '@lisping/test-support/hadoop';
 import { describe, expect, test } from 'vitest';
-import { probeMetastore } from '../src/index.ts';
+import { probeMetastore } from '../../src/metastore/index.ts';
 import { testEveryCall } from './support/every-call.ts';
 
 test('every call', async () => {

@@ -16,7 +16,7 @@ import {
   textList,
   textMap,
   type Fields,
-} from '../src/testing.ts';
+} from '../../src/metastore/testing.ts';
 import { openClient, serve, type Handler } from './support/fixture.ts';
 
 const SALES = { database: 'shop', table: 'sales' };

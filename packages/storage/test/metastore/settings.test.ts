@@ -1,6 +1,6 @@
 // Which metastore the variables and hive-site.xml select.
 import { expect, test } from 'vitest';
-import { findSettings, type Environment } from '../src/settings.ts';
+import { findSettings, type Environment } from '../../src/metastore/settings.ts';
 import { writeHiveSite } from './support/fixture.ts';
 
 const findServers = (environment: Environment): string | undefined =>

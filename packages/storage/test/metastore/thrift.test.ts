@@ -1,13 +1,13 @@
 // Thrift's binary protocol, its frames, and its login by SASL. The bytes follow Thrift's
 // specifications and RFC 4752.
-import type { GssapiContext, GssapiRequest } from '@lisping/hdfs';
+import type { GssapiContext, GssapiRequest } from '@lisping/storage/hdfs';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { encodeMessage, readMessage } from '../src/thrift/binary.ts';
-import { ByteReader } from '../src/thrift/byte-reader.ts';
-import { logInWithKerberos } from '../src/thrift/sasl.ts';
-import { framedTransport, type Transport } from '../src/thrift/transport.ts';
+import { encodeMessage, readMessage } from '../../src/metastore/thrift/binary.ts';
+import { ByteReader } from '../../src/metastore/thrift/byte-reader.ts';
+import { logInWithKerberos } from '../../src/metastore/thrift/sasl.ts';
+import { framedTransport, type Transport } from '../../src/metastore/thrift/transport.ts';
 import {
   bool,
   i16,
@@ -24,7 +24,7 @@ import {
   text,
   textList,
   textMap,
-} from '../src/thrift/values.ts';
+} from '../../src/metastore/thrift/values.ts';
 
 const hex = (digits: string): Buffer => Buffer.from(digits.replaceAll(/\s/g, ''), 'hex');
 const frame = (content: string | Buffer): Buffer => {

@@ -1,6 +1,6 @@
 // The file system and its committer, on a bucket in memory. file-system.long.test.ts checks them
 // against a real server.
-import { repairTable, toLocation } from '@lisping/io';
+import { repairTable, toLocation } from '@lisping/storage/io';
 import { beforeEach, describe, expect, test } from 'vitest';
 import {
   commit,
@@ -8,10 +8,10 @@ import {
   MODES,
   partitionedBy,
   stage,
-} from '../../io/test/support/committer-contract.ts';
-import { contentOf, failing, hasCode, treeOf } from '../../io/test/support/contract.ts';
-import type { Request } from '../src/client.ts';
-import type { S3FileSystem } from '../src/index.ts';
+} from '../io/support/committer-contract.ts';
+import { contentOf, failing, hasCode, treeOf } from '../io/support/contract.ts';
+import type { Request } from '../../src/s3/client.ts';
+import type { S3FileSystem } from '../../src/s3/index.ts';
 import { MemoryBucket, type Reply } from './support/memory-bucket.ts';
 
 const ROOT = 's3://lake/t';

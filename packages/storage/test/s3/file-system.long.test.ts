@@ -13,20 +13,20 @@ import {
   repairTable,
   toLocation,
   type FileRef,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { startProxy, startSeaweedFs, type S3Server } from '@lisping/test-support/seaweedfs';
-import { INTENT } from '../../io/src/table/names.ts';
-import { testCommitter } from '../../io/test/support/committer-contract.ts';
+import { INTENT } from '../../src/io/table/names.ts';
+import { testCommitter } from '../io/support/committer-contract.ts';
 import {
   contentOf,
   hasCode,
   testFileSystem,
   treeOf,
   type WithFileSystem,
-} from '../../io/test/support/contract.ts';
-import { testLoads } from '../../io/test/support/load-contract.ts';
-import { s3Connector, type S3FileSystem } from '../src/index.ts';
+} from '../io/support/contract.ts';
+import { testLoads } from '../io/support/load-contract.ts';
+import { s3Connector, type S3FileSystem } from '../../src/s3/index.ts';
 
 describe('on SeaweedFS', { tags: ['needs-seaweedfs'] }, () => {
   let server: S3Server;

@@ -3,10 +3,10 @@
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { fileAt, readAll } from '@lisping/io';
+import { fileAt, readAll } from '@lisping/storage/io';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { contentOf, hasCode } from '../../io/test/support/contract.ts';
-import { s3Connector, type S3FileSystem } from '../src/index.ts';
+import { contentOf, hasCode } from '../io/support/contract.ts';
+import { s3Connector, type S3FileSystem } from '../../src/s3/index.ts';
 import type { Reply } from './support/memory-bucket.ts';
 
 interface Received {

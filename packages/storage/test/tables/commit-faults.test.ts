@@ -1,23 +1,25 @@
 // One commit to a lake table, with a fault or another writer's commit at each of its steps, and
 // what the commit stores. commits.test.ts combines faults at random, in racing writers.
 import { errorCode, LispingError, type TableColumn } from '@lisping/core';
-import { contentOf, type FileSystem, type WriteMode } from '@lisping/io';
+import { contentOf, type FileSystem, type WriteMode } from '@lisping/storage/io';
 import { beforeAll, describe, expect, test, vi } from 'vitest';
-import { treeOf } from '../../io/test/support/contract.ts';
+import { treeOf } from '../io/support/contract.ts';
+import { SteppedFileSystem, type Perform, type Step } from '../io/support/stepped-file-system.ts';
+import { readActions } from '../../src/tables/delta/actions.ts';
+import { writeCheckpointIfDue } from '../../src/tables/delta/checkpoint.ts';
+import { checkpointLocation, commitLocation, readVersion } from '../../src/tables/delta/log.ts';
+import { deltaStore } from '../../src/tables/delta/store.ts';
+import { CommitRefusedError } from '../../src/tables/errors.ts';
 import {
-  SteppedFileSystem,
-  type Perform,
-  type Step,
-} from '../../io/test/support/stepped-file-system.ts';
-import { readActions } from '../src/delta/actions.ts';
-import { writeCheckpointIfDue } from '../src/delta/checkpoint.ts';
-import { checkpointLocation, commitLocation, readVersion } from '../src/delta/log.ts';
-import { deltaStore } from '../src/delta/store.ts';
-import { CommitRefusedError } from '../src/errors.ts';
-import { MemberTables, restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
-import type { LakeKind, PreparedCommit, WritableTable } from '../src/lake-table.ts';
-import type { KeptTable } from '../src/upkeep/open.ts';
-import type { CommitOptions } from '../src/write/commit-options.ts';
+  MemberTables,
+  restore,
+  TableOutput,
+  vacuum,
+  type TableCommitter,
+} from '../../src/tables/index.ts';
+import type { LakeKind, PreparedCommit, WritableTable } from '../../src/tables/lake-table.ts';
+import type { KeptTable } from '../../src/tables/upkeep/open.ts';
+import type { CommitOptions } from '../../src/tables/write/commit-options.ts';
 import { deleteRow } from './support/delete-row.ts';
 import { FORMATS, Lake, ROOT } from './support/lake.ts';
 import { compactRows, encodeRows, LAYOUT, readRows, stageRows, type Row } from './support/rows.ts';

@@ -2,12 +2,17 @@
 // interleaves. Writers crash and lose responses. The versions of the table must be those of a
 // serial history of the same writers.
 import { errorCode } from '@lisping/core';
-import { directoryStaging, type FileSystem, type WriteMode, type TableCommit } from '@lisping/io';
+import {
+  directoryStaging,
+  type FileSystem,
+  type WriteMode,
+  type TableCommit,
+} from '@lisping/storage/io';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { CatalogTable } from '../src/catalog/catalog.ts';
-import { TableOutput } from '../src/index.ts';
+import type { CatalogTable } from '../../src/tables/catalog/catalog.ts';
+import { TableOutput } from '../../src/tables/index.ts';
 import { deleteRow } from './support/delete-row.ts';
 import { FORMATS, Lake, ROOT } from './support/lake.ts';
 import { compactRows, readRows, stageRows, type Row } from './support/rows.ts';

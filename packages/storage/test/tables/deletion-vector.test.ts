@@ -1,12 +1,12 @@
 // Compares the decoder of deletion vectors with CRoaring, and gives it malformed vectors.
 import { crc32 } from 'node:zlib';
 import { isLispingError } from '@lisping/core';
-import { countDeletedRows, encodeDeletedRows } from '@lisping/formats/tables';
+import { countDeletedRows, encodeDeletedRows } from '@lisping/core/formats/tables';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { RoaringBitmap32 } from 'roaring-wasm';
 import { expect, test } from 'vitest';
-import { decodeDeletionVector, unframe } from '../src/metadata/deletion-vector.ts';
+import { decodeDeletionVector, unframe } from '../../src/tables/metadata/deletion-vector.ts';
 
 const MAGIC = 1_681_511_377;
 

@@ -1,12 +1,17 @@
 // The two steps of a load into a Hive table, with faults: the commit of its files, and their
 // registration.
 import { errorCode, LispingError } from '@lisping/core';
-import { contentOf, MemoryFileSystem, type OutputLayout, type WriteMode } from '@lisping/io';
+import {
+  contentOf,
+  MemoryFileSystem,
+  type OutputLayout,
+  type WriteMode,
+} from '@lisping/storage/io';
 import { describe, expect, test, vi } from 'vitest';
-import { createTree, machine } from '../../io/test/support/committer-contract.ts';
-import { treeOf } from '../../io/test/support/contract.ts';
-import { SteppedFileSystem, type Perform } from '../../io/test/support/stepped-file-system.ts';
-import { HiveOutput, repairHiveTable } from '../src/index.ts';
+import { createTree, machine } from '../io/support/committer-contract.ts';
+import { treeOf } from '../io/support/contract.ts';
+import { SteppedFileSystem, type Perform } from '../io/support/stepped-file-system.ts';
+import { HiveOutput, repairHiveTable } from '../../src/tables/index.ts';
 import { MemoryMetastore } from './support/memory-metastore.ts';
 
 const NAME = 'table://shop.sales';

@@ -2,12 +2,12 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { hive, type Schema } from '@lisping/formats';
-import { findConsistently, localFileSystem, toLocation } from '@lisping/io';
+import { hive, type Schema } from '@lisping/core/formats';
+import { findConsistently, localFileSystem, toLocation } from '@lisping/storage/io';
 import { expect, onTestFinished, test } from 'vitest';
-import { assertReadsTable, openInputTable } from '../src/index.ts';
-import { readFirstRows } from '../src/read/preview.ts';
-import type { FileFilter } from '../src/table.ts';
+import { assertReadsTable, openInputTable } from '../../src/tables/index.ts';
+import { readFirstRows } from '../../src/tables/read/preview.ts';
+import type { FileFilter } from '../../src/tables/table.ts';
 import {
   MemoryMetastore,
   STORED_AS,
@@ -19,7 +19,7 @@ const NAME = 'table://Shop.sales';
 const DAILY = { columns: { id: 'int' }, partitionBy: { dt: 'string' }, storage: STORED_AS.text };
 
 const fromHive = (name: string): Buffer =>
-  readFileSync(new URL(`../../formats/testdata/hive/${name}`, import.meta.url));
+  readFileSync(new URL(`../../../core/testdata/formats/hive/${name}`, import.meta.url));
 
 const failure = (code: string, message: RegExp): object => ({
   code: `LISPING_E_${code}`,

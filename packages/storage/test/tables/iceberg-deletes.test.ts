@@ -1,12 +1,12 @@
 // Which delete files apply to a data file of Iceberg, including the cases that Spark's SQL does not
 // write.
-import { encodeDeletedRows } from '@lisping/formats/tables';
-import { contentOf, MemoryFileSystem } from '@lisping/io';
+import { encodeDeletedRows } from '@lisping/core/formats/tables';
+import { contentOf, MemoryFileSystem } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
-import { CONTENT, type ContentFile, type Manifest } from '../src/iceberg/manifests.ts';
-import { parseMetadata } from '../src/iceberg/metadata.ts';
-import { SnapshotReader } from '../src/iceberg/table.ts';
-import type { DataFile } from '../src/lake-table.ts';
+import { CONTENT, type ContentFile, type Manifest } from '../../src/tables/iceberg/manifests.ts';
+import { parseMetadata } from '../../src/tables/iceberg/metadata.ts';
+import { SnapshotReader } from '../../src/tables/iceberg/table.ts';
+import type { DataFile } from '../../src/tables/lake-table.ts';
 import { encodePositionDeletes } from './support/spark-tables.ts';
 
 const DATA = '/t/b.parquet';

@@ -1,15 +1,15 @@
 // The columns of an Iceberg table as it has evolved: defaults, and name mappings that no longer fit
 // the statistics.
-import { contentOf, MemoryFileSystem } from '@lisping/io';
+import { contentOf, MemoryFileSystem } from '@lisping/storage/io';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ManifestReader, type Manifest } from '../src/iceberg/manifests.ts';
-import { parseMetadata } from '../src/iceberg/metadata.ts';
-import { SnapshotReader } from '../src/iceberg/table.ts';
-import { previewTable } from '../src/read/preview.ts';
+import { ManifestReader, type Manifest } from '../../src/tables/iceberg/manifests.ts';
+import { parseMetadata } from '../../src/tables/iceberg/metadata.ts';
+import { SnapshotReader } from '../../src/tables/iceberg/table.ts';
+import { previewTable } from '../../src/tables/read/preview.ts';
 
 /**
  * Opens a table with one file, which has the rows of `query` and no field ids. `mapping` names its

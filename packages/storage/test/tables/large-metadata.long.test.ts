@@ -1,9 +1,9 @@
 // The limit on the size of a table's metadata, which takes hundreds of megabytes to reach.
 import { gzipSync } from 'node:zlib';
-import { contentOf, MemoryFileSystem } from '@lisping/io';
+import { contentOf, MemoryFileSystem } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
-import { JSON_BYTES_MAX } from '../src/metadata/budget.ts';
-import { openTable } from '../src/read/open.ts';
+import { JSON_BYTES_MAX } from '../../src/tables/metadata/budget.ts';
+import { openTable } from '../../src/tables/read/open.ts';
 
 test('a compressed metadata file is inflated only up to the limit', async () => {
   const member = gzipSync(Buffer.alloc(2 ** 20, ' '));

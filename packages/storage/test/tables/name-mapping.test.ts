@@ -1,7 +1,7 @@
 // The entries that new columns get in the name mapping of an Iceberg table.
 import type { TableColumn } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { extendNameMapping } from '../src/iceberg/name-mapping.ts';
+import { extendNameMapping } from '../../src/tables/iceberg/name-mapping.ts';
 
 const LAST_OLD_ID = 9;
 

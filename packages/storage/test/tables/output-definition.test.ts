@@ -1,7 +1,7 @@
 // Which outputs a Delta Lake or Iceberg table can hold.
-import { hive } from '@lisping/formats';
+import { hive } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { definitionOf } from '../src/write/fit.ts';
+import { definitionOf } from '../../src/tables/write/fit.ts';
 
 test('a lake table refuses the Parquet of hive()', () => {
   const { fileSchema = { format: 'text' } } = hive({ schema: { id: 'int' } });

@@ -3,12 +3,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { Backoff } from '@lisping/http';
+import { Backoff } from '@lisping/storage/http';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { Variables } from '../src/catalog/authorization.ts';
-import { restTable } from '../src/catalog/catalog.ts';
-import { RestClient } from '../src/catalog/rest-client.ts';
-import { CommitRefusedError } from '../src/errors.ts';
+import type { Variables } from '../../src/tables/catalog/authorization.ts';
+import { restTable } from '../../src/tables/catalog/catalog.ts';
+import { RestClient } from '../../src/tables/catalog/rest-client.ts';
+import { CommitRefusedError } from '../../src/tables/errors.ts';
 
 type Answer = (request: Request) => Response | Promise<Response>;
 

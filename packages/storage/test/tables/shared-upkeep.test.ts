@@ -18,14 +18,14 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { localFileSystem } from '@lisping/io';
+import { localFileSystem } from '@lisping/storage/io';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { deltaStore } from '../src/delta/store.ts';
-import { icebergStore } from '../src/iceberg/store.ts';
-import { restore, TableOutput, vacuum } from '../src/index.ts';
-import type { LakeKind } from '../src/lake-table.ts';
-import { compact } from '../src/upkeep/compact.ts';
-import { loadCurrent } from '../src/upkeep/open.ts';
+import { deltaStore } from '../../src/tables/delta/store.ts';
+import { icebergStore } from '../../src/tables/iceberg/store.ts';
+import { restore, TableOutput, vacuum } from '../../src/tables/index.ts';
+import type { LakeKind } from '../../src/tables/lake-table.ts';
+import { compact } from '../../src/tables/upkeep/compact.ts';
+import { loadCurrent } from '../../src/tables/upkeep/open.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
 import { readRows, stageRows } from './support/rows.ts';
 

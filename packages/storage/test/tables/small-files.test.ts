@@ -1,7 +1,7 @@
 // Which files a compaction merges.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { groupByPartition } from '../src/upkeep/small-files.ts';
+import { groupByPartition } from '../../src/tables/upkeep/small-files.ts';
 
 test('the small files of a partition are divided evenly, and a single one stays', () => {
   const files = Array.from({ length: 301 }, (_, at) => ({

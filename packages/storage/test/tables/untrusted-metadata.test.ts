@@ -1,27 +1,27 @@
 // A table that is corrupt, or that has an unknown feature, gives an error that names the file or
 // the feature.
-import { jsonLines } from '@lisping/formats';
-import { DeletedRowsEncoder } from '@lisping/formats/tables';
-import { contentOf, locateTable, MemoryFileSystem, type Metastore } from '@lisping/io';
-import { findMetastore } from '@lisping/metastore';
+import { jsonLines } from '@lisping/core/formats';
+import { DeletedRowsEncoder } from '@lisping/core/formats/tables';
+import { contentOf, locateTable, MemoryFileSystem, type Metastore } from '@lisping/storage/io';
+import { findMetastore } from '@lisping/storage/metastore';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { catalogFileSystem } from '../src/catalog/file-system.ts';
-import { openInputTable } from '../src/read/input-table.ts';
+import { catalogFileSystem } from '../../src/tables/catalog/file-system.ts';
+import { openInputTable } from '../../src/tables/read/input-table.ts';
 import { MemoryMetastore } from './support/memory-metastore.ts';
-import { MetadataBudget } from '../src/metadata/budget.ts';
-import { decodeDeletionVector } from '../src/metadata/deletion-vector.ts';
-import { readRecords, resolveUrl } from '../src/metadata/files.ts';
-import { parseExactJson, stringifyExactJson } from '../src/metadata/json.ts';
+import { MetadataBudget } from '../../src/tables/metadata/budget.ts';
+import { decodeDeletionVector } from '../../src/tables/metadata/deletion-vector.ts';
+import { readRecords, resolveUrl } from '../../src/tables/metadata/files.ts';
+import { parseExactJson, stringifyExactJson } from '../../src/tables/metadata/json.ts';
 import {
   createCopyTest,
   createLocationCheck,
   type ClientSettings,
   warnOfOutsideFiles,
-} from '../src/metadata/trust.ts';
-import { parseMetadata } from '../src/iceberg/metadata.ts';
-import { openTable } from '../src/read/open.ts';
-import { previewTable } from '../src/read/preview.ts';
-import { scanTable } from '../src/read/scan.ts';
+} from '../../src/tables/metadata/trust.ts';
+import { parseMetadata } from '../../src/tables/iceberg/metadata.ts';
+import { openTable } from '../../src/tables/read/open.ts';
+import { previewTable } from '../../src/tables/read/preview.ts';
+import { scanTable } from '../../src/tables/read/scan.ts';
 
 const PROTOCOL = { protocol: { minReaderVersion: 1, minWriterVersion: 2 } };
 const FIELDS = [{ name: 'id', type: 'long', nullable: true }];

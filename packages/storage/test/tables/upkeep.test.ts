@@ -1,15 +1,21 @@
 // Runs random histories of loads, deletes, compactions, restores and vacuums on each format, with
 // crashes and a moving clock. After each step, every version that no vacuum was allowed to expire
 // must still have its rows.
-import { directoryStaging, MemoryFileSystem, type FileSystem } from '@lisping/io';
+import { directoryStaging, MemoryFileSystem, type FileSystem } from '@lisping/storage/io';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { deltaStore } from '../src/delta/store.ts';
-import { icebergStore } from '../src/iceberg/store.ts';
-import { compact, restore, TableOutput, vacuum, type TableCommitter } from '../src/index.ts';
-import type { DataFile, LakeKind, TableStore } from '../src/lake-table.ts';
-import { listTable } from '../src/upkeep/listing.ts';
+import { deltaStore } from '../../src/tables/delta/store.ts';
+import { icebergStore } from '../../src/tables/iceberg/store.ts';
+import {
+  compact,
+  restore,
+  TableOutput,
+  vacuum,
+  type TableCommitter,
+} from '../../src/tables/index.ts';
+import type { DataFile, LakeKind, TableStore } from '../../src/tables/lake-table.ts';
+import { listTable } from '../../src/tables/upkeep/listing.ts';
 import { deleteRow } from './support/delete-row.ts';
 import { MemoryCatalog } from './support/memory-catalog.ts';
 import { compactRows, readRows, stageRows, type Row } from './support/rows.ts';

@@ -3,8 +3,8 @@
 import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { webHdfs, type Hdfs } from '@lisping/hdfs';
-import type { HadoopCluster } from '@lisping/test-support/hadoop';
+import { webHdfs, type Hdfs } from '@lisping/storage/hdfs';
+import type { HadoopCluster } from '../../../support/hadoop/index.ts';
 
 const DEFAULT_INPUT = 'one\none two\n';
 const POLL_MS = 100;

@@ -4,8 +4,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { ROOT } from '@lisping/test-support/cli';
-import type { HadoopCluster } from '@lisping/test-support/hadoop';
+import { ROOT } from '../../../support/cli.ts';
+import type { HadoopCluster } from '../../../support/hadoop/index.ts';
 import type { FailureCase } from './failure-case.ts';
 
 /**
@@ -13,7 +13,7 @@ import type { FailureCase } from './failure-case.ts';
  */
 export type Recording = Readonly<Record<string, object>>;
 
-export const RECORDINGS: string = join(ROOT, 'packages/cli/testdata/yarn-failures');
+export const RECORDINGS: string = join(ROOT, 'test/hadoop/testdata/yarn-failures');
 
 /** In every recording, these replace the application's id and the address of each server. */
 export const RECORDED_APPLICATION = 'application_1700000000000_0001';

@@ -1,7 +1,7 @@
 // Runs one failure case: creates a fixture, submits the job, intervenes, and checks the result.
 import { expect } from 'vitest';
-import type { HadoopCluster } from '@lisping/test-support/hadoop';
-import { parseJson, createSandbox, type ProcessResult } from '../lisping.ts';
+import type { HadoopCluster } from '../../../support/hadoop/index.ts';
+import { parseJson, createSandbox, type ProcessResult } from '../../../support/lisping.ts';
 import { FAILURE_CASES } from './catalog.ts';
 import { expectError, type FailureCase } from './failure-case.ts';
 import { waitForApplication, createFixture, type Fixture } from './fixture.ts';

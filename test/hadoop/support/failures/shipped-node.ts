@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { packNode } from '../../../../hadoop-bridge/src/submit/node-archive.ts';
+import { packNode } from '../../../../packages/hadoop-bridge/src/submit/node-archive.ts';
 import type { Fixture } from './fixture.ts';
 
 /** Caches an archive of the running Node in which `bin/node` is `program`, or is a directory. */

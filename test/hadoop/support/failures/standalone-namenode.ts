@@ -6,8 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { webHdfs } from '@lisping/hdfs';
-import { freePorts } from '@lisping/test-support/hadoop';
+import { webHdfs } from '@lisping/storage/hdfs';
+import { freePorts } from '../../../support/hadoop/index.ts';
 import { poll, type Fixture } from './fixture.ts';
 
 const NAME_NODE = 'org.apache.hadoop.hdfs.server.namenode.NameNode';

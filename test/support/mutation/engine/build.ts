@@ -3,14 +3,15 @@
  * memory at bundle time, so the working tree stays untouched and shipped code has no test switches.
  */
 import { randomUUID } from 'node:crypto';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync, rmSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as simulator from '@lisping/sim';
 import { build, type Plugin } from 'esbuild';
 import type { Edit, Mutant } from './mutant.ts';
 
-const root = findWorkspaceRoot(fileURLToPath(new URL('.', import.meta.url)));
+const root = fileURLToPath(new URL('../../../..', import.meta.url));
 const packagesDirectory = join(root, 'packages');
 // Inside node_modules, so that third-party imports resolve and vitest does not transform the
 // bundles.
@@ -84,21 +85,13 @@ function workspaceSources(edited: ReadonlyMap<string, string>): Plugin {
   return {
     name: 'mutant',
     setup(bundler) {
-      bundler.onResolve({ filter: /^@lisping\// }, ({ path }) => {
-        const [, name = '', entry = 'index'] = path.split('/');
-        return { path: join(packagesDirectory, name, 'src', `${entry}.ts`) };
-      });
+      bundler.onResolve({ filter: /^@lisping\// }, ({ path }) => ({
+        path: createRequire(import.meta.url).resolve(path),
+      }));
       bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
         const contents = edited.get(path);
         return contents === undefined ? null : { contents, loader: 'ts' };
       });
     },
   };
-}
-
-/** Searches upward, because this module runs both from its source and from `dist/`. */
-function findWorkspaceRoot(directory: string): string {
-  if (existsSync(join(directory, 'package-lock.json'))) return directory;
-  if (dirname(directory) === directory) throw new Error('Cannot find the workspace root');
-  return findWorkspaceRoot(dirname(directory));
 }

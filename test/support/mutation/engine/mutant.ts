@@ -2,7 +2,7 @@
 
 /** One text replacement in one source file. */
 export interface Edit {
-  /** The path relative to `packages/`, such as `protocol/src/primary/commit.ts`. */
+  /** The path relative to `packages/`, such as `core/src/protocol/primary/commit.ts`. */
   readonly file: string;
   /** The text to replace. It must occur exactly once in the file. */
   readonly anchor: string;

@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/client/client.ts';
+const file = 'core/src/protocol/client/client.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -48,9 +48,7 @@ export const MUTANTS: readonly Mutant[] = [
 export function mutantNamed(name: string): Mutant {
   const mutant = MUTANTS.find((candidate) => candidate.name === name);
   if (mutant === undefined) {
-    throw new Error(
-      `Unknown mutant "${name}". The names are in packages/test-support/src/mutation/mutants`,
-    );
+    throw new Error(`Unknown mutant "${name}". The names are in test/support/mutation/mutants`);
   }
   return mutant;
 }

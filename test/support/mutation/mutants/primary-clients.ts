@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/primary/clients.ts';
+const file = 'core/src/protocol/primary/clients.ts';
 
 export const mutants: readonly Mutant[] = [
   {

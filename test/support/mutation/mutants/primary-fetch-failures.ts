@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/primary/fetch-failures.ts';
+const file = 'core/src/protocol/primary/fetch-failures.ts';
 
 export const mutants: readonly Mutant[] = [
   {
@@ -46,7 +46,7 @@ export const mutants: readonly Mutant[] = [
     description: 'A reduce that fetches the same segments again ends the stall of its job',
     edits: [
       {
-        file: 'protocol/src/primary/shuffle-stall.ts',
+        file: 'core/src/protocol/primary/shuffle-stall.ts',
         anchor: 'if (!advance(task.shuffle, now, position)) return;',
         replacement: 'if (position === 0) return;',
       },
@@ -70,7 +70,7 @@ export const mutants: readonly Mutant[] = [
     knownSurvivor: 'It needs a faulty reader while uploads fail. A transcript covers it',
     edits: [
       {
-        file: 'protocol/src/primary/shuffle-stall.ts',
+        file: 'core/src/protocol/primary/shuffle-stall.ts',
         anchor: 'task.job.restarts.delete(task);',
         replacement: '',
       },
@@ -95,7 +95,7 @@ export const mutants: readonly Mutant[] = [
       'It needs healthy replicas that stay busy for a whole timeout. A transcript covers it',
     edits: [
       {
-        file: 'protocol/src/primary/avoid.ts',
+        file: 'core/src/protocol/primary/avoid.ts',
         anchor: '[extended, suspects].find(leavesReplica) ?? suspects.slice(0, 1)',
         replacement: 'extended',
       },
@@ -107,7 +107,7 @@ export const mutants: readonly Mutant[] = [
     knownSurvivor: 'The task usually finds a healthy replica by chance. A transcript covers it',
     edits: [
       {
-        file: 'protocol/src/primary/avoid.ts',
+        file: 'core/src/protocol/primary/avoid.ts',
         anchor: '[extended, suspects].find(',
         replacement: '[suspects].find(',
       },
@@ -132,7 +132,7 @@ export const mutants: readonly Mutant[] = [
       'The evidence usually expires before the restarts are spent. A transcript covers it',
     edits: [
       {
-        file: 'protocol/src/primary/broken-links.ts',
+        file: 'core/src/protocol/primary/broken-links.ts',
         anchor: 'confirmed.length >= failedSourcesPerReporter',
         replacement: 'unreachable.length >= failedSourcesPerReporter',
       },
@@ -144,7 +144,7 @@ export const mutants: readonly Mutant[] = [
     knownSurvivor: 'The reduce only moves without need. A transcript covers it',
     edits: [
       {
-        file: 'protocol/src/primary/broken-links.ts',
+        file: 'core/src/protocol/primary/broken-links.ts',
         anchor: '-Infinity) < shuffleTimeout;',
         replacement: '-Infinity) < Infinity;',
       },

@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/primary/journal.ts';
+const file = 'core/src/protocol/primary/journal.ts';
 
 export const mutants: readonly Mutant[] = [
   {
@@ -60,7 +60,7 @@ export const mutants: readonly Mutant[] = [
     description: 'A checkpoint omits the running jobs',
     edits: [
       {
-        file: 'protocol/src/primary/checkpoint.ts',
+        file: 'core/src/protocol/primary/checkpoint.ts',
         anchor: 'for (const job of state.jobs) addJob(entries, job);',
         replacement: '',
       },

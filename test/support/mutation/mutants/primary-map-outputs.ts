@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/primary/map-outputs.ts';
+const file = 'core/src/protocol/primary/map-outputs.ts';
 
 export const mutants: readonly Mutant[] = [
   {

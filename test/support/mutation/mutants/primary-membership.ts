@@ -4,9 +4,9 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/primary/membership.ts';
-const heartbeats = 'protocol/src/primary/heartbeats.ts';
-const registration = 'protocol/src/primary/registration.ts';
+const file = 'core/src/protocol/primary/membership.ts';
+const heartbeats = 'core/src/protocol/primary/heartbeats.ts';
+const registration = 'core/src/protocol/primary/registration.ts';
 
 export const mutants: readonly Mutant[] = [
   {

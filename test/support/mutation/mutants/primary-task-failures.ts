@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/primary/task-failures.ts';
+const file = 'core/src/protocol/primary/task-failures.ts';
 
 export const mutants: readonly Mutant[] = [
   {

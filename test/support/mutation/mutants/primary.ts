@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/primary/primary.ts';
+const file = 'core/src/protocol/primary/primary.ts';
 
 export const mutants: readonly Mutant[] = [
   {

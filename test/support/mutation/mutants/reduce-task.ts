@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'core/src/task/reduce/reduce-task.ts';
+const file = 'core/src/records/task/reduce/reduce-task.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/replica/heartbeat.ts';
+const file = 'core/src/protocol/replica/heartbeat.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/replica/shuffle.ts';
+const file = 'core/src/protocol/replica/shuffle.ts';
 
 export const mutants: readonly Mutant[] = [
   {
@@ -17,7 +17,7 @@ export const mutants: readonly Mutant[] = [
         replacement: 'return this.fetchedCount >= this.maps - 1 && !this.isBehind;',
       },
       {
-        file: 'protocol/src/replica/attempts.ts',
+        file: 'core/src/protocol/replica/attempts.ts',
         anchor: 'assert(sources.length === task.maps,',
         replacement: 'assert(true,',
       },

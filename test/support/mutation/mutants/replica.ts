@@ -4,7 +4,7 @@
  */
 import type { Mutant } from '../engine/mutant.ts';
 
-const file = 'protocol/src/replica/replica.ts';
+const file = 'core/src/protocol/replica/replica.ts';
 
 export const mutants: readonly Mutant[] = [
   {

@@ -1,5 +1,5 @@
 // The public `check()`, which checking.ts implements.
-import type { CheckResult } from '@lisping/check';
+import type { CheckResult } from '@lisping/sim/check';
 import type { Program } from '../job-path.ts';
 import type { CheckOptions } from './options.ts';
 

@@ -1,7 +1,7 @@
 // Implements `check()` and `lisping check`.
 import { basename } from 'node:path';
-import { CALLER_LOCATOR } from '@lisping/bundle/evaluate';
-import { compileInThread } from '@lisping/bundle/load-analyzer';
+import { CALLER_LOCATOR } from '@lisping/runtime/bundle/evaluate';
+import { compileInThread } from '@lisping/runtime/bundle/load-analyzer';
 import {
   checkInWorker,
   checkProgram,
@@ -10,11 +10,11 @@ import {
   type CheckProgress,
   type CheckResult,
   type PropertyResult,
-} from '@lisping/check';
-import { checkTypes } from '@lisping/check/types';
+} from '@lisping/sim/check';
+import { checkTypes } from '@lisping/sim/check/types';
 import { rejectWarnings } from '@lisping/core';
-import { testInputsOf, withSettings, type WithSettings } from '@lisping/driver';
-import { processWarnings } from '@lisping/runtime';
+import { testInputsOf, withSettings, type WithSettings } from '@lisping/runtime/driver';
+import { processWarnings } from '@lisping/runtime/local';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../options/validate.ts';

@@ -1,6 +1,6 @@
 // The options of `check()`.
-import type { CheckProgress } from '@lisping/check';
-import type { SettingOptions } from '@lisping/driver';
+import type { CheckProgress } from '@lisping/sim/check';
+import type { SettingOptions } from '@lisping/runtime/driver';
 import type { TestOptions } from '../test-options.ts';
 
 /** The default of `timeLimit`, in seconds. */

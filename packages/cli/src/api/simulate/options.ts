@@ -1,8 +1,8 @@
 // The options and the result of `simulate()`.
 import type { ErrorReport } from '@lisping/core';
-import type { PassSummary, SettingOptions } from '@lisping/driver';
+import type { PassSummary, SettingOptions } from '@lisping/runtime/driver';
 import type { Fault, Knobs } from '@lisping/sim';
-import type { SimHeader, SimReply } from '@lisping/sim-engine';
+import type { SimHeader, SimReply } from '@lisping/sim/engine';
 import type { TestOptions } from '../test-options.ts';
 
 /** The job that `lisping sim` runs without a job file. It has a default input. */

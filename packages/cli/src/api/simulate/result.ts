@@ -6,7 +6,7 @@ import {
   type ErrorCode,
   type ErrorReport,
 } from '@lisping/core';
-import type { SimReply } from '@lisping/sim-engine';
+import type { SimReply } from '@lisping/sim/engine';
 import { describeCheck } from '../../render/sim/checks.ts';
 import type { SimulateResult } from './options.ts';
 

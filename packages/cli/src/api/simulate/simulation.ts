@@ -1,10 +1,15 @@
 // Runs one simulation: `simulateJob` for `simulate()` and the matchers, and `simulateSubject` for
 // `lisping sim` and `lisping replay`.
-import { sha256Of } from '@lisping/bundle';
-import { compileInThread } from '@lisping/bundle/load-analyzer';
+import { sha256Of } from '@lisping/runtime/bundle';
+import { compileInThread } from '@lisping/runtime/bundle/load-analyzer';
 import type { CompiledProgram, Warning } from '@lisping/core';
-import { commitOutputs, testInputsOf, withSettings, type WithSettings } from '@lisping/driver';
-import { limitWorkers, workersThatFit } from '@lisping/host';
+import {
+  commitOutputs,
+  testInputsOf,
+  withSettings,
+  type WithSettings,
+} from '@lisping/runtime/driver';
+import { limitWorkers, workersThatFit } from '@lisping/runtime/host';
 import {
   committing,
   discardTemporary,
@@ -12,8 +17,8 @@ import {
   toLocation,
   type FileSystems,
   type Part,
-} from '@lisping/io';
-import { processWarnings } from '@lisping/runtime';
+} from '@lisping/storage/io';
+import { processWarnings } from '@lisping/runtime/local';
 import { parseLatency } from '@lisping/sim';
 import {
   simulateInThread,
@@ -22,7 +27,7 @@ import {
   type SimReply,
   type SimRequest,
   type SimSubject,
-} from '@lisping/sim-engine';
+} from '@lisping/sim/engine';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateSimulate } from '../options/validate.ts';

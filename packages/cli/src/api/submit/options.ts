@@ -1,6 +1,6 @@
 // The options of `submit()`.
-import type { RunProgress, SettingOptions } from '@lisping/driver';
-import type { OverwriteOptions } from '@lisping/io';
+import type { RunProgress, SettingOptions } from '@lisping/runtime/driver';
+import type { OverwriteOptions } from '@lisping/storage/io';
 
 /** The options of `submit()` that select a Hadoop cluster and the way to submit to it. */
 export interface ClusterOptions {

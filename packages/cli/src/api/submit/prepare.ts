@@ -1,17 +1,17 @@
 // The steps that `submit()` and `lisping doctor` share: resolving the cluster's settings,
 // preparing the job, and translating a submission's events.
-import type { PortableBundle } from '@lisping/bundle';
+import type { PortableBundle } from '@lisping/runtime/bundle';
 import { describePass, LispingError, type Warning } from '@lisping/core';
-import { reducesOf, type RunSettings, type WithSettings } from '@lisping/driver';
+import { reducesOf, type RunSettings, type WithSettings } from '@lisping/runtime/driver';
 import { bundleForHadoop, type LocalPasses, type SubmitEvent } from '@lisping/hadoop-bridge';
-import { hdfsEnvironment } from '@lisping/hdfs';
-import { jobEnvironment, otherTimeZone } from '@lisping/host';
+import { hdfsEnvironment } from '@lisping/storage/hdfs';
+import { jobEnvironment, otherTimeZone } from '@lisping/runtime/host';
 import {
   timeZoneWarning,
   type EvaluatedJob,
   type JobEvaluator,
   type JobEvaluatorOptions,
-} from '@lisping/runtime';
+} from '@lisping/runtime/local';
 import { parseServerUrls } from '../options/server-url.ts';
 import { RUNNING_COPY, UNBUNDLED_JOB_API } from '../../running-copy.ts';
 import type { ClusterOptions, SubmitOptions } from './options.ts';

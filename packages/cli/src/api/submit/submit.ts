@@ -31,7 +31,7 @@ export async function submit(job: string | URL, options: SubmitOptions): Promise
   const environment = { ...process.env };
   // Imported on demand, because every job file that imports `lisping` loads this module.
   const { JobSubmission } = await import('./submission.ts');
-  const { withKerberosSession } = await import('@lisping/hdfs');
+  const { withKerberosSession } = await import('@lisping/storage/hdfs');
   const submission = new JobSubmission(toJobPath(job), options, environment);
   return await withKerberosSession(environment, () => submission.run());
 }

@@ -2,11 +2,11 @@
 // only one thread.
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { withJobDirectory } from '@lisping/bundle/evaluate';
+import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import { assert, isLispingError, LispingError, WARNINGS, type WarningCode } from '@lisping/core';
-import { withSettings } from '@lisping/driver';
-import type { TableCommit } from '@lisping/io';
-import type { Compaction } from '@lisping/tables';
+import { withSettings } from '@lisping/runtime/driver';
+import type { TableCommit } from '@lisping/storage/io';
+import type { Compaction } from '@lisping/storage/tables';
 import { runResolved } from '../run.ts';
 import type { CompactOptions } from './options.ts';
 

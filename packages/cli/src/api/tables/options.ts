@@ -1,6 +1,6 @@
 // The options of the functions that maintain a Delta Lake or Iceberg table.
-import type { RunOptions } from '@lisping/runtime';
-import type { CompactRules, RestoreRules, VacuumRules } from '@lisping/tables';
+import type { RunOptions } from '@lisping/runtime/local';
+import type { CompactRules, RestoreRules, VacuumRules } from '@lisping/storage/tables';
 
 /** The options of `tableHistory()`. */
 export interface TableOptions {

@@ -1,6 +1,11 @@
 // The public functions that maintain a Delta Lake or Iceberg table. They import their
 // implementation on demand, because every job file that imports `lisping` also imports this module.
-import type { CompactResult, RestoreResult, TableVersion, VacuumResult } from '@lisping/tables';
+import type {
+  CompactResult,
+  RestoreResult,
+  TableVersion,
+  VacuumResult,
+} from '@lisping/storage/tables';
 import type { CompactOptions, RestoreOptions, TableOptions, VacuumOptions } from './options.ts';
 
 /**

@@ -1,7 +1,7 @@
 // Implements the functions of `tables.ts`: it checks their arguments, and connects to the table's
 // file system.
 import { usageError } from '@lisping/core';
-import { FileSystems, toLocation, type Location } from '@lisping/io';
+import { FileSystems, toLocation, type Location } from '@lisping/storage/io';
 import {
   compact,
   listVersions,
@@ -12,7 +12,7 @@ import {
   type RestoreResult,
   type TableVersion,
   type VacuumResult,
-} from '@lisping/tables';
+} from '@lisping/storage/tables';
 import { connector, fileSystemSettings, inSession } from '../file-systems.ts';
 import { COMPACT, RESTORE, TABLE, VACUUM } from '../options/schema.ts';
 import { validateOptions } from '../options/validate.ts';

@@ -1,11 +1,11 @@
 // Describes a check as a test, for `lisping check --as-test`.
 import { existsSync } from 'node:fs';
-import type { CheckResult, PropertyResult } from '@lisping/check';
+import type { CheckResult, PropertyResult } from '@lisping/sim/check';
 import { isLispingError, splitPathList } from '@lisping/core';
-import type { JobTest } from '@lisping/sim-engine';
+import type { JobTest } from '@lisping/sim/engine';
 import { check, type CheckOptions } from '../../api/check/check.ts';
 import { TIME_LIMIT_DEFAULT } from '../../api/check/options.ts';
-import { resolveSettings } from '@lisping/driver';
+import { resolveSettings } from '@lisping/runtime/driver';
 
 /**
  * Returns a regression test for a check. If the records of the counterexample fail by themselves,

@@ -1,6 +1,6 @@
 // Builds the command that repeats a `lisping check`.
 import { shellQuote } from '@lisping/core';
-import { envArgument } from '@lisping/sim-engine';
+import { envArgument } from '@lisping/sim/engine';
 
 /**
  * Returns the command with the arguments `argv`, without `--as-test` and the values of `--env`.

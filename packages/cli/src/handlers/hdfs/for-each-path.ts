@@ -1,7 +1,7 @@
 // Applies an operation to each path in turn. As with `hdfs dfs`, one failing path does not stop the
 // others.
 import { isLispingError, LispingError, type ErrorCode } from '@lisping/core';
-import { isPattern } from '@lisping/io';
+import { isPattern } from '@lisping/storage/io';
 
 interface PathResults<T> {
   /** The results for the paths that succeeded, in argument order. */

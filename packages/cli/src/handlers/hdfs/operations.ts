@@ -9,8 +9,8 @@ import {
   resolveUser,
   selectClient,
   type Hdfs,
-} from '@lisping/hdfs';
-import { writeToStdout } from '@lisping/host/stdout';
+} from '@lisping/storage/hdfs';
+import { writeToStdout } from '@lisping/runtime/host/stdout';
 import type { CommandIO } from '../../lifecycle.ts';
 import { failure, interrupted, success, type Outcome } from '../../outcome.ts';
 import { formatListing, formatPaths, formatTransfers } from '../../render/hdfs.ts';

@@ -1,7 +1,7 @@
 // Expands the globs among the HDFS paths on the command line. An expanded path
 // keeps the scheme and authority of its argument, so that it resolves to the same cluster.
-import { findPaths, isPattern, splitOrigin, type OnNotice } from '@lisping/io';
-import { hdfsFileSystem, statusOrNull, type Hdfs } from '@lisping/hdfs';
+import { findPaths, isPattern, splitOrigin, type OnNotice } from '@lisping/storage/io';
+import { hdfsFileSystem, statusOrNull, type Hdfs } from '@lisping/storage/hdfs';
 
 /** Resolves a path or URI to a client for its cluster and an absolute path. */
 export type Resolve = (pathOrUri: string) => { readonly hdfs: Hdfs; readonly path: string };

@@ -2,8 +2,8 @@
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { LispingError, shellCommand, usageError } from '@lisping/core';
-import { statusOrNull, type Hdfs } from '@lisping/hdfs';
-import { toLocation } from '@lisping/io';
+import { statusOrNull, type Hdfs } from '@lisping/storage/hdfs';
+import { toLocation } from '@lisping/storage/io';
 
 const PASS_A_DIRECTORY = 'Pass an existing directory as the target.';
 

@@ -5,7 +5,7 @@ import {
   settingsAsFlags,
   type RunSettings,
   type SettingFlag,
-} from '@lisping/driver';
+} from '@lisping/runtime/driver';
 import {
   assertTestFileIsNew,
   decodeReplayId,
@@ -14,7 +14,7 @@ import {
   replayVariables,
   type SimProgram,
   type SimSubject,
-} from '@lisping/sim-engine';
+} from '@lisping/sim/engine';
 import type { SubjectOptions } from '../../api/simulate/simulation.ts';
 import { defaultSeed } from '../../api/test-options.ts';
 import { checkFlags } from '../../flags/check.ts';

@@ -1,6 +1,6 @@
 // Derives the exit code, the JSON object and the summary from a simulation's reply.
-import type { Part } from '@lisping/io';
-import { printableReplayId, type SimReply } from '@lisping/sim-engine';
+import type { Part } from '@lisping/storage/io';
+import { printableReplayId, type SimReply } from '@lisping/sim/engine';
 import { exitCode, simError, simResult } from '../../api/simulate/result.ts';
 import type { CommandIO } from '../../lifecycle.ts';
 import { elapsedMilliseconds, type Outcome } from '../../outcome.ts';

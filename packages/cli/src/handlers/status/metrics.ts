@@ -1,7 +1,7 @@
 // Renders a snapshot of a cluster in Prometheus's text format
 // (https://prometheus.io/docs/instrumenting/exposition_formats/).
-import { REPLICA_STATES } from '@lisping/protocol';
-import type { ClusterSnapshot, ClusterView, JobView } from '@lisping/report';
+import { REPLICA_STATES } from '@lisping/core/protocol';
+import type { ClusterSnapshot, ClusterView, JobView } from '@lisping/sim/report';
 
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
 type AddGauge = (name: string, help: string, samples: readonly Sample[]) => void;

@@ -1,8 +1,8 @@
 // Runs `lisping status`: once, or in a loop that feeds the terminal and the dashboard.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readStatus } from '@lisping/cluster';
+import { readStatus } from '@lisping/runtime/cluster';
 import { isLispingError, LispingError, type ErrorReport } from '@lisping/core';
-import type { ClusterSnapshot, ClusterView } from '@lisping/report';
+import type { ClusterSnapshot, ClusterView } from '@lisping/sim/report';
 import type { CommandIO } from '../../lifecycle.ts';
 import { interrupted, success, type Outcome } from '../../outcome.ts';
 import { formatError } from '../../render/diagnostics/error.ts';

@@ -1,7 +1,7 @@
 // Converts the primary's status message to the shape that `lisping status` prints and serves.
-import { formatNodeId } from '@lisping/cluster';
-import { attemptName, type ClusterStatus } from '@lisping/protocol';
-import type { ClusterView, ErrorView } from '@lisping/report';
+import { formatNodeId } from '@lisping/runtime/cluster';
+import { attemptName, type ClusterStatus } from '@lisping/core/protocol';
+import type { ClusterView, ErrorView } from '@lisping/sim/report';
 
 const toMilliseconds = (microseconds: number): number => Math.round(microseconds / 1000);
 

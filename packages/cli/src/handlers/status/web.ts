@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { listenError } from '@lisping/cluster';
-import { renderDashboard, type ClusterSnapshot } from '@lisping/report';
+import { listenError } from '@lisping/runtime/cluster';
+import { renderDashboard, type ClusterSnapshot } from '@lisping/sim/report';
 import { formatMetrics, METRICS_CONTENT_TYPE } from './metrics.ts';
 import { withoutUserData } from './view.ts';
 

@@ -1,5 +1,5 @@
 // Formats the rows that reached each function of a dataset program.
-import type { CheckResult } from '@lisping/check';
+import type { CheckResult } from '@lisping/sim/check';
 import { plural, shorten } from '@lisping/core';
 import { escapeLine } from '../terminal/escape.ts';
 import type { Output } from '../terminal/output.ts';

@@ -1,5 +1,5 @@
 // Formats the skew report of `lisping check`.
-import type { CheckResult } from '@lisping/check';
+import type { CheckResult } from '@lisping/sim/check';
 import { formatCount, plural } from '@lisping/core';
 import stringWidth from 'string-width';
 import { fit } from '../diagnostics/counterexample.ts';

@@ -1,4 +1,4 @@
-import type { CheckResult, PropertyResult } from '@lisping/check';
+import type { CheckResult, PropertyResult } from '@lisping/sim/check';
 import { LispingError } from '@lisping/core';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';

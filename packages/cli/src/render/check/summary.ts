@@ -1,6 +1,6 @@
 // Formats the output of `lisping check`: one line per property, the skew report, then each
 // warning and failure with its counterexample.
-import type { CheckResult, ComparedRows, PropertyResult } from '@lisping/check';
+import type { CheckResult, ComparedRows, PropertyResult } from '@lisping/sim/check';
 import { describePass, formatCount, plural } from '@lisping/core';
 import stringWidth from 'string-width';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';

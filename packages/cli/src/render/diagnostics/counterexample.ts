@@ -1,5 +1,5 @@
 // Formats a counterexample: its input records, and the two outputs that differ, side by side.
-import type { Counterexample } from '@lisping/check';
+import type { Counterexample } from '@lisping/sim/check';
 import { formatCount, plural } from '@lisping/core';
 import stringWidth from 'string-width';
 import wrapAnsi from 'wrap-ansi';

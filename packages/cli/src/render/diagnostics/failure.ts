@@ -1,6 +1,6 @@
 // Formats a failure for `sim`, `replay` and `check`. It states each thing once: what went wrong,
 // where, the smallest input, the two outputs, and the fix.
-import type { Counterexample, PropertyResult } from '@lisping/check';
+import type { Counterexample, PropertyResult } from '@lisping/sim/check';
 import {
   describePass,
   describeSource,

@@ -1,7 +1,7 @@
 // Describes the rows into and out of an operator, for the summary and the report of a run.
 import { basename } from 'node:path';
 import { formatCount, plural } from '@lisping/core';
-import type { PassOperator } from '@lisping/driver';
+import type { PassOperator } from '@lisping/runtime/driver';
 
 type Operator = Omit<PassOperator, 'pass'>;
 

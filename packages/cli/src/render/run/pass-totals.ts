@@ -8,7 +8,7 @@ import {
   sumCounters,
   type Counters,
 } from '@lisping/core';
-import type { PassSummary } from '@lisping/driver';
+import type { PassSummary } from '@lisping/runtime/driver';
 import { formatDuration } from '../terminal/numbers.ts';
 
 /**

@@ -1,6 +1,6 @@
 // Turns the progress of a run into updates with tasks, throughput and time left.
 import { describePass, formatCount } from '@lisping/core';
-import type { RunProgress } from '@lisping/driver';
+import type { RunProgress } from '@lisping/runtime/driver';
 import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { ProgressUpdate } from '../terminal/progress.ts';
 

@@ -1,6 +1,6 @@
 // Formats the checks in the summary of `lisping sim`. After a success it lists the checks about the
 // job's result, and after a failure it lists any further violations. The rest are only counted.
-import type { SimReply } from '@lisping/sim-engine';
+import type { SimReply } from '@lisping/sim/engine';
 import { mark, statusCounts, wrap } from '../terminal/layout.ts';
 import type { Output } from '../terminal/output.ts';
 

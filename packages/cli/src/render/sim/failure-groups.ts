@@ -1,6 +1,6 @@
 // Formats the count of failed schedules that `--keep-going` adds to the summary.
 import { formatCount, plural } from '@lisping/core';
-import { replayCommand, type SimReply } from '@lisping/sim-engine';
+import { replayCommand, type SimReply } from '@lisping/sim/engine';
 import { commandRow, row } from '../terminal/layout.ts';
 import type { Output } from '../terminal/output.ts';
 import type { Invocation } from './invocation.ts';

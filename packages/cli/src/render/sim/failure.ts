@@ -3,10 +3,10 @@
 //
 // A schedule is one simulated run with its faults. `reply.failing` is the first that failed, and
 // `reply.shrunk` is the smallest one found that fails in the same way.
-import type { PropertyResult } from '@lisping/check';
+import type { PropertyResult } from '@lisping/sim/check';
 import { plural, type ErrorReport } from '@lisping/core';
 import { describeKnobs } from '@lisping/sim';
-import { replayCommand, replayOf, type ShrunkReply, type SimReply } from '@lisping/sim-engine';
+import { replayCommand, replayOf, type ShrunkReply, type SimReply } from '@lisping/sim/engine';
 import type { FailingInput } from '../diagnostics/counterexample.ts';
 import { describeRecord } from '../diagnostics/error.ts';
 import { formatFailure, type Failure } from '../diagnostics/failure.ts';

@@ -1,5 +1,5 @@
 // What the summary and the report show of a `lisping sim` or `lisping replay` command line.
-import type { SimRequest } from '@lisping/sim-engine';
+import type { SimRequest } from '@lisping/sim/engine';
 
 export interface Invocation extends Pick<SimRequest, 'subject' | 'settings' | 'schedules'> {
   /** Whether the summary lists every check. */

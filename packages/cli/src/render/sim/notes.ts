@@ -1,6 +1,6 @@
 // The notes in the summary of `lisping sim`. They point out what the verdict alone would hide.
 import { formatCount, plural, type ErrorCode } from '@lisping/core';
-import type { SimReply } from '@lisping/sim-engine';
+import type { SimReply } from '@lisping/sim/engine';
 import { JOB_COST } from '../check/summary.ts';
 import { escapeLine } from '../terminal/escape.ts';
 

@@ -1,6 +1,6 @@
 import { LispingError } from '@lisping/core';
-import { resolveSettings } from '@lisping/driver';
-import type { SimReply, SimSubject } from '@lisping/sim-engine';
+import { resolveSettings } from '@lisping/runtime/driver';
+import type { SimReply, SimSubject } from '@lisping/sim/engine';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import { PLAIN, type Output } from '../terminal/output.ts';

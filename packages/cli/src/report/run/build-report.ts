@@ -13,8 +13,8 @@ import {
   type Report,
   type ReportedOperators,
   type ReportedProblem,
-} from '@lisping/report';
-import type { ResolvedRunOptions, RunResult } from '@lisping/runtime';
+} from '@lisping/sim/report';
+import type { ResolvedRunOptions, RunResult } from '@lisping/runtime/local';
 import { describeRecord } from '../../render/diagnostics/error.ts';
 import { describeRows, describeSharedTime, labelOf } from '../../render/run/operators.ts';
 import { passTotals } from '../../render/run/pass-totals.ts';

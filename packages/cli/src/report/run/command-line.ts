@@ -5,8 +5,8 @@ import {
   settingsAsFlags,
   type InputArgument,
   type SettingFlag,
-} from '@lisping/driver';
-import type { ResolvedRunOptions } from '@lisping/runtime';
+} from '@lisping/runtime/driver';
+import type { ResolvedRunOptions } from '@lisping/runtime/local';
 
 /** Returns the `lisping run` command without the values of `--param` and `--env`. */
 export function commandOf(jobFile: string, options: ResolvedRunOptions): string {

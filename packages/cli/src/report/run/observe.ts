@@ -1,9 +1,9 @@
 // Implements the option `report` of `run()`: observes the run, and writes the page when it ends.
 import { isLispingError, toLispingError, type LispingError } from '@lisping/core';
-import { isSource } from '@lisping/driver';
-import { renderReport } from '@lisping/report';
-import type { RunObserver, RunResult } from '@lisping/runtime';
-import { createAtomicFile, discardTemporary } from '@lisping/io';
+import { isSource } from '@lisping/runtime/driver';
+import { renderReport } from '@lisping/sim/report';
+import type { RunObserver, RunResult } from '@lisping/runtime/local';
+import { createAtomicFile, discardTemporary } from '@lisping/storage/io';
 import { hideSecrets } from '../hide-secrets.ts';
 import { validateTraceFiles } from '../trace-files.ts';
 import type { PassLog } from './pass.ts';

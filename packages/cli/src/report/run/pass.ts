@@ -11,9 +11,9 @@ import {
   type Split,
   type Statistic,
 } from '@lisping/core';
-import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/report';
-import type { FileRef } from '@lisping/io';
-import type { AttemptEnded, AttemptEvent, AttemptStarted } from '@lisping/runtime';
+import type { LabeledText, RealAttempt, RealEvent, RealRun } from '@lisping/sim/report';
+import type { FileRef } from '@lisping/storage/io';
+import type { AttemptEnded, AttemptEvent, AttemptStarted } from '@lisping/runtime/local';
 import { formatBytes } from '../../render/terminal/numbers.ts';
 import { withoutCredentials } from './command-line.ts';
 

@@ -2,9 +2,9 @@
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { LispingError, splitPathList } from '@lisping/core';
-import { createRelativizer, toLocation, withFileErrors } from '@lisping/io';
-import { separateStreams } from '@lisping/driver';
-import type { ResolvedRunOptions } from '@lisping/runtime';
+import { createRelativizer, toLocation, withFileErrors } from '@lisping/storage/io';
+import { separateStreams } from '@lisping/runtime/driver';
+import type { ResolvedRunOptions } from '@lisping/runtime/local';
 import { validateTraceFiles } from '../trace-files.ts';
 
 /** @throws LISPING_E_FILE if the report cannot be written, or would be among the job's files. */

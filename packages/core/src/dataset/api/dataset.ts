@@ -12,7 +12,7 @@ import {
   type DatasetProgram,
   type ProgramHost,
 } from '@lisping/core';
-import { isCsvWithoutColumns, jsonLines } from '@lisping/formats';
+import { isCsvWithoutColumns, jsonLines } from '@lisping/core/formats';
 import { compile, compileOnePass } from '../compile.ts';
 import { callError, currentCall, type MethodCall } from '../logical/call.ts';
 import {

@@ -1,5 +1,5 @@
 // Creates the function with which `dropNulls()` filters.
-import { compile, escapeAll } from '@lisping/formats';
+import { compile, escapeAll } from '@lisping/core/formats';
 
 type RowTest = (row: Readonly<Record<string, unknown>>) => boolean;
 

@@ -6,7 +6,7 @@ import {
   withSite,
   type InputFormat,
 } from '@lisping/core';
-import { withRowFiles } from '@lisping/formats';
+import { withRowFiles } from '@lisping/core/formats';
 import { currentCall, restateInvalid, type MethodCall } from '../logical/call.ts';
 import type { ReadNode } from '../logical/nodes.ts';
 import { expectArgument } from './arguments.ts';

@@ -5,7 +5,7 @@
 // `at >= '2026-03-01T00:00:00Z'` is false for the value '2026-03-01T00:00:00.000000Z', whereas
 // `day <= '2026-03-31T23:59:59Z'` is right for March 30, March 31 and April 1.
 import type { Comparison } from '@lisping/core';
-import { parseTime, printTime } from '@lisping/formats';
+import { parseTime, printTime } from '@lisping/core/formats';
 import { SPELLINGS, type TimeType } from './column-types.ts';
 
 type Operator = Comparison['operator'];

@@ -5,7 +5,7 @@
 // read that, so the tasks get its headers. A wrong header cannot lose data, because the writer
 // refuses a row with other columns.
 import { assert, type SourceAnalyzer } from '@lisping/core';
-import { isCsvWithoutColumns } from '@lisping/formats';
+import { isCsvWithoutColumns } from '@lisping/core/formats';
 import { callError } from './call.ts';
 import { shapeOf, shapeOfResult, type Shape } from './missing-columns.ts';
 import { hasName } from './names.ts';

@@ -8,7 +8,7 @@
 // the generated function has one block for each aggregate, as in
 //
 //   { const at = start + 6; const value = select1(row); …; if (!isAdded) addUnpacked1(group, value); }
-import { compile } from '@lisping/formats';
+import { compile } from '@lisping/core/formats';
 import type { Aggregate, TryAdd } from './aggregate.ts';
 
 /** Adds a row to a group, whose packed accumulators lie in `numbers` from `start` on. */

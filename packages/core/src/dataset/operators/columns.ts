@@ -1,6 +1,6 @@
 // The steps that keep, remove or add columns by their names.
 import { describeValue, isStruct } from '@lisping/core';
-import { createToObject } from '@lisping/formats';
+import { createToObject } from '@lisping/core/formats';
 import type { AttachNode } from '../logical/nodes.ts';
 import { createLayouts } from './grouping.ts';
 import { columnError, getterOf } from './keys.ts';

@@ -8,7 +8,7 @@ import {
   writeKey,
   type Encoded,
 } from '@lisping/core';
-import { NATIVE_TEXT } from '@lisping/formats';
+import { NATIVE_TEXT } from '@lisping/core/formats';
 
 /**
  * Separates the fields of a shuffled value. It occurs in no encoded key or row, and sorts before

@@ -13,7 +13,7 @@ import {
   type RowCodec,
   type TotalsSink,
 } from '@lisping/core';
-import { createToObject } from '@lisping/formats';
+import { createToObject } from '@lisping/core/formats';
 import type { Aggregation } from '../logical/expressions.ts';
 import type { Aggregate, Totals } from './aggregate.ts';
 import { createAggregate, userFunctionsOf } from './aggregators.ts';

@@ -7,7 +7,7 @@ import {
   withPath,
   type Encoded,
 } from '@lisping/core';
-import { createToObject } from '@lisping/formats';
+import { createToObject } from '@lisping/core/formats';
 import type { GroupKey } from '../logical/expressions.ts';
 import { compareUtf8, KeyBuffer } from './encoding.ts';
 import type { TypedKey } from './hashing/typed-key.ts';

@@ -34,7 +34,7 @@ import {
   WHOLE,
   type Statistic,
 } from '@lisping/core';
-import { forgetCompiledCode } from '@lisping/formats';
+import { forgetCompiledCode } from '@lisping/core/formats';
 import { restateInvalid, type MethodCall } from '../logical/call.ts';
 import { nameOfPass } from '../logical/describe.ts';
 import { groupsOf, hasOneReduce, reducesEmptyInput } from '../logical/properties.ts';

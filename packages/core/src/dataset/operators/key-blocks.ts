@@ -27,7 +27,7 @@ import {
   type Span,
   type TotalsSink,
 } from '@lisping/core';
-import { createToObject, NATIVE_TEXT } from '@lisping/formats';
+import { createToObject, NATIVE_TEXT } from '@lisping/core/formats';
 import type { Aggregation } from '../logical/expressions.ts';
 import type { Totals } from './aggregate.ts';
 import { createAggregate } from './aggregators.ts';

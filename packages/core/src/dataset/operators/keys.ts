@@ -12,7 +12,7 @@ import {
   unscaledOf,
   type ByteWriter,
 } from '@lisping/core';
-import { specialize } from '@lisping/formats';
+import { specialize } from '@lisping/core/formats';
 import type { JoinKey, Selector } from '../logical/expressions.ts';
 import { KeyBuffer } from './encoding.ts';
 import type { Operator } from './operator.ts';

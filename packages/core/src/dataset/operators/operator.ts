@@ -15,7 +15,7 @@ import {
   type ErrorCode,
   type LispingError,
 } from '@lisping/core';
-import { specialize } from '@lisping/formats';
+import { specialize } from '@lisping/core/formats';
 import type { RowContext } from '../api/context-types.ts';
 import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
 import type { RowFunction } from '../logical/expressions.ts';

@@ -12,7 +12,7 @@ import {
   type PartitionColumn,
   type TableTarget,
 } from '@lisping/core';
-import { createPartitionNamer, partitionerOf } from '@lisping/formats';
+import { createPartitionNamer, partitionerOf } from '@lisping/core/formats';
 import { restateInvalid, type MethodCall } from '../logical/call.ts';
 import type { WriteNode } from '../logical/nodes.ts';
 import { ABSENT, KeyIndex } from './hashing/key-index.ts';

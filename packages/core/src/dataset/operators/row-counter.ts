@@ -17,7 +17,7 @@ import {
   type InputFormat,
   type PassChains,
 } from '@lisping/core';
-import { specialize } from '@lisping/formats';
+import { specialize } from '@lisping/core/formats';
 import type { MethodCall } from '../logical/call.ts';
 import type { Node, ShuffleNode, StepNode } from '../logical/nodes.ts';
 import { isListed, isOneToOne } from '../logical/properties.ts';

@@ -15,7 +15,7 @@ import {
   type RowWriter,
   type Span,
 } from '@lisping/core';
-import { NATIVE_TEXT } from '@lisping/formats';
+import { NATIVE_TEXT } from '@lisping/core/formats';
 import { isDescending, type SortColumn } from '../logical/expressions.ts';
 import { SEPARATOR, SEPARATOR_BYTE } from './encoding.ts';
 import { assertOrdered, getterOf } from './keys.ts';

@@ -19,7 +19,7 @@ import {
   type RowCodec,
   type SpillFile,
 } from '@lisping/core';
-import { NATIVE_TEXT } from '@lisping/formats';
+import { NATIVE_TEXT } from '@lisping/core/formats';
 import type { RowContext } from '../api/context-types.ts';
 import type { GroupBody, GroupFunction } from '../logical/expressions.ts';
 import { hasColumn } from '../logical/merge-changes.ts';

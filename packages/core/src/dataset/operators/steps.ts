@@ -1,6 +1,6 @@
 // The operators that look at one row at a time.
 import { copyRow, describeValue, hashText, type Projection } from '@lisping/core';
-import { specialize } from '@lisping/formats';
+import { specialize } from '@lisping/core/formats';
 import type { RowFunction } from '../logical/expressions.ts';
 import type { FilterNode, KeyFilterNode, UpdateWhereNode } from '../logical/nodes.ts';
 import { SEPARATOR, textOf } from './encoding.ts';

@@ -1,5 +1,5 @@
 // Lets the driver find out whether a `tryMap` rejects all rows of a file. No task can tell, since a
-// file may have several splits (core/src/input/valid-records.ts).
+// file may have several splits (core/src/records/input/valid-records.ts).
 //
 // For `read(…).filter(f).tryMap(g)`, the driver gets a format that runs `f` and `g` as it reads. A
 // row for which `g` returns is a valid record, and one for which `g` throws is a malformed one.

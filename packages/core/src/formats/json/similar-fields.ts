@@ -1,6 +1,6 @@
 // Finds the undeclared fields of a file that may be declared ones under a new name. With the schema
 // `{ temp: 'number?' }`, the record `{"temperature":3}` has such a field. The driver decides
-// whether that stops the run (driver/src/summary/renamed-fields.ts).
+// whether that stops the run (runtime/src/driver/summary/renamed-fields.ts).
 import { isLispingError, mayBeRenamed, type FileBase } from '@lisping/core';
 import type { Column } from '../schema/column.ts';
 import { includesName, namesOf } from '../schema/name-index.ts';

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { decodeUtf8 } from '@lisping/core';
-import { allRecords, readSplits } from '../../test/support/read-splits.ts';
+import { allRecords, readSplits } from '../../../test/formats/support/read-splits.ts';
 import { bytes } from '../index.ts';
 
 const line = fc

@@ -1,6 +1,6 @@
 // The expected line endings, split ownership and byte order marks were recorded on Hadoop 3.4.2.
 import { describe, expect, test } from 'vitest';
-import { readSplits } from '../../test/support/read-splits.ts';
+import { readSplits } from '../../../test/formats/support/read-splits.ts';
 import { lines } from './lines.ts';
 
 function linesBySplit(input: string | Uint8Array, splitBytes: number, chunkBytes = 3): string[][] {

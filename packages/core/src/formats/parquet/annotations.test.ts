@@ -2,9 +2,9 @@
 import { ByteWriter, type SchemaElement } from 'hyparquet-writer';
 import { writeMetadata } from 'hyparquet-writer/src/metadata.js';
 import { expect, test } from 'vitest';
-import { complete } from '../../test/support/complete.ts';
-import { readRows } from '../../test/support/orc-files.ts';
-import { createSource, previewSources } from '../../test/support/preview.ts';
+import { complete } from '../../../test/formats/support/complete.ts';
+import { readRows } from '../../../test/formats/support/orc-files.ts';
+import { createSource, previewSources } from '../../../test/formats/support/preview.ts';
 import { hyparquet, hyparquetWriter } from '../libraries.ts';
 import { readStatistics } from '../tables/statistics.ts';
 import { parquet } from './parquet.ts';

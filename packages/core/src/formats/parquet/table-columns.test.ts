@@ -1,4 +1,4 @@
-// Renames within the layouts of Parquet that the tables in `tables/testdata` do not have.
+// Renames within the layouts of Parquet that the tables in `storage/testdata/tables` do not have.
 import type { TableColumn } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { applyTableColumns } from './table-columns.ts';

@@ -1,4 +1,4 @@
-// The exports of @lisping/formats/tables: what the table formats need to know about types and
+// The exports of @lisping/core/formats/tables: what the table formats need to know about types and
 // Parquet files.
 export { Cursor } from '../binary/cursor.ts';
 export { timestampText } from '../binary/exact-values.ts';

@@ -56,7 +56,7 @@ const wire: Wire = {
     role === 'key' ? copyOf(bytes, start, end) : unescapeBytes(bytes, start, end),
 };
 
-/** The codec half of `bytes()`, which @lisping/formats exports. */
+/** The codec half of `bytes()`, which @lisping/core/formats exports. */
 export const bytesCodec: BuiltInCodec<Uint8Array> = builtIn(
   {
     encode: (value) => value,

@@ -1,7 +1,7 @@
 // Tests how the codecs for composite and numeric keys sort and group.
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { runRecords } from '../../test/support/run-records.ts';
+import { runRecords } from '../../../test/records/support/run-records.ts';
 import { job } from '../job/job.ts';
 import { bytesCodec } from './bytes.ts';
 import type { Codec } from './codec.ts';

@@ -1,6 +1,6 @@
 // Tests that the job API ignores no argument.
 import { expect, test } from 'vitest';
-import { runRecords } from '../../test/support/run-records.ts';
+import { runRecords } from '../../../test/records/support/run-records.ts';
 import * as core from '../index.ts';
 
 const api = { ...core };

@@ -3,7 +3,7 @@
 //
 // No task can decide that, since a file may have several splits. So a task only counts the parts of
 // files in which it has dropped much. If there are any, the driver reads each file up to its first
-// valid record (driver/src/running/invalid-files.ts).
+// valid record (runtime/src/driver/running/invalid-files.ts).
 import type { CounterSet } from '../task/counters.ts';
 import type { InputFormat } from './format.ts';
 

@@ -2,7 +2,7 @@
 // every kind of job and collector.
 import { deepStrictEqual } from 'node:assert/strict';
 import { describe, expect, test } from 'vitest';
-import { runMap, runRecords, taskConfigOf } from '../../test/support/run-records.ts';
+import { runMap, runRecords, taskConfigOf } from '../../../test/records/support/run-records.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { encodeUtf8 } from '../bytes/utf8-encode.ts';
 import { bytesCodec } from '../codec/bytes.ts';

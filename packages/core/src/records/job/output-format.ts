@@ -1,4 +1,4 @@
-// The interface between the engine and output formats. The built-in ones are in @lisping/formats.
+// The interface between the engine and output formats. The built-in ones are in @lisping/core/formats.
 import { describeValue } from '../errors/describe.ts';
 import type { FormatContext, InputFormat, RangeReader } from '../input/format.ts';
 import type { DeclaredColumns, TableTarget } from '../input/table-file.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runRecords } from '../../test/support/run-records.ts';
+import { runRecords } from '../../../test/records/support/run-records.ts';
 import { job } from './job.ts';
 import { pipeline } from './pipeline.ts';
 

@@ -78,7 +78,7 @@ export interface AdaptiveJoin<Pass = number> {
 /**
  * The size limit for a broadcast that affects the output. The output must be the same on every
  * host, so this limit cannot depend on the host's memory. See
- * `driver/src/planning/joins/chooser.ts`.
+ * `runtime/src/driver/planning/joins/chooser.ts`.
  */
 export interface FixedLimit<Pass = number> {
   /** The fraction of the fixed limit that the join's broadcast table may use. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { runMap, runRecords } from '../../test/support/run-records.ts';
+import { runMap, runRecords } from '../../../test/records/support/run-records.ts';
 import type { MapContext } from '../job/context.ts';
 import { graph } from '../plan/graph.ts';
 import { job } from '../job/job.ts';

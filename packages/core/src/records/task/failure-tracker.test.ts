@@ -1,7 +1,7 @@
 // Every mistake in a job function must fail the task with an error that identifies the record, even
 // if the job catches the exception.
 import { describe, expect, test } from 'vitest';
-import { runMap, runRecords, taskConfigOf } from '../../test/support/run-records.ts';
+import { runMap, runRecords, taskConfigOf } from '../../../test/records/support/run-records.ts';
 import { int } from '../codec/int.ts';
 import { max } from '../fold/min-max.ts';
 import { sum } from '../fold/sum.ts';

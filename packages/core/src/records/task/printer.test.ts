@@ -1,6 +1,6 @@
 // Tests the output format and the handling of empty parts.
 import { expect, test } from 'vitest';
-import { runRecords } from '../../test/support/run-records.ts';
+import { runRecords } from '../../../test/records/support/run-records.ts';
 import { json } from '../codec/json.ts';
 import { text } from '../codec/text.ts';
 import { withInstructions, type TaskInstructions } from '../plan/exchange.ts';

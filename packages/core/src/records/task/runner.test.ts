@@ -9,8 +9,8 @@ import {
   inputOf,
   runBounded,
   spillCodec,
-} from '../../test/support/run-bounded.ts';
-import { runRecords, taskConfigOf } from '../../test/support/run-records.ts';
+} from '../../../test/records/support/run-bounded.ts';
+import { runRecords, taskConfigOf } from '../../../test/records/support/run-records.ts';
 import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { encodeUtf8 } from '../bytes/utf8-encode.ts';
 import { bytesCodec } from '../codec/bytes.ts';

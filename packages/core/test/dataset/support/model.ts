@@ -1,6 +1,6 @@
 // A reference implementation of datasets on arrays. It shares no logic with the real one.
 import { isDecimal, type Decimal } from '@lisping/core';
-import { DELETE } from '../../src/index.ts';
+import { DELETE } from '../../../src/dataset/index.ts';
 
 type Selector = string | readonly string[] | { descending: string } | ((row: never) => unknown);
 type Context = { counter(name: string): void };

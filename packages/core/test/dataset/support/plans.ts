@@ -1,10 +1,10 @@
 // Applies the rules to a program without running it, for tests that assert on plans.
-import { jsonLines } from '@lisping/formats';
-import type { Dataset, Output } from '../../src/index.ts';
-import type { Node, Plan } from '../../src/logical/nodes.ts';
-import { nodesOf } from '../../src/logical/traverse.ts';
-import type { RuleContext } from '../../src/rules/context.ts';
-import { applyRules } from '../../src/rules/index.ts';
+import { jsonLines } from '@lisping/core/formats';
+import type { Dataset, Output } from '../../../src/dataset/index.ts';
+import type { Node, Plan } from '../../../src/dataset/logical/nodes.ts';
+import { nodesOf } from '../../../src/dataset/logical/traverse.ts';
+import type { RuleContext } from '../../../src/dataset/rules/context.ts';
+import { applyRules } from '../../../src/dataset/rules/index.ts';
 import { analyzer } from './run-in-memory.ts';
 
 export type Program = Dataset<unknown> | Output;

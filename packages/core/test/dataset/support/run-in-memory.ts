@@ -1,6 +1,6 @@
 // Runs a program through the driver and the task runner, with all files in memory.
 import { crc32 } from 'node:zlib';
-import { createAnalyzer } from '@lisping/bundle/analysis';
+import { createAnalyzer } from '@lisping/runtime/bundle/analysis';
 import {
   compileProgram,
   instructionsIn,
@@ -26,10 +26,10 @@ import {
   type MayBlameCut,
   type PassPlan,
   type PassResult,
-} from '@lisping/driver';
-import { readCaptured } from '@lisping/host';
-import { createSpillCodec, inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
-import { DEFAULT_NAMING, splitFiles, type FileRef } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import { readCaptured } from '@lisping/runtime/host';
+import { createSpillCodec, inputFormatOf, NATIVE_TEXT } from '@lisping/core/formats';
+import { DEFAULT_NAMING, splitFiles, type FileRef } from '@lisping/storage/io';
 import { expect } from 'vitest';
 
 /** The choices of an engine, on which no output may depend. */

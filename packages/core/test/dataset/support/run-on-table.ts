@@ -1,7 +1,7 @@
 // Runs a program whose input `t` is a tree of directories in memory, and notes those that it skips.
 import { compareStrings, compileProgram } from '@lisping/core';
-import { programOf, resolveInputs, resolveSettings } from '@lisping/driver';
-import { FileSystems, localFileSystem, readAll, toLocation } from '@lisping/io';
+import { programOf, resolveInputs, resolveSettings } from '@lisping/runtime/driver';
+import { FileSystems, localFileSystem, readAll, toLocation } from '@lisping/storage/io';
 import { vi } from 'vitest';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './run-in-memory.ts';
 

@@ -7,8 +7,12 @@ import {
   type InputFormat,
 } from '@lisping/core';
 import * as fc from 'fast-check';
-import { mapOf, parquet, timestamp, type Schema } from '../../src/index.ts';
-import { orNull, type Declaration, type ScalarName } from '../../src/types/declaration.ts';
+import { mapOf, parquet, timestamp, type Schema } from '../../../src/formats/index.ts';
+import {
+  orNull,
+  type Declaration,
+  type ScalarName,
+} from '../../../src/formats/types/declaration.ts';
 
 interface RandomType {
   readonly declared: Declaration;

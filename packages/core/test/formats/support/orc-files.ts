@@ -2,11 +2,18 @@
 import { readFileSync } from 'node:fs';
 import type { InputFormat } from '@lisping/core';
 import { PbfWriter } from 'pbf';
-import { FOOTER, POSTSCRIPT, STREAM, STRIPE, STRIPE_FOOTER, TYPE } from '../../src/orc/message.ts';
+import {
+  FOOTER,
+  POSTSCRIPT,
+  STREAM,
+  STRIPE,
+  STRIPE_FOOTER,
+  TYPE,
+} from '../../../src/formats/orc/message.ts';
 import { allRecords, readSplits } from './read-splits.ts';
 
 export const orcFile = (name: string): Buffer =>
-  readFileSync(new URL(`../../testdata/orc/${name}.orc`, import.meta.url));
+  readFileSync(new URL(`../../../testdata/formats/orc/${name}.orc`, import.meta.url));
 
 export function readRows<R>(format: InputFormat<R>, bytes: Uint8Array): R[] {
   return allRecords(readSplits(format, bytes, 1e9, 1)).map(([row]) => row);

@@ -1,5 +1,5 @@
 // Runs the preview of `lisping head` on files in memory.
-import { preview, type Preview, type Source } from '../../src/preview/preview.ts';
+import { preview, type Preview, type Source } from '../../../src/formats/preview/preview.ts';
 import { complete } from './complete.ts';
 
 export function createSource(content: string | Uint8Array, path = 'f'): Source {

@@ -2,10 +2,10 @@
 // entry.
 import type { InputFormat, OutputFormat } from '@lisping/core';
 import { PbfWriter } from 'pbf';
-import { parquetFile } from '../../../dataset/test/support/parquet-file.ts';
-import { avro, csv, hive, json, jsonLines, orc, parquet } from '../../src/index.ts';
-import type { MalformedOption } from '../../src/malformed.ts';
-import type { SchemaOptions } from '../../src/schema/schema.ts';
+import { parquetFile } from '../../dataset/support/parquet-file.ts';
+import { avro, csv, hive, json, jsonLines, orc, parquet } from '../../../src/formats/index.ts';
+import type { MalformedOption } from '../../../src/formats/malformed.ts';
+import type { SchemaOptions } from '../../../src/formats/schema/schema.ts';
 import { writeOrc } from './orc-files.ts';
 
 /**

@@ -1,7 +1,7 @@
 // Generates random values together with one of the ways in which a spreadsheet may spell them.
 import { decimal } from '@lisping/core';
 import * as fc from 'fast-check';
-import type { SpellingOptions } from '../../src/types/spellings.ts';
+import type { SpellingOptions } from '../../../src/formats/types/spellings.ts';
 
 /** The text of a field, and the value that it must be read as. */
 export interface Spelled {

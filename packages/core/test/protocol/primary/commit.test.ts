@@ -1,6 +1,11 @@
 // How the primary accepts, commits and ends a job, for each result of each store operation.
 import { describe, expect, test } from 'vitest';
-import { jobId, partsDigest, type StoreOperation, type StoreStatus } from '../../src/index.ts';
+import {
+  jobId,
+  partsDigest,
+  type StoreOperation,
+  type StoreStatus,
+} from '../../../src/protocol/index.ts';
 import { attempt, ERROR, FAILED, TIMING } from '../support/fixtures.ts';
 import { mapped, PrimaryDriver, stored } from '../support/primary-driver.ts';
 

@@ -1,7 +1,13 @@
 // A message that is wrong in one part of its identity has no effect on the primary: its epoch, its
 // incarnation, its sender, or one field of an attempt that it names.
 import { describe, expect, test } from 'vitest';
-import { epoch, incarnation, jobId, type Message, type Outcome } from '../../src/index.ts';
+import {
+  epoch,
+  incarnation,
+  jobId,
+  type Message,
+  type Outcome,
+} from '../../../src/protocol/index.ts';
 import {
   attempt,
   EPOCH,

@@ -1,7 +1,7 @@
 // How the primary registers replicas, reads their heartbeats and detects their failure. Each
 // timeout and limit is tested on both sides.
 import { describe, expect, test } from 'vitest';
-import { createPrimary, epoch, type Timing } from '../../src/index.ts';
+import { createPrimary, epoch, type Timing } from '../../../src/protocol/index.ts';
 import { attempt, EPOCH, NODES, TIMING, type MessageOf } from '../support/fixtures.ts';
 import { PrimaryDriver, summary } from '../support/primary-driver.ts';
 

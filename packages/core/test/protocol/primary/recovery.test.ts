@@ -1,7 +1,7 @@
 // How a primary opens the journal, notices its successor, and takes over its predecessor's work.
 // After every call, the driver also asserts that the journal rebuilds the primary's state.
 import { describe, expect, test } from 'vitest';
-import { epoch, type JournalEntry, type Outcome } from '../../src/index.ts';
+import { epoch, type JournalEntry, type Outcome } from '../../../src/protocol/index.ts';
 import { attempt, EPOCH, ERROR, FAILED, nameOf, TIMING } from '../support/fixtures.ts';
 import { mapped, PrimaryDriver, stored, summary } from '../support/primary-driver.ts';
 

@@ -1,7 +1,7 @@
 // How the primary handles task reports and fetch failures. Each limit is tested on both sides.
 import { describe, expect, test } from 'vitest';
-import type { Outcome, Timing } from '../../src/index.ts';
-import { SHUFFLE_SHARE } from '../../src/plan.ts';
+import type { Outcome, Timing } from '../../../src/protocol/index.ts';
+import { SHUFFLE_SHARE } from '../../../src/protocol/plan.ts';
 import { attempt, ERROR, FAILED, TIMING, type NodeName } from '../support/fixtures.ts';
 import { mapped, PrimaryDriver, stored, summary } from '../support/primary-driver.ts';
 

@@ -1,6 +1,6 @@
 // What the primary assigns, preempts and speculates on, and what it tells reduces and clients.
 import { describe, expect, test } from 'vitest';
-import { jobId, SHUFFLE_SHARE } from '../../src/index.ts';
+import { jobId, SHUFFLE_SHARE } from '../../../src/protocol/index.ts';
 import { attempt, INCARNATION, NODES, specOf, TIMING } from '../support/fixtures.ts';
 import { PrimaryDriver, summary } from '../support/primary-driver.ts';
 

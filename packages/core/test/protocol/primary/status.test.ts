@@ -1,6 +1,6 @@
 // What the primary tells clients about replicas, failures, ended jobs and the reason for a wait.
 import { expect, test } from 'vitest';
-import { SHUFFLE_SHARE } from '../../src/plan.ts';
+import { SHUFFLE_SHARE } from '../../../src/protocol/plan.ts';
 import { attempt, ERROR, FAILED, NODES } from '../support/fixtures.ts';
 import { PrimaryDriver } from '../support/primary-driver.ts';
 

@@ -10,8 +10,8 @@ import {
   type EffectResult,
   type FetchStatus,
   type Timing,
-} from '../../src/index.ts';
-import { MAX_ASSIGNMENT_AGE } from '../../src/replica/state.ts';
+} from '../../../src/protocol/index.ts';
+import { MAX_ASSIGNMENT_AGE } from '../../../src/protocol/replica/state.ts';
 import {
   attempt,
   EPOCH,

@@ -1,9 +1,15 @@
 // How a replica fences messages, registers, and keeps its lease. A message that is wrong in one
 // part of its identity has no effect, and each timeout and limit is tested on both sides.
 import { describe, expect, test } from 'vitest';
-import { checksumsDigest, epoch, incarnation, jobId, type Message } from '../../src/index.ts';
-import { HEARTBEAT_TIMER, LEASE_TIMER } from '../../src/replica/heartbeat.ts';
-import { HEARTBEATS_REMEMBERED } from '../../src/replica/state.ts';
+import {
+  checksumsDigest,
+  epoch,
+  incarnation,
+  jobId,
+  type Message,
+} from '../../../src/protocol/index.ts';
+import { HEARTBEAT_TIMER, LEASE_TIMER } from '../../../src/protocol/replica/heartbeat.ts';
+import { HEARTBEATS_REMEMBERED } from '../../../src/protocol/replica/state.ts';
 import { attempt, EPOCH, ERROR, INCARNATION, neighborsOf, TIMING } from '../support/fixtures.ts';
 import { location, MAPPED, ReplicaDriver } from '../support/replica-driver.ts';
 

@@ -14,7 +14,7 @@ import {
   type Outcome,
   type TaskError,
   type Timing,
-} from '../../src/index.ts';
+} from '../../../src/protocol/index.ts';
 
 export const TIMING: Timing = {
   heartbeatInterval: 900_000,

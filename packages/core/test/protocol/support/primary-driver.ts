@@ -27,7 +27,7 @@ import {
   type StoreOperation,
   type StoreStatus,
   type Timing,
-} from '../../src/index.ts';
+} from '../../../src/protocol/index.ts';
 import {
   attempt,
   EPOCH,

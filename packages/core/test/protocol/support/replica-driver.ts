@@ -15,8 +15,8 @@ import {
   type Replica,
   type TaskSpec,
   type Timing,
-} from '../../src/index.ts';
-import { HEARTBEAT_TIMER } from '../../src/replica/heartbeat.ts';
+} from '../../../src/protocol/index.ts';
+import { HEARTBEAT_TIMER } from '../../../src/protocol/replica/heartbeat.ts';
 import {
   attempt,
   EPOCH,

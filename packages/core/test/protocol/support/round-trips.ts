@@ -7,11 +7,11 @@ import {
   type Message,
   type Primary,
   type Route,
-} from '../../src/index.ts';
-import { apply } from '../../src/primary/apply.ts';
-import { checkpointOf } from '../../src/primary/checkpoint.ts';
-import { assertJobInvariants } from '../../src/primary/invariants.ts';
-import { createState, type PrimaryState } from '../../src/primary/state.ts';
+} from '../../../src/protocol/index.ts';
+import { apply } from '../../../src/protocol/primary/apply.ts';
+import { checkpointOf } from '../../../src/protocol/primary/checkpoint.ts';
+import { assertJobInvariants } from '../../../src/protocol/primary/invariants.ts';
+import { createState, type PrimaryState } from '../../../src/protocol/primary/state.ts';
 import type { Journal } from './transcript/journal.ts';
 
 /** Returns a copy of a value, as another process would read it. */

@@ -1,13 +1,17 @@
 // Runs the attempts of a job in bounded memory, with files that lie in memory.
 import { crc32 } from 'node:zlib';
-import { ByteWriter } from '../../src/bytes/byte-writer.ts';
-import { decodeUtf8 } from '../../src/bytes/utf8-decode.ts';
-import { encodeUtf8 } from '../../src/bytes/utf8-encode.ts';
-import type { AnyJob } from '../../src/job/any-job.ts';
-import { sumCounters } from '../../src/task/counters.ts';
-import { runBoundedMapTask, runBoundedReduceTask, type MapInput } from '../../src/task/runner.ts';
-import type { ScratchFile } from '../../src/task/spill/pre-merge.ts';
-import type { SpillCodec, StoredSegment } from '../../src/task/spill/stored-run.ts';
+import { ByteWriter } from '../../../src/records/bytes/byte-writer.ts';
+import { decodeUtf8 } from '../../../src/records/bytes/utf8-decode.ts';
+import { encodeUtf8 } from '../../../src/records/bytes/utf8-encode.ts';
+import type { AnyJob } from '../../../src/records/job/any-job.ts';
+import { sumCounters } from '../../../src/records/task/counters.ts';
+import {
+  runBoundedMapTask,
+  runBoundedReduceTask,
+  type MapInput,
+} from '../../../src/records/task/runner.ts';
+import type { ScratchFile } from '../../../src/records/task/spill/pre-merge.ts';
+import type { SpillCodec, StoredSegment } from '../../../src/records/task/spill/stored-run.ts';
 import { taskConfigOf } from './run-records.ts';
 
 /** Reverses and pads the blocks of even length, so that a run has blocks of both kinds. */

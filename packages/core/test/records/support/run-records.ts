@@ -10,7 +10,7 @@ import {
   segmentSource,
   sumCounters,
   type TaskConfig,
-} from '../../src/index.ts';
+} from '../../../src/records/index.ts';
 
 /** The text of every part, the map outputs, and the counter totals. */
 export interface Run {

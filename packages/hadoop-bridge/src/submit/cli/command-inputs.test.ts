@@ -1,8 +1,8 @@
 // Tests when the `hadoop` command gets the user's paths, a list of files, or neither.
 import { planSplits } from '@lisping/core';
-import { FileSystems } from '@lisping/io';
+import { FileSystems } from '@lisping/storage/io';
 import { beforeAll, expect, test } from 'vitest';
-import { contentOf } from '../../../../io/test/support/contract.ts';
+import { contentOf } from '../../../../storage/test/io/support/contract.ts';
 import type { StreamingInput } from '../streaming-job.ts';
 import { commandInput } from './command-inputs.ts';
 

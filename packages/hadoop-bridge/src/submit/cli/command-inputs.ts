@@ -11,7 +11,7 @@ import {
   isPattern,
   matchesAnyDepth,
   type FileSystem,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { StreamingInput } from '../streaming-job.ts';
 
 /** Half of the 1 MiB that macOS allows for a command line. Linux allows 2 MiB. */

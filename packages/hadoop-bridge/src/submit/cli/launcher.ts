@@ -1,7 +1,7 @@
 // Starts a Streaming job with the `hadoop` command, and follows it through the command's output.
 import { LispingError } from '@lisping/core';
-import { exists, hdfsFileSystem } from '@lisping/hdfs';
-import { escapeName } from '@lisping/io';
+import { exists, hdfsFileSystem } from '@lisping/storage/hdfs';
+import { escapeName } from '@lisping/storage/io';
 import { createResourceManager } from '../../yarn/resource-manager.ts';
 import { killedError } from '../http/poll.ts';
 import type { Clients, Launcher, PassOptions, RunningPass } from '../launcher.ts';

@@ -1,6 +1,6 @@
 // Converts job properties (priority, tags, node labels, ACLs) into fields of the YARN submission.
 // Hadoop's client normally does this; YARN does not read them from job.xml.
-import { parseCommaList, type Configuration } from '@lisping/hdfs';
+import { parseCommaList, type Configuration } from '@lisping/storage/hdfs';
 
 /** Named as in YARN's REST API. Unset properties are omitted. */
 export interface ApplicationFields {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { serve } from '../../../../hdfs/test/support/serve.ts';
+import { serve } from '../../../../storage/test/hdfs/support/serve.ts';
 import { getApplicationToken } from './application-token.ts';
 
 test.each([

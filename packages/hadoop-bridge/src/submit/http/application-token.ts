@@ -9,7 +9,7 @@ import {
   stripDefaultRpcPort,
   type Configuration,
   type HdfsOptions,
-} from '@lisping/hdfs';
+} from '@lisping/storage/hdfs';
 import { S3_SECRET_NAME } from '../../streaming/plan.ts';
 
 const PRINCIPAL = 'yarn.resourcemanager.principal';

@@ -1,6 +1,6 @@
 // Starts a Streaming job through YARN's REST API, or follows one that another client has started.
 import { isLispingError } from '@lisping/core';
-import type { Hdfs } from '@lisping/hdfs';
+import type { Hdfs } from '@lisping/storage/hdfs';
 import { historyServerAt } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication, Queue } from '../../yarn/resource-manager.ts';
 import type { AttachOptions, Clients, Launcher, RunningPass } from '../launcher.ts';

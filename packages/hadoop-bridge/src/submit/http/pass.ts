@@ -1,7 +1,7 @@
 // Takes the YARN application of one pass from the staging of its files to its end, and cleans up
 // after it.
 import { isLispingError, LispingError } from '@lisping/core';
-import { cancelToken, redactUrl } from '@lisping/hdfs';
+import { cancelToken, redactUrl } from '@lisping/storage/hdfs';
 import { historyServerAt, type Status } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication, Queue } from '../../yarn/resource-manager.ts';
 import type { PassOptions, RunningPass } from '../launcher.ts';

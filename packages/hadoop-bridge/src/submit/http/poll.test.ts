@@ -1,7 +1,7 @@
 // When the client polls, retries, resubmits or gives up, against a ResourceManager with scripted
 // answers.
 import { LispingError } from '@lisping/core';
-import { HttpError } from '@lisping/http';
+import { HttpError } from '@lisping/storage/http';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { skipSleeps } from '../../../test/support/stub-server.ts';
 import {

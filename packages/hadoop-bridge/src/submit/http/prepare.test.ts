@@ -1,6 +1,6 @@
 // Stages a job in a stub HDFS, and compares it with the files and the request that a real
 // MRAppMaster has run.
-import { webHdfs } from '@lisping/hdfs';
+import { webHdfs } from '@lisping/storage/hdfs';
 import { expect, onTestFinished, test } from 'vitest';
 import {
   FILE_SYSTEM,

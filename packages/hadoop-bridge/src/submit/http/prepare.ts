@@ -1,7 +1,7 @@
 // Stages a job in HDFS over HTTP and builds its YARN submission. It needs no local Java or Hadoop.
 import { isLispingError, isUrl, type ErrorCode, type InputFile } from '@lisping/core';
-import type { Hdfs } from '@lisping/hdfs';
-import { inParallel } from '@lisping/io';
+import type { Hdfs } from '@lisping/storage/hdfs';
+import { inParallel } from '@lisping/storage/io';
 import { credentialsOf, SECURE_JOB_PROPERTIES } from './application-token.ts';
 import { findQueue, type NewApplication, type Queue } from '../../yarn/resource-manager.ts';
 import { buildSubmission } from './application-master.ts';

@@ -1,6 +1,6 @@
 // Uploads a job's files to its staging directory, concurrently. A NodeManager rejects a file whose
 // modification time differs from the declared one, so the time is set instead of queried.
-import type { Hdfs } from '@lisping/hdfs';
+import type { Hdfs } from '@lisping/storage/hdfs';
 import type { ShippedFile } from '../streaming-job.ts';
 
 /** An HDFS file, described as a YARN local resource. */

@@ -4,7 +4,7 @@
 // final keys, but leave the uploads pending, and write a receipt for each to HDFS. The client
 // completes the uploads at the commit (ADR 52).
 import { LispingError, parseJson } from '@lisping/core';
-import { parentOf } from '@lisping/hdfs';
+import { parentOf } from '@lisping/storage/hdfs';
 import {
   directoryStaging,
   inParallel,
@@ -13,8 +13,8 @@ import {
   type FileRef,
   type FileSystem,
   type StagingArea,
-} from '@lisping/io';
-import type { StagedUpload, S3FileSystem } from '@lisping/s3';
+} from '@lisping/storage/io';
+import type { StagedUpload, S3FileSystem } from '@lisping/storage/s3';
 import type { Context } from '../context.ts';
 import { CLUSTER } from '../engine.ts';
 import { ignoreFileErrors } from './errors.ts';

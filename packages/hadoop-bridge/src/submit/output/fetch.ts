@@ -12,7 +12,7 @@ import {
   type FileRef,
   type FileSystem,
   type Location,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { CommittedPart } from './parts.ts';
 
 export type Fetch =

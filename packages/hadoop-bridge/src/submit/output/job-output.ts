@@ -2,8 +2,8 @@
 // client commits. For a lake table, they write a new directory as they would write any other, and
 // one commit then adds its files.
 import { assert } from '@lisping/core';
-import { asOutputFile, commitJob, loadLayouts, type CommitResult } from '@lisping/driver';
-import { childOf, isS3, isWithin, type CommitTracker, type StagingArea } from '@lisping/io';
+import { asOutputFile, commitJob, loadLayouts, type CommitResult } from '@lisping/runtime/driver';
+import { childOf, isS3, isWithin, type CommitTracker, type StagingArea } from '@lisping/storage/io';
 import type { Context } from '../context.ts';
 import type { PartPlacement } from '../pass-runner.ts';
 import type { SubmitSummary } from '../result.ts';

@@ -1,7 +1,7 @@
 // Finds the files of a job in its output, after the commit.
 import { assert, compareStrings } from '@lisping/core';
-import type { Program } from '@lisping/driver';
-import { fileAt, inParallel, isWithin, type FileSystem } from '@lisping/io';
+import type { Program } from '@lisping/runtime/driver';
+import { fileAt, inParallel, isWithin, type FileSystem } from '@lisping/storage/io';
 import type { PlannedPart } from '../resume/run-log.ts';
 import type { CommittedPart, PartFormat } from './parts.ts';
 

@@ -12,7 +12,7 @@ import {
   OutputCommitter,
   toLocation,
   type FileRef,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { beforeEach, expect, test } from 'vitest';
 import { findParts, readParts } from './parts.ts';
 

@@ -1,7 +1,7 @@
 // Deletes what a run leaves in HDFS: when the run ends, when a new run replaces it, or when it has
 // been abandoned.
 import { isLispingError } from '@lisping/core';
-import { childOf, deleteReceipt, type FileSystem } from '@lisping/io';
+import { childOf, deleteReceipt, type FileSystem } from '@lisping/storage/io';
 import type { Context } from '../context.ts';
 import { ignoreFileErrors } from '../output/errors.ts';
 import { RunLog } from './run-log.ts';

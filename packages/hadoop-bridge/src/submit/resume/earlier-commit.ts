@@ -4,7 +4,7 @@
 // This must come before the output is opened. After the commit, a run into a new directory would be
 // refused, and an `--update` would be applied to its own result.
 import { createWarning, LispingError, shellCommand, type Warning } from '@lisping/core';
-import { unlessGone } from '@lisping/driver';
+import { unlessGone } from '@lisping/runtime/driver';
 import {
   childOf,
   hasReceipt,
@@ -12,7 +12,7 @@ import {
   type CommitRecord,
   type TableCommit,
   type TableCommits,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { settingsOfOutput, type Context } from '../context.ts';
 import { findInputs } from '../preflight.ts';
 import { findChangedSource, identifyCommand, identifyInputs, identifyLoad } from './identity.ts';
@@ -187,7 +187,7 @@ async function completeCommit(
 ): Promise<TableCommits> {
   if (record.kind === 'directory') return {};
   if (record.kind === 'Hive table') {
-    const { registerHiveCommit } = await import('@lisping/tables');
+    const { registerHiveCommit } = await import('@lisping/storage/tables');
     return { metastore: await registerHiveCommit(fileSystems, record) };
   }
   const commit = commits.get('');
@@ -221,7 +221,7 @@ async function findLakeCommits(
   { runId, earlierRunIds }: RunStart,
   { tables }: Extract<CommitRecord, { readonly kind: 'lake tables' }>,
 ): Promise<Commits> {
-  const { findLakeCommit } = await import('@lisping/tables');
+  const { findLakeCommit } = await import('@lisping/storage/tables');
   const runIds = [runId, ...earlierRunIds];
   const commits = new Map<string, TableCommit>();
   for (const [member, table] of Object.entries(tables)) {

@@ -1,7 +1,7 @@
 // Decides what becomes of a failed run: it is kept, so that the same command resumes it, or it is
 // deleted (ADR 70).
 import { isLispingError, shellQuote, type ErrorCode } from '@lisping/core';
-import { splitOrigin } from '@lisping/io';
+import { splitOrigin } from '@lisping/storage/io';
 import type { Context } from '../context.ts';
 import { ignoreFileErrors } from '../output/errors.ts';
 import { endRun, RETENTION_DAYS } from './clean-up.ts';

@@ -6,14 +6,14 @@
 // its output exists.
 //
 // Only digests are stored, since a parameter or a variable may be a secret.
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { compareStrings, isUrl } from '@lisping/core';
 import {
   identityOfSettings,
   listUserParameters,
   type OutputPlan,
   type ResolvedInputs,
-} from '@lisping/driver';
+} from '@lisping/runtime/driver';
 import {
   contains,
   createRelativizer,
@@ -21,7 +21,7 @@ import {
   type FileRef,
   type FileSystem,
   type WriteMode,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { SubmitOptions } from '../options.ts';
 
 const DIGEST_LENGTH = 32;

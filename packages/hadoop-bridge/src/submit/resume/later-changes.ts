@@ -1,6 +1,12 @@
 // Finds out what has become of the commit of a dead client. A restore or emptying the output undoes
 // it. A later load or a compaction does not, even if it replaces all the commit's files.
-import { hasReceipt, holdsData, listFiles, requestAll, type TableCommit } from '@lisping/io';
+import {
+  hasReceipt,
+  holdsData,
+  listFiles,
+  requestAll,
+  type TableCommit,
+} from '@lisping/storage/io';
 import { settingsOfOutput, type Context } from '../context.ts';
 import type { PlannedCommit, RunLog } from './run-log.ts';
 
@@ -26,7 +32,7 @@ export async function findUndone(
     const isUndone = await isDirectoryUndone(context, log, planned, record.location);
     return { undone: isUndone === true ? [''] : [], isCertain: isUndone !== 'unknown' };
   }
-  const { isLakeCommitUndone } = await import('@lisping/tables');
+  const { isLakeCommitUndone } = await import('@lisping/storage/tables');
   const runIds = [log.start.runId, ...log.start.earlierRunIds];
   const undone: string[] = [];
   let isCertain = true;
@@ -78,7 +84,7 @@ export async function isStillInOutput(
   const { fileSystems: files } = context;
   if (parts.length === 0) return false;
   if (record.kind === 'lake tables') {
-    const { matchCurrentFiles } = await import('@lisping/tables');
+    const { matchCurrentFiles } = await import('@lisping/storage/tables');
     const isListed = await matchCurrentFiles(
       files,
       Object.values(record.tables),

@@ -1,7 +1,7 @@
 // The stored format of a run's log. A client also reads the logs of other releases, to find their
 // unreported updates and to delete their abandoned runs (docs/reference/stored-formats.md).
 import { LispingError } from '@lisping/core';
-import { checkFormat } from '@lisping/io';
+import { checkFormat } from '@lisping/storage/io';
 import * as v from 'valibot';
 
 /** The format that each entry records. Raise it if an earlier release would misread the log. */

@@ -3,9 +3,9 @@
 // command.
 import { randomUUID } from 'node:crypto';
 import { plural, type Warning } from '@lisping/core';
-import { restartWith, type OutputPlan, type ResolvedInputs } from '@lisping/driver';
-import { newEvaluationConditions } from '@lisping/host';
-import { childOf, splitOrigin } from '@lisping/io';
+import { restartWith, type OutputPlan, type ResolvedInputs } from '@lisping/runtime/driver';
+import { newEvaluationConditions } from '@lisping/runtime/host';
+import { childOf, splitOrigin } from '@lisping/storage/io';
 import { runsNear, type Context } from '../context.ts';
 import { dataBytesOfTask } from '../memory.ts';
 import type { PlannedMemory } from '../room.ts';

@@ -1,6 +1,6 @@
 // The identity of a run, and its log. test/retries.test.ts has whole runs.
 import { LispingError } from '@lisping/core';
-import { resolveSettings, type PassPlan } from '@lisping/driver';
+import { resolveSettings, type PassPlan } from '@lisping/runtime/driver';
 import {
   asLocation,
   contentOf,
@@ -9,7 +9,7 @@ import {
   fileAt,
   type FileRef,
   type FileSystem,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { findChangedSource, identifyCommand, identifyInputs, type Command } from './identity.ts';
 import { RunLog, type RunStart } from './run-log.ts';

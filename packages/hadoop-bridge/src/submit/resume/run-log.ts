@@ -12,8 +12,8 @@
 // `started`.
 import { randomBytes } from 'node:crypto';
 import { assert, compareStrings, isLispingError, LispingError } from '@lisping/core';
-import type { CommitResult, PassPlan } from '@lisping/driver';
-import type { EvaluationConditions } from '@lisping/host';
+import type { CommitResult, PassPlan } from '@lisping/runtime/driver';
+import type { EvaluationConditions } from '@lisping/runtime/host';
 import {
   childOf,
   contentOf,
@@ -22,7 +22,7 @@ import {
   type CommitRecord,
   type FileRef,
   type FileSystem,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { PassOutcome } from '../pass-runner.ts';
 import type { SubmitSummary } from '../result.ts';
 import { digestOf, type InputIdentity } from './identity.ts';

@@ -9,7 +9,7 @@
 // has started, cannot change the files that the owner commits.
 import { posix } from 'node:path';
 import { LispingError } from '@lisping/core';
-import { childOf, isHidden, splitOrigin, workspaceTag } from '@lisping/io';
+import { childOf, isHidden, splitOrigin, workspaceTag } from '@lisping/storage/io';
 import type { Context } from '../context.ts';
 import type { RunLog, RunStart } from './run-log.ts';
 

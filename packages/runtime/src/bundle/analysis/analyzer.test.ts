@@ -5,8 +5,8 @@ import { runInThisContext } from 'node:vm';
 import { NOTHING, projectionOnto, unionOf, WHOLE, type Projection } from '@lisping/core';
 import { buildSync } from 'esbuild';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { evaluateSource } from '../../test/support/evaluate-source.ts';
-import { useSharedDebugger } from '../../test/support/shared-debugger.ts';
+import { evaluateSource } from '../../../test/bundle/support/evaluate-source.ts';
+import { useSharedDebugger } from '../../../test/bundle/support/shared-debugger.ts';
 import { createAnalyzer } from './index.ts';
 
 /** Reads paths such as `a b.c d?`. A path with `?` keeps only the type. `*` is the whole value. */

@@ -4,7 +4,7 @@
 // For example, with `--param day=2026-03-01`, the text `${parameter('day')} 12:00` is known.
 import { types } from 'node:util';
 import { EXAMPLE_RESULT } from '@lisping/core';
-import { findCaptured, inspectFunction, type InspectedFunction } from '@lisping/host';
+import { findCaptured, inspectFunction, type InspectedFunction } from '@lisping/runtime/host';
 import type { Node, SimpleCallExpression } from 'estree';
 import { fixedValueOf } from './bindings.ts';
 import type { Guard } from './guards.ts';

@@ -9,7 +9,7 @@ import {
   inspectScript,
   type InspectedFunction,
   type InspectedScript,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import type { Variable } from 'eslint-scope';
 import type { ImportDeclaration } from 'estree';
 import { fixedFunctionOf } from './bindings.ts';

@@ -5,7 +5,7 @@ import { checkProperty } from '@lisping/test-support/properties';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { evaluateSource } from '../../test/support/evaluate-source.ts';
+import { evaluateSource } from '../../../test/bundle/support/evaluate-source.ts';
 import { createAnalyzer } from './index.ts';
 
 const RUNS = caseCount(400, { quick: 100 });

@@ -4,7 +4,7 @@ import { runInThisContext } from 'node:vm';
 import { decimal, sum } from '@lisping/core';
 import { transformSync } from 'esbuild';
 import { expect, test } from 'vitest';
-import { useSharedDebugger } from '../../test/support/shared-debugger.ts';
+import { useSharedDebugger } from '../../../test/bundle/support/shared-debugger.ts';
 import { createAnalyzer } from './index.ts';
 
 useSharedDebugger();

@@ -6,7 +6,7 @@
 // gives its value. If that is a function, it is analyzed in turn. Whatever is not understood counts
 // as shared.
 import { isDecimal } from '@lisping/core';
-import type { InspectedFunction } from '@lisping/host';
+import type { InspectedFunction } from '@lisping/runtime/host';
 import type { Reference, Scope, Variable } from 'eslint-scope';
 import type { Class, Node } from 'estree';
 import { fixedValueOf } from './bindings.ts';

@@ -7,7 +7,7 @@ import {
   LispingError,
   type CompiledProgram,
 } from '@lisping/core';
-import { unwrapTranspiled } from '@lisping/host';
+import { unwrapTranspiled } from '@lisping/runtime/host';
 import { displayPath } from './display-path.ts';
 
 /** Compiles an export, or only the passes that one member of its `outputs()` needs. */

@@ -8,7 +8,7 @@ import {
   unwrapTranspiled,
   withOwnDeclarations,
   type Optimizer,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import { loadAnalyzer, type PlanningOptions } from '../load-analyzer.ts';
 import type { RunningCopy } from './bundle.ts';
 import { importDefault, compileDefaultExport, evaluationError } from './evaluate.ts';

@@ -12,7 +12,7 @@ import {
   type HostOptions,
   type Optimizer,
   type Watchers,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import { compileNamedExport } from './choose-export.ts';
 import {
   evaluateJobFile,

@@ -13,7 +13,7 @@ import {
   unwrapTranspiled,
   watchCallbacks,
   type Watchers,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import { describeNativeCode, NATIVE_CODE_HINT } from '../native-code.ts';
 import type { RunningCopy } from './bundle.ts';
 import { displayPath } from './display-path.ts';

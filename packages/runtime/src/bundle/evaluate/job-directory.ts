@@ -10,7 +10,7 @@ import {
   pidNamespaceId,
   removeQuietly,
   TEMPORARY_TAGS,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 
 /** Directories are named lisping-job-NAMESPACE-PID-THREAD-RND. */
 const PREFIX = `lisping-${TEMPORARY_TAGS.job}-`;

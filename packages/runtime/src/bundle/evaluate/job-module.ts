@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { parse } from 'es-module-lexer';
-import { withWriteErrors } from '@lisping/io';
+import { withWriteErrors } from '@lisping/storage/io';
 import { sha256Of } from '../sha256.ts';
 import { bundleJob, type Bundle, type RunningCopy } from './bundle.ts';
 import { findJobFile } from './job-file.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { projectionOnto, WHOLE } from '@lisping/core';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { evaluateSource } from '../../test/support/evaluate-source.ts';
+import { evaluateSource } from '../../../test/bundle/support/evaluate-source.ts';
 import { createAnalyzer } from '../analysis/index.ts';
 import { buildJobBundle } from '../portable-bundle.ts';
 import { findProject } from '../tsconfig.ts';

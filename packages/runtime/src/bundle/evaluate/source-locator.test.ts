@@ -1,7 +1,11 @@
 // Tests which stack frames the locators report for a failure inside a package.
 import { join, resolve } from 'node:path';
 import { errorAt } from '@lisping/core';
-import { findPortableSourceLocation, INLINE_MAP_PREFIX, isLibraryFile } from '@lisping/host';
+import {
+  findPortableSourceLocation,
+  INLINE_MAP_PREFIX,
+  isLibraryFile,
+} from '@lisping/runtime/host';
 import { describe, expect, test } from 'vitest';
 import { CALLER_LOCATOR, createSourceLocator } from './source-locator.ts';
 
@@ -52,7 +56,7 @@ test("without a frame of the user, only a local bundle has the package's positio
 test('an installed Lisping is not named as the package', () => {
   const own = [
     'node_modules/lisping/dist/api.js',
-    'node_modules/lisping/dist/node_modules/@lisping/check/dist/audit.js',
+    'node_modules/lisping/dist/node_modules/@lisping/sim/check/dist/audit.js',
   ];
   expect(LOCATORS.imported([...own, JOB])).toEqual(startOf(JOB));
 });

@@ -9,7 +9,7 @@ import {
   locateFrames,
   stacksToLocate,
   type Frame,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import type { Bundle } from './bundle.ts';
 import { displayPath } from './display-path.ts';
 
@@ -79,10 +79,13 @@ function* callerFrames(error: unknown): Generator<Frame> {
   }
 }
 
+/** Matches the directory `packages` in the path of this module's source, or of its build. */
+const CHECKOUT_PACKAGES = /^.*[\\/](?=runtime[\\/]src[\\/]|cli[\\/]dist[\\/])/;
+
 function isLispingFile(path: string): boolean {
   if (/[\\/]node_modules[\\/]@?lisping[\\/](?!.*node_modules)/.test(path)) return true;
-  // A linked checkout of Lisping is not in `node_modules`. Its code is in `src` or `dist` of each
-  // package.
-  const packages = resolve(fileURLToPath(import.meta.url), '../../../..');
-  return /^[\w-]+[\\/](src|dist)[\\/]/.test(relative(packages, path));
+  // A linked checkout of Lisping is not in `node_modules`. Its code is in `src` of each package, and
+  // in the build.
+  const [packages] = CHECKOUT_PACKAGES.exec(fileURLToPath(import.meta.url)) ?? [];
+  return packages !== undefined && /^[\w-]+[\\/](src|dist)[\\/]/.test(relative(packages, path));
 }

@@ -4,7 +4,7 @@
 // of 3 succeeds just before its cancellation arrives, pass 3 is canceled instead, even if it has
 // not been submitted yet.
 import { LispingError } from '@lisping/core';
-import type { JobId, JobStatus } from '@lisping/protocol';
+import type { JobId, JobStatus } from '@lisping/core/protocol';
 import { withConnection, type Connection, type ConnectionOptions } from './connection.ts';
 import { parseJobId } from './job-ids.ts';
 

@@ -11,7 +11,7 @@ import {
   type ClusterStatus,
   type JobId,
   type JobStatus,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { PRIMARY, randomNodeId } from '../transport/address.ts';
 import { MachineRunner, type HostEffect } from '../transport/machine-runner.ts';
 import { isTransient } from '../transport/errors.ts';

@@ -2,10 +2,10 @@
 // a local run would throw.
 import { dirname, resolve } from 'node:path';
 import { isVerdict, LispingError, shellCommand, type Counters } from '@lisping/core';
-import type { JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/protocol';
-import type { OnProgress, PassPlan } from '@lisping/driver';
-import { displayPath } from '@lisping/bundle/evaluate';
-import type { EngineContext } from '@lisping/runtime';
+import type { JobCompleted, JobId, JobProgress, WaitReason } from '@lisping/core/protocol';
+import type { OnProgress, PassPlan } from '@lisping/runtime/driver';
+import { displayPath } from '@lisping/runtime/bundle/evaluate';
+import type { EngineContext } from '@lisping/runtime/local';
 import type { ConnectionOptions } from './connection.ts';
 import type { TransferContext } from './transfers.ts';
 

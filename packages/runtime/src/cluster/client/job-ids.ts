@@ -8,10 +8,10 @@
 // run started and some random digits, so that the second client can evaluate the job file with the
 // same clock and random numbers as the first (ADR 85).
 import { createHmac, randomBytes } from 'node:crypto';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { formatCount, LispingError } from '@lisping/core';
-import type { EvaluationConditions } from '@lisping/host';
-import { jobId, type JobId } from '@lisping/protocol';
+import type { EvaluationConditions } from '@lisping/runtime/host';
+import { jobId, type JobId } from '@lisping/core/protocol';
 import { tooLargeError } from '../manifest.ts';
 import type { Secret } from '../transport/secret.ts';
 

@@ -1,7 +1,7 @@
 // Sends a job's keys for S3 to the primary at intervals. The primary keeps them only in memory, so
 // it loses them in a restart, and temporary ones expire.
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { JobId } from '@lisping/protocol';
+import type { JobId } from '@lisping/core/protocol';
 import type { TransferContext } from './transfers.ts';
 
 /**

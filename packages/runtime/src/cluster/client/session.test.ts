@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { resolveSettings } from '@lisping/driver';
+import { resolveSettings } from '@lisping/runtime/driver';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { Connection } from './connection.ts';
 import { createSession } from './session.ts';

@@ -5,7 +5,7 @@
 // `--attach JOB_ID`.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import {
   assert,
   BasePacker,
@@ -19,7 +19,7 @@ import {
   type ErrorCode,
   type PassOutline,
 } from '@lisping/core';
-import { TASK_MEMORY_BYTES, checkJobLimits, type JobId } from '@lisping/protocol';
+import { TASK_MEMORY_BYTES, checkJobLimits, type JobId } from '@lisping/core/protocol';
 import {
   allFilesOf,
   DISCARDED,
@@ -30,9 +30,9 @@ import {
   type PassPlan,
   type PassResult,
   type TableVersions,
-} from '@lisping/driver';
-import { NODE_BUILD, type EvaluationConditions } from '@lisping/host';
-import { localFile, storeOf, type FileRef, type FileSystemSettings } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import { NODE_BUILD, type EvaluationConditions } from '@lisping/runtime/host';
+import { localFile, storeOf, type FileRef, type FileSystemSettings } from '@lisping/storage/io';
 import {
   capturesResults,
   passDirectory,
@@ -41,7 +41,7 @@ import {
   type ClusterSummary,
   type EngineContext,
   type ResolvedRunOptions,
-} from '@lisping/runtime';
+} from '@lisping/runtime/local';
 import { checkTaskCounts, encodeManifest, type FileSource, type Manifest } from '../manifest.ts';
 import { bundleForCluster } from '../task/bundle.ts';
 import { readSecret } from '../transport/secret.ts';

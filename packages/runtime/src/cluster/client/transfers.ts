@@ -3,19 +3,19 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { isUrl, LispingError, partName, plural } from '@lisping/core';
-import { resultsPath } from '@lisping/host';
-import { partsDigest, type JobId, type JobStatus } from '@lisping/protocol';
-import { PROGRESS_INTERVAL_MS, type OnProgress } from '@lisping/driver';
+import { resultsPath } from '@lisping/runtime/host';
+import { partsDigest, type JobId, type JobStatus } from '@lisping/core/protocol';
+import { PROGRESS_INTERVAL_MS, type OnProgress } from '@lisping/runtime/driver';
 import {
   assertUnchanged,
   createFileWriter,
   createPart,
   withWriteErrors,
   type FileRef,
-} from '@lisping/io';
-import { type EngineContext } from '@lisping/runtime';
+} from '@lisping/storage/io';
+import { type EngineContext } from '@lisping/runtime/local';
 import { identityOf } from '../part-identity.ts';
 import type { FileSource } from '../manifest.ts';
 import { type Digest, type StoredFile, type StoredPart } from '../transport/primary-api.ts';

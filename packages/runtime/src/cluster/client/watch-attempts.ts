@@ -1,6 +1,6 @@
 // Copies the primary's log of a job's attempts to the run's observer, for `--report`.
-import type { JobId } from '@lisping/protocol';
-import type { RunObserver } from '@lisping/runtime';
+import type { JobId } from '@lisping/core/protocol';
+import type { RunObserver } from '@lisping/runtime/local';
 import type { Connection } from './connection.ts';
 
 const POLL_INTERVAL_MS = 500;

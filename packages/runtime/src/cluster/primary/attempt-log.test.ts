@@ -8,7 +8,7 @@ import {
   type AttemptId,
   type Message,
   type TaskSpec,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { AttemptLog } from './attempt-log.ts';
 

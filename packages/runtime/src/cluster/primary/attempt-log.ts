@@ -12,8 +12,8 @@ import {
   type NodeId,
   type Outcome,
   type Primary,
-} from '@lisping/protocol';
-import type { AttemptEnded, AttemptEvent } from '@lisping/runtime';
+} from '@lisping/core/protocol';
+import type { AttemptEnded, AttemptEvent } from '@lisping/runtime/local';
 import { formatNodeId } from '../transport/address.ts';
 import type { AttemptPage } from '../transport/primary-api.ts';
 

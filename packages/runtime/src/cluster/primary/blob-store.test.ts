@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { expect, test } from 'vitest';
-import { createStores, putBlob, streamOf } from '../../test/support/fixtures.ts';
+import { createStores, putBlob, streamOf } from '../../../test/cluster/support/fixtures.ts';
 import { readVerified } from './checksums.ts';
 
 /** The bytes that one checksum covers. */

@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { LispingError } from '@lisping/core';
-import { writeError } from '@lisping/io';
+import { writeError } from '@lisping/storage/io';
 import type { Logger } from '../transport/log.ts';
 import { contentBytesOf, readVerified, type Extent } from './checksums.ts';
 import { corruptError, missingError, receiveFile, renew } from './files.ts';

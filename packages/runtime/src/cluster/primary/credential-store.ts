@@ -3,8 +3,8 @@
 // Keys for S3 stay in memory only. The client sends them again after a restart.
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { JobSpec } from '@lisping/protocol';
-import { withoutIrrevocableKeys } from '@lisping/io';
+import type { JobSpec } from '@lisping/core/protocol';
+import { withoutIrrevocableKeys } from '@lisping/storage/io';
 import { nullIfMissing, syncDirectory } from '../disk.ts';
 
 /** Stores one file per job. A job's id becomes the file name, so callers must validate it. */

@@ -1,9 +1,9 @@
 // Tests the journal's files: torn tails, corruption, compaction and I/O errors.
 import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { effectId, epoch, nodeId, type JournalEntry } from '@lisping/protocol';
+import { effectId, epoch, nodeId, type JournalEntry } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
-import { temporaryDirectory } from '../../test/support/fixtures.ts';
+import { temporaryDirectory } from '../../../test/cluster/support/fixtures.ts';
 import { JournalFiles } from './journal-files.ts';
 
 const effect = effectId(1);

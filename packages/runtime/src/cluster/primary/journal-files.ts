@@ -7,7 +7,7 @@
 import { constants, readdirSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { errorCode, parseJson, unreachable } from '@lisping/core';
 import {
   effectId,
@@ -17,7 +17,7 @@ import {
   type EffectResult,
   type Epoch,
   type JournalEntry,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { replaceFile, syncDirectory } from '../disk.ts';
 

@@ -1,5 +1,5 @@
 // Logs the primary's decisions, as it journals them.
-import { attemptName, type JournalEntry } from '@lisping/protocol';
+import { attemptName, type JournalEntry } from '@lisping/core/protocol';
 import { formatNodeId } from '../transport/address.ts';
 import type { Logger } from '../transport/log.ts';
 

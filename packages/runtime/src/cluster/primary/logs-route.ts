@@ -1,6 +1,6 @@
 // Collects what tasks have printed from the replicas, which a client may be unable to reach.
 import { errorMessage } from '@lisping/core';
-import type { ScoreboardEntry } from '@lisping/protocol';
+import type { ScoreboardEntry } from '@lisping/core/protocol';
 import { formatNodeId } from '../transport/address.ts';
 import { HttpClient } from '../transport/http.ts';
 import { logsQuerySchema, replicaLogsSchema, type ClusterLogs } from '../transport/logs-api.ts';

@@ -1,10 +1,15 @@
 // Tests the output store against the semantics of `StoreOperation`.
 import { readdirSync, readFileSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { jobId } from '@lisping/protocol';
+import { jobId } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { identityOf } from '../part-identity.ts';
-import { attemptOf, createStores, digestOf, streamOf } from '../../test/support/fixtures.ts';
+import {
+  attemptOf,
+  createStores,
+  digestOf,
+  streamOf,
+} from '../../../test/cluster/support/fixtures.ts';
 import { attemptFileName } from '../transport/primary-api.ts';
 
 const job = jobId('job');

@@ -20,8 +20,8 @@ import {
   unreachable,
   type LispingError,
 } from '@lisping/core';
-import type { PartIdentity, StoreOperation, StoreStatus } from '@lisping/protocol';
-import { renameWithRetrySync, writeError } from '@lisping/io';
+import type { PartIdentity, StoreOperation, StoreStatus } from '@lisping/core/protocol';
+import { renameWithRetrySync, writeError } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { identityOf } from '../part-identity.ts';
 import { nullIfMissing, removeWithRetry, syncDirectory } from '../disk.ts';

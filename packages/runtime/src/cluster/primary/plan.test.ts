@@ -1,6 +1,6 @@
 // Tests planning from a manifest.
 import { expect, test } from 'vitest';
-import { createStores, putBlob, putJob, VERSION } from '../../test/support/fixtures.ts';
+import { createStores, putBlob, putJob, VERSION } from '../../../test/cluster/support/fixtures.ts';
 import { planJob } from './plan.ts';
 
 const source = { kind: 'url', url: 'hdfs://host/a', version: '1' } as const;

@@ -1,7 +1,7 @@
 // Validates the plan that a client has sent. The primary never runs user code, and never reads the
 // input.
 import { rangesOf, splitLength, toLispingError } from '@lisping/core';
-import { checkJobLimits, type EffectResult, type JobSpec } from '@lisping/protocol';
+import { checkJobLimits, type EffectResult, type JobSpec } from '@lisping/core/protocol';
 import * as v from 'valibot';
 import {
   allFilesOf,

@@ -10,8 +10,8 @@ import {
   type JobSpec,
   type StepDown,
   type Timing,
-} from '@lisping/protocol';
-import { withWriteErrors } from '@lisping/io';
+} from '@lisping/core/protocol';
+import { withWriteErrors } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { syncDirectory } from '../disk.ts';
 import { formatNodeId, PRIMARY, reachableEndpoint } from '../transport/address.ts';

@@ -1,6 +1,6 @@
 // Tests the address that a replica advertises, so that a closed port shows before a job needs it.
 import { errorMessage } from '@lisping/core';
-import { nodeIdSchema } from '@lisping/protocol';
+import { nodeIdSchema } from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { formatNodeId } from '../transport/address.ts';
 import { HttpClient } from '../transport/http.ts';

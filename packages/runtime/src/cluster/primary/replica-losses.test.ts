@@ -1,5 +1,5 @@
 // Tests which replicas the primary reports as failed to a run.
-import { nodeId, type ScoreboardEntry } from '@lisping/protocol';
+import { nodeId, type ScoreboardEntry } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { ReplicaLosses } from './replica-losses.ts';
 

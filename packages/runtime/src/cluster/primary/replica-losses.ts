@@ -1,6 +1,6 @@
 // Remembers when the primary has declared each replica lost, for the summary of a run. The
 // scoreboard alone would miss a replica that has returned since. The record is kept in memory.
-import type { JournalEntry, NodeId, ScoreboardEntry } from '@lisping/protocol';
+import type { JournalEntry, NodeId, ScoreboardEntry } from '@lisping/core/protocol';
 import type { FailedReplicas } from '../transport/primary-api.ts';
 import { sendJson, type Route } from '../transport/server.ts';
 

@@ -1,9 +1,15 @@
 // Tests which files the primary deletes.
 import { readdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { expect, test } from 'vitest';
-import { createStores, putBlob, putJob, putOutput, VERSION } from '../../test/support/fixtures.ts';
+import {
+  createStores,
+  putBlob,
+  putJob,
+  putOutput,
+  VERSION,
+} from '../../../test/cluster/support/fixtures.ts';
 import { planJob } from './plan.ts';
 import { sweep } from './retention.ts';
 

@@ -3,7 +3,7 @@
 import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { JobSpec } from '@lisping/protocol';
+import type { JobSpec } from '@lisping/core/protocol';
 import { allFilesOf, decodeManifest, type FileSource } from '../manifest.ts';
 import type { BlobStore } from './blob-store.ts';
 import { renew } from './files.ts';

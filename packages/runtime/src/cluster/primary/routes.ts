@@ -4,7 +4,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { parseJson } from '@lisping/core';
-import type { JobSpec } from '@lisping/protocol';
+import type { JobSpec } from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { tableVersionsSchema, UPLOAD_HEADER, uploadSchema } from '../transport/primary-api.ts';
 import {

@@ -3,8 +3,8 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseJson } from '@lisping/core';
-import type { TableVersions } from '@lisping/driver';
-import type { JobSpec } from '@lisping/protocol';
+import type { TableVersions } from '@lisping/runtime/driver';
+import type { JobSpec } from '@lisping/core/protocol';
 import { nullIfMissing, syncDirectory } from '../disk.ts';
 
 /** A run is named by the text that the ids of all its jobs contain. Callers validate that name. */

@@ -15,7 +15,7 @@ import {
   totalLength,
   type FileSlice,
 } from '@lisping/core';
-import { renameWithRetry, writeError, type FileRef } from '@lisping/io';
+import { renameWithRetry, writeError, type FileRef } from '@lisping/storage/io';
 import {
   TASK_MEMORY_BYTES,
   attemptName,
@@ -26,7 +26,7 @@ import {
   type RunMap,
   type RunReduce,
   type TaskError,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { removeWithRetry } from '../disk.ts';
 import { identityOf } from '../part-identity.ts';

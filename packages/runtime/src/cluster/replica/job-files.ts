@@ -8,7 +8,7 @@ import {
   storeOf,
   type Connect,
   type FileSystemSettings,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { decodeManifest, type Manifest, type ManifestFile } from '../manifest.ts';
 import { isTransient } from '../transport/errors.ts';
 import type { PrimaryApi } from '../transport/primary-api.ts';

@@ -11,14 +11,14 @@
 import { mkdir, open, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checksum, totalLength, type SegmentInfo } from '@lisping/core';
-import { renameWithRetry } from '@lisping/io';
+import { renameWithRetry } from '@lisping/storage/io';
 import {
   attemptIdSchema,
   countersSchema,
   type AttemptId,
   type LocalMapOutput,
   type TaskCounters,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { removeWithRetry, syncDirectory, writeAt } from '../disk.ts';
 import { InvalidResultError, segmentsSchema } from './task-process.ts';

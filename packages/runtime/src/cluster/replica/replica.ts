@@ -7,7 +7,7 @@
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorCode, LispingError } from '@lisping/core';
-import { writeError } from '@lisping/io';
+import { writeError } from '@lisping/storage/io';
 import {
   createReplica,
   DEFAULT_TIMING,
@@ -18,7 +18,7 @@ import {
   type EffectResult,
   type LocalMapOutput,
   type Replica,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { removeWithRetry } from '../disk.ts';
 import { formatNodeId, PRIMARY, randomNodeId } from '../transport/address.ts';

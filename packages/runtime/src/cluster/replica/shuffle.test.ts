@@ -22,7 +22,7 @@ import {
   type Fetch,
   type LocalMapOutput,
   type MapOutputLocation,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { HttpClient } from '../transport/http.ts';
 import { createLogger } from '../transport/log.ts';

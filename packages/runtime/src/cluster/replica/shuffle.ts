@@ -13,7 +13,7 @@ import { constants, open, type FileHandle } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
 import { assert, totalLength, type RunExtent, type SegmentInfo } from '@lisping/core';
-import type { ReduceRequest } from '@lisping/runtime/task';
+import type { ReduceRequest } from '@lisping/runtime/local/task';
 import {
   attemptIdSchema,
   natural,
@@ -23,7 +23,7 @@ import {
   type FetchStatus,
   type MapOutputLocation,
   type NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { writeAt } from '../disk.ts';
 import { connectionError } from '../transport/errors.ts';

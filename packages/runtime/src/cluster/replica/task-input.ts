@@ -8,7 +8,7 @@ import {
   storeOf,
   type FileRef,
   type FileSystems,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { ManifestFile } from '../manifest.ts';
 
 /** Reads a file that is not in a remote file system. */

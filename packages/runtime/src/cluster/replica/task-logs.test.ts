@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, rmSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { epoch, jobId } from '@lisping/protocol';
+import { epoch, jobId } from '@lisping/core/protocol';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { createLogger } from '../transport/log.ts';
 import { Printed, TaskLogs } from './task-logs.ts';

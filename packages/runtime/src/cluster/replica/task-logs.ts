@@ -4,7 +4,7 @@
 import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorCode, formatCount, parseJson } from '@lisping/core';
-import { natural, nodeIdSchema, type AttemptId, type NodeId } from '@lisping/protocol';
+import { natural, nodeIdSchema, type AttemptId, type NodeId } from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { throttledWarning, type Logger } from '../transport/log.ts';
 import {

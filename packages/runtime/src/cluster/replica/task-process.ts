@@ -8,7 +8,7 @@ import type { Readable, Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import { assert, parseJson, type ByteRange, type FileRange, type SegmentInfo } from '@lisping/core';
-import { countersSchema, natural, taskErrorSchema, type TaskError } from '@lisping/protocol';
+import { countersSchema, natural, taskErrorSchema, type TaskError } from '@lisping/core/protocol';
 import * as v from 'valibot';
 import {
   decodeHeader,

@@ -2,7 +2,7 @@
 // process has access to it.
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { AttemptId } from '@lisping/protocol';
+import type { AttemptId } from '@lisping/core/protocol';
 import { removeWithRetry } from '../disk.ts';
 import { attemptFileName } from '../transport/primary-api.ts';
 

@@ -8,11 +8,9 @@ import {
   buildJobBundle,
   type PortableBundle,
   type PortableBundleOptions,
-} from '@lisping/bundle';
+} from '@lisping/runtime/bundle';
 import { HOST_MODULE, JOB_MODULE } from './messages.ts';
 
-// Tests run this module from src/, everything else from dist/.
-const MAIN = import.meta.url.endsWith('.ts') ? './main.ts' : './main.js';
 /** The host module does not contain this byte, since esbuild escapes it. */
 const SEPARATOR = 0;
 /** The free variable from which the host module takes the name of the job file. */
@@ -40,7 +38,7 @@ export async function bundleForCluster(
 }
 
 function bundleHost(options: PortableBundleOptions): Promise<PortableBundle> {
-  const file = fileURLToPath(new URL(MAIN, import.meta.url));
+  const file = fileURLToPath(new URL('main.ts', import.meta.url));
   const entry = `import { main } from ${JSON.stringify(file)};
 import * as api from 'lisping';
 export * from 'lisping';

@@ -3,7 +3,7 @@
 import { readSync, writeSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import type { ByteRange } from '@lisping/core';
-import { streamedFile, type OpenFile, type Prefetch } from '@lisping/io';
+import { streamedFile, type OpenFile, type Prefetch } from '@lisping/storage/io';
 import {
   decodeHeader,
   encodeFrame,

@@ -2,7 +2,7 @@
 // one after the other, each with a fresh instance of the job's module.
 import { isAbsolute } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { evaluateProgram, type JobFactory } from '@lisping/bundle/evaluate';
+import { evaluateProgram, type JobFactory } from '@lisping/runtime/bundle/evaluate';
 import {
   causesOf,
   compressionOf,
@@ -13,8 +13,8 @@ import {
   type RecordRef,
   type SegmentInfo,
 } from '@lisping/core';
-import { shortenError } from '@lisping/protocol';
-import { bufferWrites } from '@lisping/io';
+import { shortenError } from '@lisping/core/protocol';
+import { bufferWrites } from '@lisping/storage/io';
 import {
   listenForAsyncErrors,
   processExitError,
@@ -22,7 +22,7 @@ import {
   TaskHost,
   unexpectedExitError,
   type OutputSink,
-} from '@lisping/runtime/task';
+} from '@lisping/runtime/local/task';
 import { openInput, receiveOrder, redirectPrinting, send, sendBytes } from './channel.ts';
 import { instrument, Pacer, traceRecords } from './instrument.ts';
 import { JOB_MODULE, RECORD_FD, type TaskOrder } from './messages.ts';

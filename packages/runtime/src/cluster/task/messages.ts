@@ -8,9 +8,9 @@
 // A frame is the index of its kind as a byte, the length of its payload as 32 bits, and the
 // payload.
 import type { Counters, FileRange, SegmentInfo } from '@lisping/core';
-import type { JobEnvironment } from '@lisping/host';
-import type { TaskError } from '@lisping/protocol';
-import type { AttemptRequest, TaskSettings } from '@lisping/runtime/task';
+import type { JobEnvironment } from '@lisping/runtime/host';
+import type { TaskError } from '@lisping/core/protocol';
+import type { AttemptRequest, TaskSettings } from '@lisping/runtime/local/task';
 
 export const TO_REPLICA_FD = 3;
 export const FROM_REPLICA_FD = 4;

@@ -2,8 +2,8 @@
 import type { EventEmitter } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { getHeapStatistics } from 'node:v8';
-import { trackGlobals } from '@lisping/bundle/evaluate';
-import { watchLeftovers } from '@lisping/host';
+import { trackGlobals } from '@lisping/runtime/bundle/evaluate';
+import { watchLeftovers } from '@lisping/runtime/host';
 
 /**
  * A process whose heap is fuller than this is not reused, so that no attempt fails because of

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
 import { LispingError } from '@lisping/core';
-import { nodeId, type NodeId } from '@lisping/protocol';
+import { nodeId, type NodeId } from '@lisping/core/protocol';
 
 export const PRIMARY: NodeId = nodeId(1);
 

@@ -18,7 +18,7 @@ import {
   removeQuietly,
   withWriteErrors,
   writeError,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import * as v from 'valibot';
 import { hasFileModes, replaceFile, syncDirectory } from '../disk.ts';
 

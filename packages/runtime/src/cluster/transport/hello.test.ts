@@ -1,6 +1,6 @@
 // Tests which peers accept each other when a link is opened.
 import { nodeBuildWarnings, rejectWarnings } from '@lisping/core';
-import { NODE_BUILD } from '@lisping/host';
+import { NODE_BUILD } from '@lisping/runtime/host';
 import { assert, expect, test } from 'vitest';
 import { checkHello, encodeHello, parsePrimaryHello, type Hello } from './hello.ts';
 

@@ -1,8 +1,8 @@
 // The hello, with which the primary and a replica or client identify themselves when they connect.
 // It travels in a header of the WebSocket handshake.
 import { LispingError, parseJson, type NodeBuild } from '@lisping/core';
-import { NODE_BUILD, NODE_MAJOR } from '@lisping/host';
-import { PROTOCOL_VERSION } from '@lisping/protocol';
+import { NODE_BUILD, NODE_MAJOR } from '@lisping/runtime/host';
+import { PROTOCOL_VERSION } from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { PRIMARY } from './address.ts';
 import { badRequest } from './server.ts';

@@ -1,8 +1,8 @@
 // The client side of the data plane: HTTP requests over pooled TLS connections.
 import type { IncomingMessage } from 'node:http';
 import { LispingError, parseJson } from '@lisping/core';
-import * as http from '@lisping/http';
-import { errorCodeSchema } from '@lisping/protocol';
+import * as http from '@lisping/storage/http';
+import { errorCodeSchema } from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { parseEndpoint } from './address.ts';
 import { connectionError } from './errors.ts';

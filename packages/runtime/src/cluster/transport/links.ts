@@ -3,7 +3,13 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { isLispingError, type LispingError } from '@lisping/core';
-import { decodeMessage, encodeMessage, nodeId, type Message, type NodeId } from '@lisping/protocol';
+import {
+  decodeMessage,
+  encodeMessage,
+  nodeId,
+  type Message,
+  type NodeId,
+} from '@lisping/core/protocol';
 import { WebSocket, WebSocketServer } from 'ws';
 import { formatNodeId, parseEndpoint, PRIMARY } from './address.ts';
 import { connectionError } from './errors.ts';

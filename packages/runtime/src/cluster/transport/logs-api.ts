@@ -1,6 +1,6 @@
 // The requests for what tasks have printed. A client sends `POST /logs` to the primary, which sends
 // `POST /task-logs` to every replica.
-import { attemptIdSchema, jobIdSchema, natural, type AttemptId } from '@lisping/protocol';
+import { attemptIdSchema, jobIdSchema, natural, type AttemptId } from '@lisping/core/protocol';
 import * as v from 'valibot';
 
 export interface LogsQuery {

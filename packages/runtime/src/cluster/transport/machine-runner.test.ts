@@ -6,7 +6,7 @@ import {
   type Effect,
   type Machine,
   type Message,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { PRIMARY } from './address.ts';
 import { MachineRunner, type MachineRunnerOptions } from './machine-runner.ts';

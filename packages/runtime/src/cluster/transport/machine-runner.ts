@@ -10,7 +10,14 @@ import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '@lisping/core';
-import type { Effect, EffectResult, Machine, Message, NodeId, TimerId } from '@lisping/protocol';
+import type {
+  Effect,
+  EffectResult,
+  Machine,
+  Message,
+  NodeId,
+  TimerId,
+} from '@lisping/core/protocol';
 
 /** The effects that the runner leaves to its owner. */
 export type HostEffect = Exclude<Effect, { kind: 'send' | 'set-timer' | 'cancel-timer' }>;

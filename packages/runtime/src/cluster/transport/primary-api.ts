@@ -4,12 +4,12 @@
 // A blob is an uploaded file, named by its SHA-256. A part is one task's output file. Its captured
 // pairs are what the task has emitted, kept so that `run()` can return them as values.
 import { buffer } from 'node:stream/consumers';
-import { sha256Of } from '@lisping/bundle';
+import { sha256Of } from '@lisping/runtime/bundle';
 import { isLispingError } from '@lisping/core';
-import type { TableVersions } from '@lisping/driver';
-import type { Part } from '@lisping/io';
-import type { AttemptEvent } from '@lisping/runtime';
-import { natural, type AttemptId, type NodeId, type StoreStatus } from '@lisping/protocol';
+import type { TableVersions } from '@lisping/runtime/driver';
+import type { Part } from '@lisping/storage/io';
+import type { AttemptEvent } from '@lisping/runtime/local';
+import { natural, type AttemptId, type NodeId, type StoreStatus } from '@lisping/core/protocol';
 import * as v from 'valibot';
 import { connectionError } from './errors.ts';
 import type { HttpClient } from './http.ts';

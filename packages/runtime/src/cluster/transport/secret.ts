@@ -2,7 +2,7 @@
 import { createSecretKey, hkdfSync, randomBytes, type KeyObject } from 'node:crypto';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { errorCode, LispingError } from '@lisping/core';
-import { withWriteErrors } from '@lisping/io';
+import { withWriteErrors } from '@lisping/storage/io';
 import { hasFileModes } from '../disk.ts';
 
 /**

@@ -10,7 +10,13 @@ import {
   type PassOutline,
   type ProgramOutline,
 } from '@lisping/core';
-import { asLocation, escapeName, isTemporary, unescapeName, type Location } from '@lisping/io';
+import {
+  asLocation,
+  escapeName,
+  isTemporary,
+  unescapeName,
+  type Location,
+} from '@lisping/storage/io';
 import { chooseReading, splitName, type InputRequest, type InputSource } from './input-request.ts';
 
 /** Returns the paths that match a glob. */

@@ -7,7 +7,7 @@ import {
   splitOrigin,
   type FileRef,
   type InputFinder,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 
 type Statuses = Pick<InputFinder, 'status'>;
 

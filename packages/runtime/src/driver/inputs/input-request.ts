@@ -1,6 +1,6 @@
 // The inputs of a run as the user gives them.
 import { LispingError, type ErrorReport } from '@lisping/core';
-import { asLocation, type FileRef, type Location, type LockOptions } from '@lisping/io';
+import { asLocation, type FileRef, type Location, type LockOptions } from '@lisping/storage/io';
 import type { RunSettings } from '../settings.ts';
 import type { TableVersions } from './table-inputs.ts';
 

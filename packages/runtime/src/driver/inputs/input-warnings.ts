@@ -16,7 +16,7 @@ import {
   type Depth,
   type FileRef,
   type FileSystems,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { InputRequest } from './input-request.ts';
 
 /**

@@ -42,8 +42,8 @@ import {
   type Location,
   type PartitionSkipper,
   type RunInput,
-} from '@lisping/io';
-import { otherTimeZone } from '@lisping/host';
+} from '@lisping/storage/io';
+import { otherTimeZone } from '@lisping/runtime/host';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { compressedCopyWarnings, outputWarnings, withoutDuplicates } from './input-warnings.ts';

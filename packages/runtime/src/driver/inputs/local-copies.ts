@@ -1,7 +1,7 @@
 // Local copies of remote input files and side files.
 import { join } from 'node:path';
 import { isUrl, sideFileSuffix } from '@lisping/core';
-import { createFileWriter, localFile, type FileRef, type FileSystems } from '@lisping/io';
+import { createFileWriter, localFile, type FileRef, type FileSystems } from '@lisping/storage/io';
 import type { ResolvedInputs } from './inputs.ts';
 
 /**

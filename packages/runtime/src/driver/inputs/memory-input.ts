@@ -1,7 +1,7 @@
 // The option `input` of `run()`, `check()` and `simulate()`: paths, or files and rows in memory.
 import { isLispingError, isStruct } from '@lisping/core';
-import { createRowFile } from '@lisping/formats';
-import { toInputLocation } from '@lisping/io';
+import { createRowFile } from '@lisping/core/formats';
+import { toInputLocation } from '@lisping/storage/io';
 import type { InputArgument, InputSource, NamedReading } from './input-request.ts';
 
 /** An input file that exists only in memory. The job parses it with its input format. */

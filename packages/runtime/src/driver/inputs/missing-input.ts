@@ -8,7 +8,7 @@ import {
   type FileRef,
   type FileSystems,
   type InputFinder,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { areComplete, isMarkedComplete, SUCCESS } from './complete-directories.ts';
 import type { InputRequest } from './input-request.ts';
 

@@ -14,7 +14,7 @@ import {
   type ErrorReport,
   type Warning,
 } from '@lisping/core';
-import { isPattern, type FileRef } from '@lisping/io';
+import { isPattern, type FileRef } from '@lisping/storage/io';
 import { splitName, type InputRequest } from './input-request.ts';
 
 export interface MixedInput {

@@ -14,7 +14,7 @@ import {
   unescapeName,
   type InputFinder,
   type Location,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { InputRequest } from './input-request.ts';
 import { outputLayouts } from '../output-layouts.ts';
 

@@ -11,7 +11,7 @@ import {
   type FileRef,
   type InputFinder,
   type PartitionSkipper,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { Program } from '../program.ts';
 import { isEmptyPartition } from './complete-directories.ts';
 

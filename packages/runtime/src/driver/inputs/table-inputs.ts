@@ -2,7 +2,12 @@
 // commit at any time, so each path is opened only once. If two inputs both name `sales`, or the run
 // lists its inputs again, they get the same version.
 import type { InputDirectory, InputOutline, SkipObstacle } from '@lisping/core';
-import { unescapeName, type FileSystems, type InputFinder, type TableLocation } from '@lisping/io';
+import {
+  unescapeName,
+  type FileSystems,
+  type InputFinder,
+  type TableLocation,
+} from '@lisping/storage/io';
 import type {
   InputTable,
   ListFiles,
@@ -10,7 +15,7 @@ import type {
   TableFiles,
   TableKind,
   TableSource,
-} from '@lisping/tables';
+} from '@lisping/storage/tables';
 import { InputJudge, type InputFilter } from './skipped-partitions.ts';
 
 /** A table that a run has read. `LOCATION@VERSION` reads the same rows again. */
@@ -122,7 +127,7 @@ export class TableInputs {
     this.#tables.set(given, opening);
     const opened = await opening;
     const { table } = opened;
-    const { assertReadsTable } = await import('@lisping/tables');
+    const { assertReadsTable } = await import('@lisping/storage/tables');
     for (const reader of readers) assertReadsTable(reader, table, location);
     const judge = filter && new InputJudge(filter);
     const listFiles = await opened.select(judge);
@@ -142,7 +147,7 @@ export class TableInputs {
   }
 
   async #open(found: TableLocation, pinned: string | undefined): Promise<InputTable> {
-    const { openInputTable } = await import('@lisping/tables');
+    const { openInputTable } = await import('@lisping/storage/tables');
     const opened = await openInputTable(this.#files, found);
     // An Iceberg snapshot that is selected by id has the schema of its time, while the current
     // snapshot has the table's latest schema. So select the pinned version by id only if it is no

@@ -12,7 +12,7 @@
 // the sizes of all files that belong to no table.
 import { createHash } from 'node:crypto';
 import { compareStrings } from '@lisping/core';
-import type { Checksum } from '@lisping/io';
+import type { Checksum } from '@lisping/storage/io';
 
 /** The lengths of the hashes, in characters of base64url. */
 const LENGTHS = { parameters: 6, kinds: 3, sizes: 5, content: 8 } as const;

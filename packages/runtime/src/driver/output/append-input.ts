@@ -5,7 +5,13 @@
 // grows. So a table counts only if it is where the new rows come from (`selectComparedTables`).
 import { posix } from 'node:path';
 import { isLispingError, splitPathList, type ErrorCode } from '@lisping/core';
-import { checksumOf, contains, requestAll, type FileRef, type FileSystem } from '@lisping/io';
+import {
+  checksumOf,
+  contains,
+  requestAll,
+  type FileRef,
+  type FileSystem,
+} from '@lisping/storage/io';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 import type { TableScan } from '../inputs/table-inputs.ts';
 import { countEntries, type FileContent } from './append-digest.ts';

@@ -13,9 +13,9 @@ import {
   type Warning,
   type WarningCode,
 } from '@lisping/core';
-import { mayBeSecret } from '@lisping/host';
-import type { FileSystem } from '@lisping/io';
-import type { AppendInput, RecordedAppend } from '@lisping/tables';
+import { mayBeSecret } from '@lisping/runtime/host';
+import type { FileSystem } from '@lisping/storage/io';
+import type { AppendInput, RecordedAppend } from '@lisping/storage/tables';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 import { versionsOf, type TableVersions } from '../inputs/table-inputs.ts';
 import { listUserParameters, restartWith, type RunSettings } from '../settings.ts';

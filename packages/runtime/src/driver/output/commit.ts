@@ -28,7 +28,7 @@ import {
   type PartitionChanges,
   type PartNaming,
   type TableCommits,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { TaskPart } from '../engine.ts';
 import type { OutputPlan } from './output-target.ts';
 import type { PassOutput } from './pass-output.ts';

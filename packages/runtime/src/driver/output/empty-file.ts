@@ -6,7 +6,12 @@
 //   that empty day from one that has not arrived.
 import { gzipSync } from 'node:zlib';
 import { partName, type PassOutline, type TableTarget } from '@lisping/core';
-import { respell, type NamedPartitions, type OutputFile, type PartNaming } from '@lisping/io';
+import {
+  respell,
+  type NamedPartitions,
+  type OutputFile,
+  type PartNaming,
+} from '@lisping/storage/io';
 import type { Program } from '../program.ts';
 
 export interface EmptyFile {

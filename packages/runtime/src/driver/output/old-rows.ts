@@ -5,7 +5,7 @@
 // 1. Under `--update`, some path must carry every row that the program does not delete by name.
 // 2. Under `--append` and `--overwrite-partitions written`, the program must not carry the table.
 //
-// A third rule depends on the rows, so the commit applies it (`io/src/load-rules/shrink.ts`).
+// A third rule depends on the rows, so the commit applies it (`storage/src/io/load-rules/shrink.ts`).
 import {
   shellCommand,
   usageError,
@@ -14,7 +14,13 @@ import {
   type DroppingOperator,
   type ProgramOutline,
 } from '@lisping/core';
-import { childOf, createRelativizer, isWithin, prefixesOf, type WriteMode } from '@lisping/io';
+import {
+  childOf,
+  createRelativizer,
+  isWithin,
+  prefixesOf,
+  type WriteMode,
+} from '@lisping/storage/io';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 import { outputLayouts } from '../output-layouts.ts';
 

@@ -30,8 +30,13 @@ import {
   type OverwriteOptions,
   type TableCommits,
   type WriteMode,
-} from '@lisping/io';
-import type { Compaction, RecordedAppend, TableOutput, TableOutputOptions } from '@lisping/tables';
+} from '@lisping/storage/io';
+import type {
+  Compaction,
+  RecordedAppend,
+  TableOutput,
+  TableOutputOptions,
+} from '@lisping/storage/tables';
 import type { OutputKind } from '../inputs/input-request.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 import { hasAllInput, unlessGone } from './append-input.ts';
@@ -264,7 +269,7 @@ async function openMemberTables(
   { files, location, program }: OutputContext,
   options: TableOutputOptions,
 ): Promise<OutputTarget> {
-  const { MemberTables } = await import('@lisping/tables');
+  const { MemberTables } = await import('@lisping/storage/tables');
   const members = await MemberTables.open(files, location, loadLayouts(program), options);
   const { duplicates } = members;
   return {
@@ -287,7 +292,7 @@ async function openHiveTable(
   options: PrepareOptions,
 ): Promise<OutputTarget> {
   const { files, location, program } = context;
-  const { HiveOutput } = await import('@lisping/tables');
+  const { HiveOutput } = await import('@lisping/storage/tables');
   const layouts = outputLayouts(program.passes);
   const table = await HiveOutput.open(files, location, { ...options, metastore, layouts });
   return {
@@ -308,7 +313,7 @@ async function openLakeTable(
   options: TableOutputOptions,
 ): Promise<OutputTarget> {
   const { files, location } = context;
-  const { TableOutput } = await import('@lisping/tables');
+  const { TableOutput } = await import('@lisping/storage/tables');
   const table = await TableOutput.open(files, location, options);
   return {
     newLakeTables: table.isNew ? [location] : [],

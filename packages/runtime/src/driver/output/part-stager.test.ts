@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { DEFAULT_NAMING, FileSystems } from '@lisping/io';
+import { DEFAULT_NAMING, FileSystems } from '@lisping/storage/io';
 import { expect, it } from 'vitest';
 import { CONCURRENCY } from './commit.ts';
 import { PartStager } from './part-stager.ts';

@@ -2,7 +2,7 @@
 // file before the job's commit, and its abort removes them all.
 import { hash } from 'node:crypto';
 import { compareStrings, LispingError } from '@lisping/core';
-import type { Part } from '@lisping/io';
+import type { Part } from '@lisping/storage/io';
 import type { TaskPart } from '../engine.ts';
 import type { PassOutput } from './pass-output.ts';
 import { commitPart, CONCURRENCY, type CommitOptions } from './commit.ts';

@@ -1,6 +1,6 @@
 // The digest by which a load into a Hive table recognizes its own repetition.
 import type { ProgramOutline } from '@lisping/core';
-import { MEMORY, type FileRef } from '@lisping/io';
+import { MEMORY, type FileRef } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
 import { resolveSettings } from '../settings.ts';
 import { digestRun } from './run-digest.ts';

@@ -2,7 +2,7 @@
 // and other inputs.
 import { createHash } from 'node:crypto';
 import type { ProgramOutline } from '@lisping/core';
-import { createRelativizer, MEMORY, type FileRef, type WriteMode } from '@lisping/io';
+import { createRelativizer, MEMORY, type FileRef, type WriteMode } from '@lisping/storage/io';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 import { identityOfSettings, type RunSettings } from '../settings.ts';
 

@@ -16,8 +16,8 @@ import {
   type ProgramOutline,
   type UpdateFacts,
 } from '@lisping/core';
-import { readAll, type FileRef, type FileSystem } from '@lisping/io';
-import type { TablePlan } from '@lisping/tables';
+import { readAll, type FileRef, type FileSystem } from '@lisping/storage/io';
+import type { TablePlan } from '@lisping/storage/tables';
 import type { TaskPart } from '../engine.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 import { restartWith, type RunSettings } from '../settings.ts';

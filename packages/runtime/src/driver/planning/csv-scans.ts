@@ -8,7 +8,7 @@ import {
   type LispingError,
   type PassOutline,
 } from '@lisping/core';
-import type { FileRef } from '@lisping/io';
+import type { FileRef } from '@lisping/storage/io';
 import type { PassPlan } from '../engine.ts';
 import type { Program } from '../program.ts';
 import { isRemote } from './tentative.ts';

@@ -11,7 +11,7 @@ import {
   type InputOutline,
   type PassOutline,
 } from '@lisping/core';
-import type { FileRef } from '@lisping/io';
+import type { FileRef } from '@lisping/storage/io';
 import type { Engine, PassPlan } from '../engine.ts';
 import { inputFilesOf, type ReadRequest, type ResolvedInputs } from '../inputs/inputs.ts';
 import type { OutputPlan } from '../output/output-target.ts';

@@ -14,7 +14,7 @@ import {
   type ProgramOutline,
   type SampleSize,
 } from '@lisping/core';
-import type { FileRef } from '@lisping/io';
+import type { FileRef } from '@lisping/storage/io';
 import { inputFilesOf, type ReadRequest } from '../inputs/inputs.ts';
 import type { RunSettings } from '../settings.ts';
 

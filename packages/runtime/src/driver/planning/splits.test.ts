@@ -1,5 +1,5 @@
 import { compileJobs, job } from '@lisping/core';
-import { FileSystems } from '@lisping/io';
+import { FileSystems } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
 import { programOf } from '../program.ts';
 import { assertFewEnoughSegments, planMapTasks } from './splits.ts';

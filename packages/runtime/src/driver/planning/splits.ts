@@ -18,8 +18,8 @@ import {
   type InputOutline,
   type PassOutline,
 } from '@lisping/core';
-import { isRowFile } from '@lisping/formats';
-import type { FileRef } from '@lisping/io';
+import { isRowFile } from '@lisping/core/formats';
+import type { FileRef } from '@lisping/storage/io';
 import type { Engine, PassPlan } from '../engine.ts';
 import type { Program } from '../program.ts';
 import { isRemote } from './tentative.ts';

@@ -1,6 +1,6 @@
 // The output that a pass stores for later passes.
 import { partName, passName, recordsWritten, statisticsOf } from '@lisping/core';
-import type { FileRef } from '@lisping/io';
+import type { FileRef } from '@lisping/storage/io';
 import type { PassResult } from '../engine.ts';
 
 /** The output of an intermediate pass. */

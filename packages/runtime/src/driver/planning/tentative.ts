@@ -9,7 +9,7 @@ import {
   type LispingError,
   type PassOutline,
 } from '@lisping/core';
-import { MEMORY, type FileRef } from '@lisping/io';
+import { MEMORY, type FileRef } from '@lisping/storage/io';
 import type { PassPlan, PassResult } from '../engine.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
 

@@ -1,6 +1,6 @@
 import { compileJobs, graph, job, type InputFormat } from '@lisping/core';
-import { csv, json, lines } from '@lisping/formats';
-import { FileSystems } from '@lisping/io';
+import { csv, json, lines } from '@lisping/core/formats';
+import { FileSystems } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
 import { programOf } from '../program.ts';
 import { runPasses } from '../running/run-passes.ts';

@@ -1,6 +1,6 @@
 // The driver with an engine that only records what it is asked to do.
 import { compileJobs, CounterSet, graph, job, LispingError, type Pipeline } from '@lisping/core';
-import { FileSystems } from '@lisping/io';
+import { FileSystems } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
 import type { PassPlan, PassResult } from '../engine.ts';
 import { resolveInputs } from '../inputs/inputs.ts';

@@ -4,7 +4,7 @@
 // No task can decide that, since the field may be rare, and occur only in another split. So a task
 // only counts its suspicion, and the driver then reads the files itself.
 import { createWarning, isAllowed, type SimilarField, type Warning } from '@lisping/core';
-import type { FileRef } from '@lisping/io';
+import type { FileRef } from '@lisping/storage/io';
 import type { PlanRequest } from '../planning/plan.ts';
 import type { Program } from '../program.ts';
 import { mayHaveCounted, type FinishedPass } from './summary.ts';

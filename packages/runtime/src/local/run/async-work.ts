@@ -1,7 +1,7 @@
 // Detects asynchronous work that a job started. Job functions must be synchronous, because anything
 // that a timer or promise emits later is lost. The check runs before the output is committed.
 import { describeThrown, isLispingError, LispingError } from '@lisping/core';
-import { waitUntilIdle } from '@lisping/host';
+import { waitUntilIdle } from '@lisping/runtime/host';
 
 /** Catches uncaught exceptions and unhandled rejections, which would otherwise end the thread. */
 export interface AsyncErrorListener {

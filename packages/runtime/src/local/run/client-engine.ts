@@ -1,8 +1,8 @@
 // The local engine as `submit` uses it, to run a small pass on the user's machine and save a Hadoop
 // job. The input and the side files of such a pass are remote.
 import { rm } from 'node:fs/promises';
-import { LocalCopies, type Engine } from '@lisping/driver';
-import { makeTemporaryDirectory } from '@lisping/io';
+import { LocalCopies, type Engine } from '@lisping/runtime/driver';
+import { makeTemporaryDirectory } from '@lisping/storage/io';
 import { localEngine, type LocalOptions } from './local-engine.ts';
 
 export type ClientEngineOptions = Pick<LocalOptions, 'memoryBytes' | 'signal' | 'onNotice'>;

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { job } from '@lisping/core';
-import { withSettings } from '@lisping/driver';
+import { withSettings } from '@lisping/runtime/driver';
 import { beforeAll, expect, it } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
 import { run } from '../run/run.ts';

@@ -1,9 +1,9 @@
 // What `run()` provides to the engine that it uses: the local one, or that of a live cluster.
 import { join } from 'node:path';
 import { passName, type PassOutline, type TableTarget } from '@lisping/core';
-import type { Engine, PassPlan, ResolvedInputs, TableVersions } from '@lisping/driver';
-import { resultsPath, type EvaluationConditions } from '@lisping/host';
-import type { FileSystems } from '@lisping/io';
+import type { Engine, PassPlan, ResolvedInputs, TableVersions } from '@lisping/runtime/driver';
+import { resultsPath, type EvaluationConditions } from '@lisping/runtime/host';
+import type { FileSystems } from '@lisping/storage/io';
 import type { RunObserver } from './observer.ts';
 
 export interface EngineContext {

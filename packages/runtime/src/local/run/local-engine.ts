@@ -17,7 +17,7 @@ import {
   type PassPlan,
   type PassResult,
   type TaskPart,
-} from '@lisping/driver';
+} from '@lisping/runtime/driver';
 import {
   assertUnchanged,
   localFile,
@@ -25,7 +25,7 @@ import {
   withWriteErrors,
   type Part,
   type UnhashedPart,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { AttemptRequest, TaskResult, TaskSettings } from '../task/messages.ts';
 import { SegmentStore } from '../task/segment-store.ts';
 import type { Pool, TaskWorker } from '../worker/pool.ts';

@@ -1,6 +1,6 @@
 // What an engine tells the report of a run about its attempts.
 import type { Counters, ProgramOutline, Split } from '@lisping/core';
-import type { PassPlan } from '@lisping/driver';
+import type { PassPlan } from '@lisping/runtime/driver';
 import type { AttemptRequest, TaskResult } from '../task/messages.ts';
 
 interface NodeEvent {

@@ -19,9 +19,9 @@ import {
   type CommitResult,
   type OutputPlan,
   type ResolvedInputs,
-} from '@lisping/driver';
-import { readResults } from '@lisping/host';
-import { writeToStdout } from '@lisping/host/stdout';
+} from '@lisping/runtime/driver';
+import { readResults } from '@lisping/runtime/host';
+import { writeToStdout } from '@lisping/runtime/host/stdout';
 import {
   createWorkspace,
   TEMPORARY_TAGS,
@@ -34,7 +34,7 @@ import {
   type Location,
   type Part,
   type StagingArea,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { resultsOf } from './context.ts';
 import { storeResults, type StoredResults } from './result-store.ts';
 import type { ResolvedRunOptions } from './run-options.ts';

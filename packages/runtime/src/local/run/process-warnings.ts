@@ -1,7 +1,7 @@
 // Warns about the settings that local tasks inherit from the calling process and cannot change.
 import { createWarning, type Warning } from '@lisping/core';
-import type { RunSettings } from '@lisping/driver';
-import { hasStandardLocale, jobEnvironment, otherTimeZone } from '@lisping/host';
+import type { RunSettings } from '@lisping/runtime/driver';
+import { hasStandardLocale, jobEnvironment, otherTimeZone } from '@lisping/runtime/host';
 
 /** Compares the process's time zone and locale with those that a cluster would use. */
 export function processWarnings(job: unknown, { env }: RunSettings): Warning[] {

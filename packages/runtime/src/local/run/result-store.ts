@@ -9,7 +9,7 @@ import {
   renameWithRetrySync,
   withWriteErrors,
   type LocalWorkspace,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 
 export interface StoredResults {
   readonly paths: readonly string[];

@@ -5,8 +5,8 @@ import type {
   RunProgress,
   SettingOptions,
   WithSettings,
-} from '@lisping/driver';
-import type { OverwriteOptions, WriteMode } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import type { OverwriteOptions, WriteMode } from '@lisping/storage/io';
 
 /** The options of `run()`. */
 export interface RunOptions extends SettingOptions, OverwriteOptions {

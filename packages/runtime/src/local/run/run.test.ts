@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { job, sum, type Emit } from '@lisping/core';
-import { withSettings } from '@lisping/driver';
-import { FileSystems } from '@lisping/io';
+import { withSettings } from '@lisping/runtime/driver';
+import { FileSystems } from '@lisping/storage/io';
 import { expect, test } from 'vitest';
 import { useDirectory } from '@lisping/test-support/directory';
-import { contentOf, treeOf } from '../../../io/test/support/contract.ts';
+import { contentOf, treeOf } from '../../../../storage/test/io/support/contract.ts';
 import { run } from './run.ts';
 
 const directory = useDirectory();

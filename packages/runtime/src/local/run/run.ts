@@ -6,9 +6,9 @@ import {
   findJobFile,
   type JobModule,
   type RunningCopy,
-} from '@lisping/bundle';
-import { createSourceLocator, makeJobDirectory } from '@lisping/bundle/evaluate';
-import { compileInThread } from '@lisping/bundle/load-analyzer';
+} from '@lisping/runtime/bundle';
+import { createSourceLocator, makeJobDirectory } from '@lisping/runtime/bundle/evaluate';
+import { compileInThread } from '@lisping/runtime/bundle/load-analyzer';
 import {
   assert,
   describePass,
@@ -36,8 +36,8 @@ import {
   type Engine,
   type RunProgress,
   type RunSummary,
-} from '@lisping/driver';
-import { chooseRunSize, findZoneMismatch } from '@lisping/host';
+} from '@lisping/runtime/driver';
+import { chooseRunSize, findZoneMismatch } from '@lisping/runtime/host';
 import {
   FileSystems,
   removeQuietly,
@@ -46,7 +46,7 @@ import {
   type Part,
   type PartitionChanges,
   type TableCommits,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { inCallingThread, Pool } from '../worker/pool.ts';
 import { RunThreads } from '../worker/warm-threads.ts';
 import { programIn } from '../worker/job-evaluator.ts';

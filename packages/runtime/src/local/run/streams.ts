@@ -11,9 +11,15 @@ import {
   type InputStream,
   type ResolvedInputs,
   type RunInput,
-} from '@lisping/driver';
-import { createRowFileWriter } from '@lisping/formats';
-import { hashContent, localFile, localFileSystem, type Content, type FileRef } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import { createRowFileWriter } from '@lisping/core/formats';
+import {
+  hashContent,
+  localFile,
+  localFileSystem,
+  type Content,
+  type FileRef,
+} from '@lisping/storage/io';
 import type { EngineContext } from './context.ts';
 
 /** The path that stands for stdin as an input, and for stdout as the output. */

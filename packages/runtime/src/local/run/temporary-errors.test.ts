@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeJobDirectory } from '@lisping/bundle/evaluate';
+import { makeJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import { job } from '@lisping/core';
-import { withSettings } from '@lisping/driver';
-import { writeError } from '@lisping/io';
+import { withSettings } from '@lisping/runtime/driver';
+import { writeError } from '@lisping/storage/io';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { run } from './run.ts';
 

@@ -1,7 +1,7 @@
 // The parts in a run's local workspace, which nothing reads once they are staged.
 import { closeSync, fsyncSync, ftruncateSync, openSync } from 'node:fs';
-import type { TemporaryParts } from '@lisping/driver';
-import { localFile, removeQuietly, withWriteErrors } from '@lisping/io';
+import type { TemporaryParts } from '@lisping/runtime/driver';
+import { localFile, removeQuietly, withWriteErrors } from '@lisping/storage/io';
 
 /** Returns the operations on those parts. Errors show `displayPath`. */
 export function temporaryParts(displayPath: string): TemporaryParts {

@@ -1,6 +1,6 @@
 import { compileJobs, job, type FoldDefinition } from '@lisping/core';
-import { THREAD_HEAP } from '@lisping/host';
-import { localFile } from '@lisping/io';
+import { THREAD_HEAP } from '@lisping/runtime/host';
+import { localFile } from '@lisping/storage/io';
 import { useDirectory } from '@lisping/test-support/directory';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runMapAttempt } from './attempts.ts';

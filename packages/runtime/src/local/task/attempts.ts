@@ -22,14 +22,14 @@ import {
   type SegmentInfo,
   type TaskConfig,
 } from '@lisping/core';
-import { createSpillCodec, inputFormatOf, NATIVE_TEXT } from '@lisping/formats';
+import { createSpillCodec, inputFormatOf, NATIVE_TEXT } from '@lisping/core/formats';
 import {
   captureResults,
   resultsPath,
   THREAD_HEAP,
   withEncodedOutput,
   type CurrentRecord,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import {
   createFileWriter,
   createPart,
@@ -39,7 +39,7 @@ import {
   splitFiles,
   type FileWriter,
   type OpenFile,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { createGarbageLimiter } from '../worker/release-buffers.ts';
 import type { MapRequest, ReduceRequest, TaskResult, TaskSettings } from './messages.ts';
 import { segmentIn, SegmentStore } from './segment-store.ts';

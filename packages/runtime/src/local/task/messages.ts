@@ -21,8 +21,8 @@ import type {
   RunSettings,
   SplitRequest,
   Program,
-} from '@lisping/driver';
-import type { FileRef, Part, UnhashedPart } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import type { FileRef, Part, UnhashedPart } from '@lisping/storage/io';
 
 /** What the tasks of one pass share. */
 export interface TaskSettings extends Pick<PassPlan, 'index' | 'reduces' | 'parameters'> {

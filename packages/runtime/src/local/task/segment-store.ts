@@ -14,7 +14,12 @@ import {
   type SegmentInfo,
   type StoredSegment,
 } from '@lisping/core';
-import { createFileWriter, withWriteErrors, writeFully, type FileWriter } from '@lisping/io';
+import {
+  createFileWriter,
+  withWriteErrors,
+  writeFully,
+  type FileWriter,
+} from '@lisping/storage/io';
 import type { TaskSettings } from './messages.ts';
 
 /** The number of doubles in an index entry before its runs: only the checksum. */

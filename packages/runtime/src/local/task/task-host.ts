@@ -1,6 +1,6 @@
 // Runs tasks on the current thread, one at a time, with retries and a new job instance per attempt.
 // The tasks of a long program that uses no state share one instance.
-import type { JobFactory } from '@lisping/bundle/evaluate';
+import type { JobFactory } from '@lisping/runtime/bundle/evaluate';
 import {
   instructionsIn,
   mainPassesOf,
@@ -16,15 +16,15 @@ import {
   type RecordRef,
   type Warning,
 } from '@lisping/core';
-import { isSource } from '@lisping/driver';
+import { isSource } from '@lisping/runtime/driver';
 import {
   callFinal,
   enforceTaskStops,
   watchTask,
   type CurrentRecord,
   type LocalTimeWatcher,
-} from '@lisping/host';
-import type { OpenFile } from '@lisping/io';
+} from '@lisping/runtime/host';
+import type { OpenFile } from '@lisping/storage/io';
 import { runMapAttempt, runReduceAttempt, type Attempt, type OutputSink } from './attempts.ts';
 import type {
   AttemptRequest,

@@ -1,7 +1,7 @@
 // Answers the requests to a worker, on a worker thread or on the calling thread.
 import { outlineProgram, type CompiledProgram } from '@lisping/core';
-import { programOf, ReadCache, type Program } from '@lisping/driver';
-import type { FileSystem } from '@lisping/io';
+import { programOf, ReadCache, type Program } from '@lisping/runtime/driver';
+import type { FileSystem } from '@lisping/storage/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import type { TaskHost } from '../task/task-host.ts';
 

@@ -1,16 +1,16 @@
 // Evaluates a job file in a worker thread for the commands that plan its passes: `submit`,
 // `explain` and `doctor`. The worker is that of a local run, so the job sees its tasks'
 // environment, and `submit` can run small passes in it.
-import { compileJobModule, type JobModule, type RunningCopy } from '@lisping/bundle';
+import { compileJobModule, type JobModule, type RunningCopy } from '@lisping/runtime/bundle';
 import {
   createSourceLocator,
   makeJobDirectory,
   withJobDirectory,
   type SourceLocator,
-} from '@lisping/bundle/evaluate';
+} from '@lisping/runtime/bundle/evaluate';
 import { assert, type ProgramOutline, type Warning } from '@lisping/core';
-import { LocalCopies, type Engine, type Program, type RunSettings } from '@lisping/driver';
-import { FileSystems, removeQuietly, type FileRef, type FileSystem } from '@lisping/io';
+import { LocalCopies, type Engine, type Program, type RunSettings } from '@lisping/runtime/driver';
+import { FileSystems, removeQuietly, type FileRef, type FileSystem } from '@lisping/storage/io';
 import { clientEngine, type ClientEngineOptions } from '../run/client-engine.ts';
 import type { OnTaskEvent, WorkerRequest } from '../task/messages.ts';
 import { Pool, type TaskWorker } from './pool.ts';

@@ -1,10 +1,10 @@
 // The workers of one run: threads for a job file, or the calling thread for job objects (ADR 32).
 import { setImmediate } from 'node:timers/promises';
-import type { FileSystems } from '@lisping/io';
+import type { FileSystems } from '@lisping/storage/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
 import type { CompiledProgram } from '@lisping/core';
-import { NO_WATCHERS, watchLocalTimeOfTasks, type ZoneMismatch } from '@lisping/host';
+import { NO_WATCHERS, watchLocalTimeOfTasks, type ZoneMismatch } from '@lisping/runtime/host';
 import { createRequestHandler } from './handle-request.ts';
 
 /** Runs one request at a time. After a failure, only `stop` may be called. */

@@ -1,6 +1,6 @@
 // Collects garbage earlier than V8 would, so that a run stays near its memory budget.
 import { getHeapStatistics } from 'node:v8';
-import { collectGarbage, usedBytes } from '@lisping/host';
+import { collectGarbage, usedBytes } from '@lisping/runtime/host';
 
 /** Below this, a collection costs more time than the memory is worth. */
 const GARBAGE_BYTES_MIN = 32 * 1024 * 1024;

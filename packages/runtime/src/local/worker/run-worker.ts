@@ -2,13 +2,13 @@
 // after another.
 import { once } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
-import type { JobModule } from '@lisping/bundle';
-import { evaluateProgram } from '@lisping/bundle/evaluate';
-import { loadAnalyzer } from '@lisping/bundle/load-analyzer';
+import type { JobModule } from '@lisping/runtime/bundle';
+import { evaluateProgram } from '@lisping/runtime/bundle/evaluate';
+import { loadAnalyzer } from '@lisping/runtime/bundle/load-analyzer';
 import { assert } from '@lisping/core';
 import type { TaskEvent, WorkerRequest } from '../task/messages.ts';
 import { TaskHost } from '../task/task-host.ts';
-import type { RunSettings } from '@lisping/driver';
+import type { RunSettings } from '@lisping/runtime/driver';
 import {
   createRecordWriter,
   watchLocalTimeOfThread,
@@ -17,7 +17,7 @@ import {
   type JobEnvironment,
   type SharedRecord,
   type ZoneMismatch,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import { createRequestHandler } from './handle-request.ts';
 import { releaseBuffers } from './release-buffers.ts';
 import { processExitError } from './supervise.ts';

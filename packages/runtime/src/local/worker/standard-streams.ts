@@ -5,7 +5,7 @@
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { intercept } from '@lisping/host';
+import { intercept } from '@lisping/runtime/host';
 
 const STDOUT = new Set<unknown>([1, '/dev/stdout', '/dev/fd/1', '/proc/self/fd/1']);
 const STDERR = 2;

@@ -2,7 +2,7 @@
 // progress and terminate an infinite loop. Every path that the worker may create is known in
 // advance (see `OutputCommitter` and `makeJobDirectory`), so the main thread can clean up after it.
 import { Worker, type MessagePort, type ResourceLimits } from 'node:worker_threads';
-import { removeJobDirectories } from '@lisping/bundle/evaluate';
+import { removeJobDirectories } from '@lisping/runtime/bundle/evaluate';
 import {
   errorCode,
   LispingError,
@@ -10,8 +10,8 @@ import {
   type ErrorReport,
   type RecordRef,
 } from '@lisping/core';
-import { shareDebuggingState } from '@lisping/host';
-import { createFileChannel, portsOf, serveFiles, type FileSystem } from '@lisping/io';
+import { shareDebuggingState } from '@lisping/runtime/host';
+import { createFileChannel, portsOf, serveFiles, type FileSystem } from '@lisping/storage/io';
 
 /** A worker sends any number of `progress` and `print` messages, then one `done` or `failed`. */
 export type WorkerMessage<Progress, Result> =

@@ -2,11 +2,11 @@
 // another (ADR 95).
 import { Writable } from 'node:stream';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { withClientFacts, type JobModule } from '@lisping/bundle';
+import { withClientFacts, type JobModule } from '@lisping/runtime/bundle';
 import { assert } from '@lisping/core';
-import { environmentOf, type RunSettings } from '@lisping/driver';
-import { createSharedRecord, describeSharedRecord, findZoneMismatch } from '@lisping/host';
-import type { FileSystems } from '@lisping/io';
+import { environmentOf, type RunSettings } from '@lisping/runtime/driver';
+import { createSharedRecord, describeSharedRecord, findZoneMismatch } from '@lisping/runtime/host';
+import type { FileSystems } from '@lisping/storage/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import type { TaskWorker } from './pool.ts';
 import type { ToWorker, WorkerData, WorkerEvent } from './run-worker.ts';
@@ -48,7 +48,7 @@ export class TaskThread implements TaskWorker {
     const { port1, port2 } = new MessageChannel();
     this.#requests = port1;
     const data: WorkerData = { requests: port2, sharedRecord: this.#record };
-    this.#thread = supervise<WorkerEvent, null>(new URL('run-worker.js', import.meta.url), data, {
+    this.#thread = supervise<WorkerEvent, null>(new URL('run-worker.ts', import.meta.url), data, {
       onProgress: (event) => this.#onEvent?.(event),
       jobOutput: new Writable({
         write: (chunk: Buffer, _encoding, done) => {

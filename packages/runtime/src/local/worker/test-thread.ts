@@ -3,8 +3,8 @@
 // another call (ADR 95).
 import { Writable } from 'node:stream';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { compileJobModule, type RunningCopy } from '@lisping/bundle';
-import { withJobDirectory } from '@lisping/bundle/evaluate';
+import { compileJobModule, type RunningCopy } from '@lisping/runtime/bundle';
+import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import { assert, toLispingError } from '@lisping/core';
 import { forwardFiles, supervise, type Supervised, type SupervisorOptions } from './supervise.ts';
 import type { TestEvent, TestStart } from './test-worker-main.ts';

@@ -1,10 +1,10 @@
 // The worker thread's side of `superviseTest`.
 import { once } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
-import { createJobEvaluator, type EvaluatedJob, type JobModule } from '@lisping/bundle';
-import type { PlanningOptions } from '@lisping/bundle/load-analyzer';
+import { createJobEvaluator, type EvaluatedJob, type JobModule } from '@lisping/runtime/bundle';
+import type { PlanningOptions } from '@lisping/runtime/bundle/load-analyzer';
 import { assert } from '@lisping/core';
-import type { HostOptions } from '@lisping/host';
+import type { HostOptions } from '@lisping/runtime/host';
 import { enterHost, resetVariables, watchThreadState } from './thread-state.ts';
 import { workerMain, type WorkerContext } from './worker-main.ts';
 

@@ -1,6 +1,6 @@
 // Decides whether a thread can serve another run, which must see nothing of the last one.
 import type { EventEmitter } from 'node:events';
-import { trackGlobals } from '@lisping/bundle/evaluate';
+import { trackGlobals } from '@lisping/runtime/bundle/evaluate';
 import {
   changeEnvironment,
   prepareHost,
@@ -9,7 +9,7 @@ import {
   type Watchers,
   collectGarbage,
   usedBytes,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 
 /** The most memory that an idle task thread may hold. */
 const IDLE_BYTES_MAX = 64 * 1024 * 1024;

@@ -1,8 +1,8 @@
 // Keeps the threads of `run()`, `simulate()` and `check()` for a later call with the same program
 // (ADR 95). To start a thread and evaluate the engine costs far more than a small run does, which
 // matters to a service that calls `run()` for each request, and to a property test.
-import type { JobModule } from '@lisping/bundle';
-import { workersThatFit } from '@lisping/host';
+import type { JobModule } from '@lisping/runtime/bundle';
+import { workersThatFit } from '@lisping/runtime/host';
 import { TaskThread, type ThreadRun } from './task-thread.ts';
 
 const IDLE_MS = 60_000;

@@ -1,7 +1,7 @@
 // The worker thread's side of `supervise`.
 import { parentPort, workerData } from 'node:worker_threads';
 import { toLispingError, type LispingError } from '@lisping/core';
-import { connectToThread, FileSystems, type FileChannel } from '@lisping/io';
+import { connectToThread, FileSystems, type FileChannel } from '@lisping/storage/io';
 import { listenForAsyncErrors } from '../run/async-work.ts';
 import { isolateStandardStreams, redirectStdout } from './standard-streams.ts';
 import type { WorkerMessage } from './supervise.ts';

@@ -3,16 +3,16 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { sha256Of } from '@lisping/bundle';
-import { epoch, jobId, type AttemptId, type JobSpec } from '@lisping/protocol';
+import { sha256Of } from '@lisping/runtime/bundle';
+import { epoch, jobId, type AttemptId, type JobSpec } from '@lisping/core/protocol';
 import { onTestFinished } from 'vitest';
-import { identityOf } from '../../src/part-identity.ts';
-import { encodeManifest, type Manifest } from '../../src/manifest.ts';
-import { BlobStore } from '../../src/primary/blob-store.ts';
-import { OutputStore } from '../../src/primary/output-store.ts';
-import type { Stores } from '../../src/primary/retention.ts';
-import { createLogger } from '../../src/transport/log.ts';
-import { attemptFileName, type Digest } from '../../src/transport/primary-api.ts';
+import { identityOf } from '../../../src/cluster/part-identity.ts';
+import { encodeManifest, type Manifest } from '../../../src/cluster/manifest.ts';
+import { BlobStore } from '../../../src/cluster/primary/blob-store.ts';
+import { OutputStore } from '../../../src/cluster/primary/output-store.ts';
+import type { Stores } from '../../../src/cluster/primary/retention.ts';
+import { createLogger } from '../../../src/cluster/transport/log.ts';
+import { attemptFileName, type Digest } from '../../../src/cluster/transport/primary-api.ts';
 
 export const VERSION = '1.0.0';
 

@@ -1,6 +1,6 @@
 // Runs a dataset program through the real driver, on files that have only a size and an engine that
 // only reports sizes. A run takes a few milliseconds, whatever the size of its input.
-import { createAnalyzer } from '@lisping/bundle/analysis';
+import { createAnalyzer } from '@lisping/runtime/bundle/analysis';
 import {
   compileProgram,
   counterOf,
@@ -10,7 +10,7 @@ import {
   type ProgramHost,
   type Statistic,
 } from '@lisping/core';
-import { read } from '@lisping/dataset';
+import { read } from '@lisping/core/dataset';
 import {
   programOf,
   resolveSettings,
@@ -21,9 +21,9 @@ import {
   type Program,
   type RunRequest,
   type SettingOptions,
-} from '@lisping/driver';
-import { jsonLines } from '@lisping/formats';
-import type { FileRef } from '@lisping/io';
+} from '@lisping/runtime/driver';
+import { jsonLines } from '@lisping/core/formats';
+import type { FileRef } from '@lisping/storage/io';
 import { expect } from 'vitest';
 
 export const MIB = 2 ** 20;

@@ -1,8 +1,8 @@
 // Plans programs for input of a cluster's size, with the real driver. The file system only has
 // listings, and the engine only reports sizes.
-import { createAnalyzer } from '@lisping/bundle/analysis';
+import { createAnalyzer } from '@lisping/runtime/bundle/analysis';
 import { compileProgram } from '@lisping/core';
-import { read } from '@lisping/dataset';
+import { read } from '@lisping/core/dataset';
 import {
   programOf,
   resolveInputs,
@@ -10,15 +10,15 @@ import {
   runPasses,
   type PassPlan,
   type PassResult,
-} from '@lisping/driver';
-import { parquet } from '@lisping/formats';
+} from '@lisping/runtime/driver';
+import { parquet } from '@lisping/core/formats';
 import {
   FileSystems,
   localFileSystem,
   toLocation,
   type FileStatus,
   type FileSystem,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { expect } from 'vitest';
 import { HOST_WITHOUT_FILES } from './dry-run.ts';
 

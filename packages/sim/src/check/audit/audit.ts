@@ -27,7 +27,7 @@ import {
   type PassOutput,
   type PassPlan,
   type RunSummary,
-} from '@lisping/driver';
+} from '@lisping/runtime/driver';
 import { Budget, Meter } from '../budget.ts';
 import { describeOutputs } from '../compare/variants.ts';
 import { compareWholeRuns, type Allowance } from '../compare/whole-runs.ts';

@@ -1,6 +1,6 @@
 // Presents a dataset program to the compared runs of `compare/`.
 import { passAt, type AnyJob, type AuditedProgram } from '@lisping/core';
-import { programOf, type Program, type ResolvedInputs } from '@lisping/driver';
+import { programOf, type Program, type ResolvedInputs } from '@lisping/runtime/driver';
 import type { ComparedProgram, Variant } from '../compare/variants.ts';
 import { isDivided } from '../engine/head.ts';
 import { recompile } from './audited-instances.ts';

@@ -11,7 +11,7 @@ import {
   statisticsOf,
   type UserFunction,
 } from '@lisping/core';
-import type { PassSummary, RunSummary } from '@lisping/driver';
+import type { PassSummary, RunSummary } from '@lisping/runtime/driver';
 import type { Coverage } from '../engine/tasks.ts';
 import { locatePass } from '../error-origin.ts';
 import { totalBytes, type Check } from '../request.ts';

@@ -17,7 +17,7 @@ import {
   recordText,
   type AnyJob,
 } from '@lisping/core';
-import { suppressSideEffects } from '@lisping/host/instruments';
+import { suppressSideEffects } from '@lisping/runtime/host/instruments';
 import type { Budget } from '../budget.ts';
 import { hasCustomFold } from '../engine/engine.ts';
 import type { Monitor } from '../engine/monitor.ts';

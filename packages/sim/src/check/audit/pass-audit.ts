@@ -12,7 +12,7 @@ import {
   type CompiledPass,
   type UserFunction,
 } from '@lisping/core';
-import type { PassPlan } from '@lisping/driver';
+import type { PassPlan } from '@lisping/runtime/driver';
 import type { Budget } from '../budget.ts';
 import { hasCustomFold, type PassObserver, type StageShares } from '../engine/engine.ts';
 import type { Monitor } from '../engine/monitor.ts';

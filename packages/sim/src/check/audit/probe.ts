@@ -11,8 +11,8 @@ import {
   type Invocation,
   type UserFunction,
 } from '@lisping/core';
-import { createRowCodec } from '@lisping/formats';
-import { hashText, mixKey } from '@lisping/host/instruments';
+import { createRowCodec } from '@lisping/core/formats';
+import { hashText, mixKey } from '@lisping/runtime/host/instruments';
 import { isOutOfBudget } from '../budget.ts';
 import { LINES_MAX, toExcerpt, type Excerpt } from '../harness/difference.ts';
 

@@ -19,7 +19,7 @@ import {
   type RecordRef,
   type UserFunction,
 } from '@lisping/core';
-import { mixKey } from '@lisping/host/instruments';
+import { mixKey } from '@lisping/runtime/host/instruments';
 import { Uses, type Monitor } from '../engine/monitor.ts';
 import type { Finding } from '../properties/invariance.ts';
 import { recordsAt, snapshot } from '../records.ts';

@@ -3,7 +3,7 @@
 // receive them, and reports the heaviest keys and how evenly the rows would spread over a typical
 // number of reduce tasks.
 import type { AnyJob } from '@lisping/core';
-import { withValueSteps } from '@lisping/host/instruments';
+import { withValueSteps } from '@lisping/runtime/host/instruments';
 import type { Meter } from '../budget.ts';
 import type { Skew } from '../result.ts';
 import { HEAVIEST_KEYS, TYPICAL_REDUCES } from '../skew.ts';

@@ -19,7 +19,7 @@ import {
   type Program,
   type ResolvedInputs,
   type RunSettings,
-} from '@lisping/driver';
+} from '@lisping/runtime/driver';
 import type { Budget } from '../budget.ts';
 import { BudgetedEngine, type PassObserver, type TaskFailure } from '../engine/engine.ts';
 import { isDivided, type Head, type RecordTest } from '../engine/head.ts';

@@ -15,9 +15,9 @@ import {
   type LispingError,
   type PassRef,
 } from '@lisping/core';
-import { pathsOf, type Engine, type PassPlan, type PassResult } from '@lisping/driver';
-import { bufferBytesThatFit } from '@lisping/host';
-import { makeTemporaryDirectory, type FileRef } from '@lisping/io';
+import { pathsOf, type Engine, type PassPlan, type PassResult } from '@lisping/runtime/driver';
+import { bufferBytesThatFit } from '@lisping/runtime/host';
+import { makeTemporaryDirectory, type FileRef } from '@lisping/storage/io';
 import { isOutOfBudget, type Budget } from '../budget.ts';
 import { totalBytes, type Check } from '../request.ts';
 import { divideRows, isDivided, type Head } from './head.ts';

@@ -6,8 +6,8 @@
 // `reversed`, these six tasks come in the opposite order, and each reads its rows backward. A
 // correct program gives the same rows in all three cases.
 import { plural, type TaskSlices } from '@lisping/core';
-import type { ResolvedInputs } from '@lisping/driver';
-import type { FileRef } from '@lisping/io';
+import type { ResolvedInputs } from '@lisping/runtime/driver';
+import type { FileRef } from '@lisping/storage/io';
 import { spread } from '../harness/read.ts';
 import type { RecordRange } from './spool.ts';
 import { mapTask, type MapTask } from './tasks.ts';

@@ -7,8 +7,8 @@
 // `Uses`. The caller can then repeat the call under a `Change` of the clock, to see whether the
 // result depends on it.
 import type { Auditor, Invocation, RecordRef, UserFunction } from '@lisping/core';
-import { captureStack, watchReads } from '@lisping/host';
-import { blockSideEffects, type SideEffect } from '@lisping/host/instruments';
+import { captureStack, watchReads } from '@lisping/runtime/host';
+import { blockSideEffects, type SideEffect } from '@lisping/runtime/host/instruments';
 import type { Budget, Meter } from '../budget.ts';
 import { CALL_TIMEOUT_MS, guarded, type Tracker } from '../guard.ts';
 import {

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { decimal, feedParser, type FormatContext, type MapFile } from '@lisping/core';
-import { createRowCodec } from '@lisping/formats';
+import { createRowCodec } from '@lisping/core/formats';
 import { expect, onTestFinished, test } from 'vitest';
 import { Spool } from './spool.ts';
 

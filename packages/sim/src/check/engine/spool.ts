@@ -23,7 +23,7 @@ import {
   type RowCodec,
   type RowWriter,
 } from '@lisping/core';
-import { createFileWriter } from '@lisping/io';
+import { createFileWriter } from '@lisping/storage/io';
 
 /** The most memory for the records that are not written to files. */
 const HELD_BYTES_MAX = 8 * 2 ** 20;

@@ -5,8 +5,8 @@
 // For example, with 10 seconds left, the map phase of a join gets 6. Its smaller input may take 3
 // of those, and the larger input gets what remains of the 6.
 import { isDefaultInput, slicesOf, type PassOutline, type TaskSlices } from '@lisping/core';
-import type { PassPlan } from '@lisping/driver';
-import type { FileRef } from '@lisping/io';
+import type { PassPlan } from '@lisping/runtime/driver';
+import type { FileRef } from '@lisping/storage/io';
 import type { Check } from '../request.ts';
 import { headTasks, type Head } from './head.ts';
 import { mapTask, type Task } from './tasks.ts';

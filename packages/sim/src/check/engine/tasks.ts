@@ -21,15 +21,15 @@ import {
   type RecordRef,
   type TaskSlices,
 } from '@lisping/core';
-import { createRowCodec } from '@lisping/formats';
-import { createFileWriter, localFile, type FileRef, type FileWriter } from '@lisping/io';
+import { createRowCodec } from '@lisping/core/formats';
+import { createFileWriter, localFile, type FileRef, type FileWriter } from '@lisping/storage/io';
 import {
   runMapAttempt,
   runReduceAttempt,
   type Attempt,
   type TaskResult,
   type TaskSettings,
-} from '@lisping/runtime';
+} from '@lisping/runtime/local';
 import { isOutOfBudget, outOfBudgetError, type Budget, type Meter } from '../budget.ts';
 import type { Tracker } from '../guard.ts';
 import type { Check } from '../request.ts';

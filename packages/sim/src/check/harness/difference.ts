@@ -6,7 +6,7 @@
 // whose output changes by itself. It then removes records for as long as the two outputs still
 // differ in the same way.
 import { compareStrings, isOutputFormat, recordText } from '@lisping/core';
-import { Draws } from '@lisping/host/instruments';
+import { Draws } from '@lisping/runtime/host/instruments';
 import { describeRecords, firstRecords, type InputRecord } from '../records.ts';
 import type { Counterexample } from '../result.ts';
 import { keyText, watchingReduce, type Outcome, type Plan, type Subject } from './harness.ts';

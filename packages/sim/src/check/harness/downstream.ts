@@ -1,7 +1,7 @@
 // Follows the output of a job to the end of its pipeline. A difference that a later job removes, as
 // when it merges the top three of each reduce task, is no bug.
 import { isLispingError, partName } from '@lisping/core';
-import { MemoryFileSystem } from '@lisping/io';
+import { MemoryFileSystem } from '@lisping/storage/io';
 import { compare, type Difference } from './difference.ts';
 import { createSubject, type Outcome, type Subject } from './harness.ts';
 import { readRecords } from './read.ts';

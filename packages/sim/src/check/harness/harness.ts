@@ -23,14 +23,14 @@ import {
   type SourceRef,
   type TaskConfig,
 } from '@lisping/core';
-import type { RunSettings } from '@lisping/driver';
-import { createRowCodec } from '@lisping/formats';
+import type { RunSettings } from '@lisping/runtime/driver';
+import { createRowCodec } from '@lisping/core/formats';
 import {
   blockSideEffects,
   Draws,
   withGroupSteps,
   type SideEffect,
-} from '@lisping/host/instruments';
+} from '@lisping/runtime/host/instruments';
 import { isOutOfBudget, outOfBudgetError, type Budget } from '../budget.ts';
 import { CALL_TIMEOUT_MS, guarded, type Tracker } from '../guard.ts';
 import { realNow } from '../instrument/timers.ts';

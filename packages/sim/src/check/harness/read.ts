@@ -22,8 +22,8 @@ import {
   inputNameOf,
   type TaskConfig,
 } from '@lisping/core';
-import { createDecoder, inputFormatOf } from '@lisping/formats';
-import { readRange, readSplit, type FileRef, type OpenFile } from '@lisping/io';
+import { createDecoder, inputFormatOf } from '@lisping/core/formats';
+import { readRange, readSplit, type FileRef, type OpenFile } from '@lisping/storage/io';
 import { findObjects } from '../circular.ts';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
 import { CIRCULAR_OBJECTS_MAX, snapshot, type InputRecord } from '../records.ts';

@@ -8,13 +8,13 @@ import {
   isSyncingImports,
   replaceCalls,
   syncImports,
-} from '@lisping/host';
+} from '@lisping/runtime/host';
 import {
   Draws,
   replaceClock,
   replaceDefaultLocale,
   replaceTimeOrigin,
-} from '@lisping/host/instruments';
+} from '@lisping/runtime/host/instruments';
 import { replaceHost, type Host } from './host.ts';
 import { advanceTimers } from './timers.ts';
 

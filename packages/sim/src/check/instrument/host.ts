@@ -1,6 +1,6 @@
 // Makes a job see another host: its name, its cores, its user and its process id.
 import os from 'node:os';
-import { replaceCalls } from '@lisping/host';
+import { replaceCalls } from '@lisping/runtime/host';
 
 /** What a job can read of a simulated host. */
 export interface Host {

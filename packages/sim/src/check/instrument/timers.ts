@@ -1,5 +1,5 @@
 // Makes the timers that a job can read run ahead of real time, as if its machine had stalled.
-import { replaceCalls } from '@lisping/host';
+import { replaceCalls } from '@lisping/runtime/host';
 
 /** The real `performance.now`, for the check's own measurements. */
 export const realNow: () => number = performance.now.bind(performance);

@@ -1,8 +1,8 @@
 // Presents a job or a pipeline to the compared runs of `compare/`. A dataset's operators tell the
 // monitor when they call the user's code. A job has no operators, so its functions are wrapped.
 import { passAt, type AnyCombine, type AnyJob } from '@lisping/core';
-import type { PassPlan, Program, ResolvedInputs } from '@lisping/driver';
-import { withGroupSteps } from '@lisping/host/instruments';
+import type { PassPlan, Program, ResolvedInputs } from '@lisping/runtime/driver';
+import { withGroupSteps } from '@lisping/runtime/host/instruments';
 import type { ComparedProgram, Variant } from '../compare/variants.ts';
 import { hasCustomFold } from '../engine/engine.ts';
 import type { RecordTest } from '../engine/head.ts';

@@ -12,7 +12,7 @@
 // pairs.
 import { crc32 } from 'node:zlib';
 import { isDate, isDecimal, isTangled, type AnyJob } from '@lisping/core';
-import { hashText, mixKey } from '@lisping/host/instruments';
+import { hashText, mixKey } from '@lisping/runtime/host/instruments';
 
 /** The phases of a pass, in order. Later passes only count the records of their `input`. */
 const PHASES = ['input', 'map', 'reduce'] as const;

@@ -3,7 +3,7 @@
 //
 // For example, of a million short lines it scans up to 100,000, and selects about 5,000 of those.
 import { sumCounters, type Counters, type LispingError } from '@lisping/core';
-import type { FileRef, OpenFile } from '@lisping/io';
+import type { FileRef, OpenFile } from '@lisping/storage/io';
 import { isOutOfBudget, type Budget } from '../budget.ts';
 import { isFromReduce } from '../error-origin.ts';
 import {

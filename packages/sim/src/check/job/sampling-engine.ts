@@ -18,7 +18,7 @@ import {
   type PassPlan,
   type PassResult,
   type RunSummary,
-} from '@lisping/driver';
+} from '@lisping/runtime/driver';
 import { isOutOfBudget, type Budget } from '../budget.ts';
 import { withPlace } from '../error-origin.ts';
 import type { Subject } from '../harness/harness.ts';

@@ -5,7 +5,7 @@
 // the sample is full. For example, in a join by customer id, a customer is selected together with
 // that customer's orders.
 import { recordText, type LispingError } from '@lisping/core';
-import { Draws, hashText } from '@lisping/host/instruments';
+import { Draws, hashText } from '@lisping/runtime/host/instruments';
 import { byFile, type Subject } from '../harness/harness.ts';
 import { bytesOf, spread } from '../harness/read.ts';
 import type { InputRecord } from '../records.ts';

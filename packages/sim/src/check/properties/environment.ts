@@ -2,7 +2,7 @@
 // user's code has read, values to try for them, and the warning.
 import { existsSync, readFileSync } from 'node:fs';
 import type { SourceRef } from '@lisping/core';
-import { readerOf } from '@lisping/host';
+import { readerOf } from '@lisping/runtime/host';
 import type { Subject } from '../harness/harness.ts';
 import type { Finding } from './invariance.ts';
 

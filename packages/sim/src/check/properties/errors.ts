@@ -1,6 +1,6 @@
 // Turns the error of a task, or a side effect that was blocked, into a finding.
 import type { LispingError, RecordRef } from '@lisping/core';
-import type { SideEffect } from '@lisping/host/instruments';
+import type { SideEffect } from '@lisping/runtime/host/instruments';
 import type { Subject } from '../harness/harness.ts';
 import { recordsAt } from '../records.ts';
 import type { Counterexample } from '../result.ts';

@@ -2,7 +2,13 @@
 // problem with it, the compiler runs.
 import { readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import { evict, nullOnError, privateDirectory, sha256Of, writeEntry } from '@lisping/bundle';
+import {
+  evict,
+  nullOnError,
+  privateDirectory,
+  sha256Of,
+  writeEntry,
+} from '@lisping/runtime/bundle';
 import { compile, type Compilation, type CompileOptions, type Compiler } from './compiler.ts';
 import type { CompilerConfig } from './config.ts';
 import type { Diagnostic } from './diagnostics.ts';

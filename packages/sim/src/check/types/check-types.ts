@@ -1,7 +1,7 @@
 // Checks the types of a job file: as the property `types` of `check`, and before any other command
 // runs the program. See docs/internals/adr/0129-types-before-a-run.md.
-import { bundleJob, findJobFile, type RunningCopy } from '@lisping/bundle';
-import { displayPath } from '@lisping/bundle/evaluate';
+import { bundleJob, findJobFile, type RunningCopy } from '@lisping/runtime/bundle';
+import { displayPath } from '@lisping/runtime/bundle/evaluate';
 import { errorMessage, LispingError, plural } from '@lisping/core';
 import type { Finding } from '../properties/invariance.ts';
 import type { PropertyResult } from '../result.ts';

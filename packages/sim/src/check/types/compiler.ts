@@ -2,8 +2,8 @@
 // API, and so that it can be stopped.
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { nullOnError } from '@lisping/bundle';
-import { withJobDirectory } from '@lisping/bundle/evaluate';
+import { nullOnError } from '@lisping/runtime/bundle';
+import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import { writeConfig, type CompilerConfig } from './config.ts';
 import { parseDiagnostics, parseListedFiles, type Diagnostic } from './diagnostics.ts';
 

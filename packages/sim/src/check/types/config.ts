@@ -2,9 +2,9 @@
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
-import { findProject, type RunningCopy } from '@lisping/bundle';
+import { findProject, type RunningCopy } from '@lisping/runtime/bundle';
 import { assert } from '@lisping/core';
-import { withTemporaryErrors } from '@lisping/io';
+import { withTemporaryErrors } from '@lisping/storage/io';
 import type { TsConfigJson, TsConfigResult } from 'get-tsconfig';
 
 /**

@@ -5,7 +5,7 @@
 //
 // The compiler has no stable API, so the rules read its message and the source at its position.
 import { readFileSync } from 'node:fs';
-import { nullOnError } from '@lisping/bundle';
+import { nullOnError } from '@lisping/runtime/bundle';
 import type { Diagnostic } from './diagnostics.ts';
 import {
   isMixed,

@@ -2,7 +2,7 @@
 // cannot tell that, since a bundle has neither declarations nor the modules of `import type`.
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { nullOnError, sha256Of } from '@lisping/bundle';
+import { nullOnError, sha256Of } from '@lisping/runtime/bundle';
 import { ancestorsOf, type CompilerConfig } from './config.ts';
 import { unresolvedImport, type Diagnostic } from './diagnostics.ts';
 

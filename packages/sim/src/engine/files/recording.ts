@@ -7,7 +7,7 @@ import {
   publicCounters,
   type PassOutline,
 } from '@lisping/core';
-import { encodeRun, type ReportRun, type ScheduleTimes } from '@lisping/report';
+import { encodeRun, type ReportRun, type ScheduleTimes } from '@lisping/sim/report';
 import {
   describeKnobs,
   formatLatency,

@@ -1,8 +1,8 @@
 // Implements `--trace FILE`. It writes one JSON object per line, or Chrome's trace event format
 // (which Perfetto opens) if the file name ends in `.json`.
 import type { TraceEvent } from '@lisping/sim';
-import { chromeEvents } from '@lisping/report';
-import { createAtomicFile } from '@lisping/io';
+import { chromeEvents } from '@lisping/sim/report';
+import { createAtomicFile } from '@lisping/storage/io';
 
 export interface TraceFile {
   write(event: TraceEvent): void;

@@ -1,7 +1,7 @@
 // A helper thread of `lisping sim --workers`. It claims schedules and replies with their summaries.
 import { on } from 'node:events';
 import type { MessagePort } from 'node:worker_threads';
-import { workerMain } from '@lisping/runtime';
+import { workerMain } from '@lisping/runtime/local';
 import { createSwarm, runAhead, type RunAhead } from '@lisping/sim';
 import { evaluateSubject, type EvaluatedProgram } from '../prepare.ts';
 import type { SimRequest } from '../messages.ts';

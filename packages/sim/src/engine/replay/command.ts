@@ -1,6 +1,6 @@
 // Builds the `lisping replay` commands that Lisping prints.
 import { shellQuote } from '@lisping/core';
-import { changedSettings } from '@lisping/driver';
+import { changedSettings } from '@lisping/runtime/driver';
 import type { SimRequest } from '../messages.ts';
 import { programOf } from '../subject.ts';
 import { envArgument } from './variables.ts';

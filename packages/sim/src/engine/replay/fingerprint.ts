@@ -9,11 +9,11 @@ import { readFileSync } from 'node:fs';
 import { compareStrings } from '@lisping/core';
 
 const PACKAGES = [
-  '@lisping/host/instruments',
+  '@lisping/runtime/host/instruments',
   '@lisping/core',
-  '@lisping/formats',
+  '@lisping/core/formats',
   '@lisping/sim',
-  '@lisping/protocol',
+  '@lisping/core/protocol',
 ];
 const IMPORT = /\b(?:from|import)\s*\(?\s*['"](\.{1,2}\/[^'"]+)['"]/g;
 const SOURCE_MAP_COMMENT = /^\/\/# sourceMappingURL=.*$/gm;

@@ -6,7 +6,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { evict, privateDirectory, sha256Of } from '@lisping/bundle';
+import { evict, privateDirectory, sha256Of } from '@lisping/runtime/bundle';
 import { errorCode, LispingError, shellQuote, shorten } from '@lisping/core';
 import { isRegularFile } from '../files/regular-file.ts';
 import { packRecord, parseReplayRecord, type ReplayRecord } from './record.ts';

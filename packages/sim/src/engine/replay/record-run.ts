@@ -1,7 +1,7 @@
 // Records a finished simulation for its replay id, and compares a replay with its record.
 import { LispingError } from '@lisping/core';
-import { identifyingChanges } from '@lisping/driver';
-import { mayBeSecret } from '@lisping/host';
+import { identifyingChanges } from '@lisping/runtime/driver';
+import { mayBeSecret } from '@lisping/runtime/host';
 import { formatLatency, type SimulationResult } from '@lisping/sim';
 import type { SimFaults } from '../faults.ts';
 import { contentHash } from '../files/content-hash.ts';

@@ -15,8 +15,8 @@ import {
   allowedCode,
   type Allowance,
 } from '@lisping/core';
-import type { IdentifyingSettings } from '@lisping/driver';
-import type { EvaluationConditions } from '@lisping/host';
+import type { IdentifyingSettings } from '@lisping/runtime/driver';
+import type { EvaluationConditions } from '@lisping/runtime/host';
 import type { Knobs } from '@lisping/sim';
 import * as v from 'valibot';
 

@@ -1,7 +1,7 @@
 // Reads and verifies the files that a replay id names. An id is untrusted, so they must be local,
 // and must have the recorded content.
 import { isUrl, LispingError, shellCommand, type CompiledProgram } from '@lisping/core';
-import { localFile, type FileSystems } from '@lisping/io';
+import { localFile, type FileSystems } from '@lisping/storage/io';
 import { contentHash } from '../files/content-hash.ts';
 import { isRegularFile } from '../files/regular-file.ts';
 import type { SimRequest } from '../messages.ts';

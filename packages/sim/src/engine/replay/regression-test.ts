@@ -1,6 +1,6 @@
 // Describes a replayed schedule as a test, for `lisping replay --as-test`. The test asserts the
 // verdict and not a trace hash, so it stays meaningful after the protocol or the job changes.
-import { reducesOf } from '@lisping/driver';
+import { reducesOf } from '@lisping/runtime/driver';
 import { formatLatency, type SimulationResult } from '@lisping/sim';
 import { staysInFile } from '../read-input.ts';
 import { inputsAlone } from '../single-pass.ts';

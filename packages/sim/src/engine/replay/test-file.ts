@@ -2,9 +2,9 @@
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { isUrl, LispingError, type InputBytes } from '@lisping/core';
-import { changedSettings, type RunSettings } from '@lisping/driver';
-import { jobEnvironment, mayBeSecret } from '@lisping/host';
-import { withFileErrors } from '@lisping/io';
+import { changedSettings, type RunSettings } from '@lisping/runtime/driver';
+import { jobEnvironment, mayBeSecret } from '@lisping/runtime/host';
+import { withFileErrors } from '@lisping/storage/io';
 
 /** A test of a job. Paths are relative to the current directory. */
 export interface JobTest {

@@ -1,7 +1,7 @@
 // Keeps the values of `--env` out of replay ids and printed commands. A value may be a secret, and
 // users share both. Only the names are kept: even a hash would let a reader guess a short value.
 import { shellQuote, usageError } from '@lisping/core';
-import { mayBeSecret } from '@lisping/host';
+import { mayBeSecret } from '@lisping/runtime/host';
 
 type Variables = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 // Checks the rules of the trace event format that viewers rely on.
 import { parseFaults } from '@lisping/sim';
 import { beforeAll, expect, test } from 'vitest';
-import { tracedRun, type Traced } from '../../test/support/traced-run.ts';
+import { tracedRun, type Traced } from '../../../test/report/support/traced-run.ts';
 import { arrowEnds } from '../timeline/arrows.ts';
 import { taskBars } from '../timeline/bars.ts';
 import { chromeEvents, type ChromeEvent } from './events.ts';

@@ -1,7 +1,7 @@
 // Exports a trace in Chrome's trace event format, for Perfetto and chrome://tracing. Nodes become
 // processes, slots become threads, attempts become complete events, messages become flows between
 // one-microsecond slices, and faults become async slices or instants.
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { describeEntries, type TraceEvent } from '@lisping/sim';
 import { arrowEnds } from '../timeline/arrows.ts';
 import { taskBars, type Bar } from '../timeline/bars.ts';

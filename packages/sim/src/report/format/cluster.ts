@@ -2,7 +2,7 @@
  * The status of a live cluster, as `lisping status --json` prints it and the dashboard reads it.
  */
 import type { SourceRef } from '@lisping/core';
-import type { ScoreboardEntry } from '@lisping/protocol';
+import type { ScoreboardEntry } from '@lisping/core/protocol';
 
 /** The result of the latest request to the primary. */
 export interface ClusterSnapshot {

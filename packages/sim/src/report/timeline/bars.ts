@@ -1,5 +1,5 @@
 // Derives from a trace one bar per task attempt: its slot, start, end of shuffle, end and outcome.
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { TraceEvent } from '@lisping/sim';
 import type { OUTCOMES, ReportedAttempt } from '../format/report.ts';
 

@@ -1,5 +1,5 @@
 // Derives from a trace when each fault was injected and when it healed.
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { Fault, TraceEvent } from '@lisping/sim';
 
 export interface FaultSpan {

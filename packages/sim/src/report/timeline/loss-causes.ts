@@ -3,7 +3,7 @@
 // For example, a partition cuts a replica off from the primary. The replica's lease expires, so it
 // aborts its attempts, and the primary runs them elsewhere. A fault is blamed only if the trace
 // shows such a consequence, and the fault is of a kind and in a place that can have it.
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { FaultKind, TraceEvent } from '@lisping/sim';
 import type { Bar } from './bars.ts';
 import { linkOf, type FaultSpan } from './fault-spans.ts';

@@ -1,6 +1,6 @@
 import { createSwarm, parseFaults, type SimulationOptions } from '@lisping/sim';
 import { expect, test } from 'vitest';
-import { tracedRun } from '../../test/support/traced-run.ts';
+import { tracedRun } from '../../../test/report/support/traced-run.ts';
 import { taskBars } from './bars.ts';
 import { faultSpans } from './fault-spans.ts';
 import { findLosses } from './losses.ts';

@@ -3,7 +3,7 @@
 //
 // For example, replica-3 crashes and loses its disk while it runs one map and stores the outputs of
 // two others. That makes three losses with the same fault.
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { TraceEvent } from '@lisping/sim';
 import type { ReportedLoss } from '../format/report.ts';
 import type { Bar } from './bars.ts';

@@ -1,8 +1,8 @@
 // Renders a report or the dashboard as one self-contained HTML page. Its Content-Security-Policy
 // allows only the embedded script and style sheet, and the dashboard's requests to its own server.
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import type { Report } from '../format/report.ts';
+import { readAsset } from './assets.ts';
 
 /** The first bytes of every report. `--report` overwrites only files that start with them. */
 export const REPORT_SIGNATURE = '<!doctype html><!-- lisping report -->';
@@ -60,11 +60,6 @@ function renderPage(
     '</html>',
     '',
   ].join('\n');
-}
-
-/** Reads a file that `bundle-viewer.mjs` wrote at build time. */
-function readAsset(name: string): string {
-  return readFileSync(new URL(`../../dist/assets/${name}`, import.meta.url), 'utf8');
 }
 
 function hashOf(text: string): string {

@@ -1,5 +1,5 @@
 /** The base class of all checkers. It keeps the first violation and turns it into a verdict. */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { WorldView } from '../cluster/observer.ts';
 import type { CheckContext, Checker, Verdict } from './checker.ts';
 

@@ -2,7 +2,7 @@
  * The checker interface. A checker observes a simulation from outside and verifies one invariant.
  * It shares only message and effect types with the state machines, so it cannot inherit their bugs.
  */
-import type { JobId, Microseconds, Timing } from '@lisping/protocol';
+import type { JobId, Microseconds, Timing } from '@lisping/core/protocol';
 import type { Fault } from '../cluster/faults/fault.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { Expected } from '../oracle/expected.ts';

@@ -1,5 +1,5 @@
 /** Tells which job errors are a legitimate result of an injected fault, whatever the job does. */
-import type { TaskError } from '@lisping/protocol';
+import type { TaskError } from '@lisping/core/protocol';
 import type { FaultKind } from '../cluster/faults/fault.ts';
 
 const CAUSES: Readonly<Record<string, readonly FaultKind[]>> = {

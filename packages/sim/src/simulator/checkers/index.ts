@@ -8,7 +8,7 @@
  *
  * docs/internals/testing.md lists the invariants by these labels.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { Observer } from '../cluster/protocol.ts';
 import { AcknowledgedChecker } from './safety/acknowledged.ts';
 import { RetryLimitsChecker } from './liveness/retry-limits.ts';

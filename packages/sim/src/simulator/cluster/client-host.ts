@@ -7,7 +7,7 @@ import {
   type JobId,
   type JobProgress,
   type Microseconds,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { PRIMARY, SUCCESSOR } from './nodes.ts';
 import type { HostContext } from './context.ts';
 import type { Host } from '../kernel/process.ts';

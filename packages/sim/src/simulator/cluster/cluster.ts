@@ -7,7 +7,7 @@
  * 3. The run continues briefly, so that the protocol can delete its temporary data.
  */
 import { assert } from '@lisping/core';
-import { Draws } from '@lisping/host/instruments';
+import { Draws } from '@lisping/runtime/host/instruments';
 import {
   jobId,
   type AttemptId,
@@ -22,7 +22,7 @@ import {
   type ScoreboardEntry,
   type StepDown,
   type Timing,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { CLIENT, nodeCount } from './nodes.ts';
 import { journalOpenTime, recoveryDelay } from './deadline.ts';
 import { diagnose } from './diagnosis.ts';

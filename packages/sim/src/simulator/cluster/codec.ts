@@ -7,7 +7,7 @@ import {
   type Message,
   type NodeId,
   type Route,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { MessageCodec } from '../kernel/machine.ts';
 import { CLIENT, isPrimary } from './nodes.ts';
 import type { MapReduce } from './protocol.ts';

@@ -1,5 +1,5 @@
 /** The simulated hardware and hosts: latencies, durations and host-side timeouts. */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { transferTime, type NetworkConfig } from '../kernel/network.ts';
 
 /** A duration of `base + bytes / bytesPerMicrosecond`, plus a random amount below `jitter`. */

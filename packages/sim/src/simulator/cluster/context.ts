@@ -2,7 +2,7 @@
  * The state that all hosts of one run share, and the model of how long their work takes. A host
  * simulates the I/O and the computation of one node on behalf of its state machine.
  */
-import { mixKey, type Draws } from '@lisping/host/instruments';
+import { mixKey, type Draws } from '@lisping/runtime/host/instruments';
 import type {
   AttemptId,
   Fetch,
@@ -13,7 +13,7 @@ import type {
   NodeId,
   StepDown,
   Timing,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { attemptKey, taskKey } from './keys.ts';
 import type { StepDuration, ClusterConfig } from './config.ts';
 import type { ClusterProcess, ClusterWorld } from './protocol.ts';

@@ -7,9 +7,9 @@ import {
   type AttemptId,
   type JournalEntry,
   type NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { clusterOptions, referenceOptions } from '../../test/support/run-schedule.ts';
+import { clusterOptions, referenceOptions } from '../../../test/simulator/support/run-schedule.ts';
 import { expectFailure, INPUT_MISSING } from '../oracle/expected.ts';
 import type { SimulationOptions } from '../run/options.ts';
 import { ScheduleFactory } from '../run/schedule-factory.ts';

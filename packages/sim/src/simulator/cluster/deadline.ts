@@ -8,7 +8,7 @@
  * The makespan is the time from the start of the work to its end. For example, four maps of 10 s on
  * two slots take at most 10 + 30 / 2 = 25 s, so they are allowed 50 s plus the recovery delay.
  */
-import type { AttemptId, JournalEntry, Microseconds, Timing } from '@lisping/protocol';
+import type { AttemptId, JournalEntry, Microseconds, Timing } from '@lisping/core/protocol';
 import type { ClusterConfig } from './config.ts';
 
 /** The work that remains, according to the cluster's real state and not the primary's. */

@@ -7,7 +7,7 @@
  * decides its latency. The attempts that it lists go into the digest, so they do not affect the
  * latency.
  */
-import { mixKey } from '@lisping/host/instruments';
+import { mixKey } from '@lisping/runtime/host/instruments';
 import {
   checksumsDigest,
   jobHash,
@@ -20,7 +20,7 @@ import {
   type Message,
   type MessageKind,
   type NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 
 let lastJob: JobId | null = null;
 let lastJobHash = 0;

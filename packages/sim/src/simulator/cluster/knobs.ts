@@ -9,7 +9,7 @@ import {
   timingForLease,
   type Microseconds,
   type Timing,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { ClusterConfig } from './config.ts';
 
 /**

@@ -1,6 +1,6 @@
 // Tests the syntax of a latency, and that the cluster works up to the largest one.
 import { expect, test } from 'vitest';
-import { clusterOptions } from '../../test/support/run-schedule.ts';
+import { clusterOptions } from '../../../test/simulator/support/run-schedule.ts';
 import { Network } from '../kernel/network.ts';
 import type { SimulationOptions } from '../run/options.ts';
 import { simulate } from '../run/simulate.ts';

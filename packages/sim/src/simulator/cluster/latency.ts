@@ -3,7 +3,7 @@
  * not a fault. So it also applies to the runs without faults, and shrinking does not remove it.
  */
 import { shorten, usageError } from '@lisping/core';
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { NetworkConfig } from '../kernel/network.ts';
 import { DEFAULT_CLUSTER_CONFIG } from './config.ts';
 

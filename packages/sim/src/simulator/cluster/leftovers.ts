@@ -1,5 +1,5 @@
 /** Tells whether a cluster has finished cleaning up after its jobs. */
-import type { JobCompleted, JobId } from '@lisping/protocol';
+import type { JobCompleted, JobId } from '@lisping/core/protocol';
 import type { ClusterMembers } from './members.ts';
 import type { ClusterWorld } from './protocol.ts';
 

@@ -1,6 +1,6 @@
 // The two knobs that expose hidden hangs: liveness mode and speculation off.
 import { expect, test } from 'vitest';
-import { clusterOptions, runSchedule } from '../../test/support/run-schedule.ts';
+import { clusterOptions, runSchedule } from '../../../test/simulator/support/run-schedule.ts';
 import type { Fault } from './faults/fault.ts';
 import { simulate } from '../run/simulate.ts';
 import { chooseMinority } from './liveness-mode.ts';

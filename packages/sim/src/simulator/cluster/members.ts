@@ -1,6 +1,6 @@
 /** The nodes of a simulated cluster: creates their hosts and processes, and queues their starts. */
-import { mixKey, type Draws } from '@lisping/host/instruments';
-import type { Microseconds, NodeId } from '@lisping/protocol';
+import { mixKey, type Draws } from '@lisping/runtime/host/instruments';
+import type { Microseconds, NodeId } from '@lisping/core/protocol';
 import { EVENT } from '../kernel/event-queue.ts';
 import { Process, type Host } from '../kernel/process.ts';
 import { ClientHost } from './client-host.ts';

@@ -2,7 +2,7 @@
  * The node ids and names of a simulated cluster. Ids are small consecutive integers, so that they
  * can index arrays. Fault lists and output use the names.
  */
-import { nodeId, type NodeId } from '@lisping/protocol';
+import { nodeId, type NodeId } from '@lisping/core/protocol';
 
 export const CLIENT: NodeId = nodeId(0);
 export const STORE: NodeId = nodeId(1);

@@ -20,7 +20,7 @@ import type {
   TaskCounters,
   TaskError,
   Timing,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { PartContent } from './task-result.ts';
 
 /** The hooks that a cluster adds to the kernel's. */

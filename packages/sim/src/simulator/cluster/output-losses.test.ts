@@ -1,4 +1,4 @@
-import { epoch, jobId, type AttemptId, type Fetch } from '@lisping/protocol';
+import { epoch, jobId, type AttemptId, type Fetch } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import type { Fault } from './faults/fault.ts';
 import { replicaNode } from './nodes.ts';

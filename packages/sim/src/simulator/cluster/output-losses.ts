@@ -12,7 +12,7 @@ import {
   type Fetch,
   type Microseconds,
   type NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { totalDelay } from '../faults/active.ts';
 import { splitLink } from '../faults/target.ts';
 import type { Fault } from './faults/fault.ts';

@@ -6,7 +6,7 @@ import type {
   Message,
   MessageKind,
   StoreStatus,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { QueuedEvent } from '../kernel/event-queue.ts';
 import type { Protocol } from '../kernel/machine.ts';
 import type { WorldObserver } from '../kernel/observer.ts';

@@ -1,4 +1,4 @@
-import type { AttemptId } from '@lisping/protocol';
+import type { AttemptId } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { DEFAULT_CLUSTER_CONFIG } from './config.ts';
 import { RunLimits } from './run-limits.ts';

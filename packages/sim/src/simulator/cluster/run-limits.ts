@@ -2,7 +2,7 @@
  * The two limits at which a run is stuck: the deadline, which healing sets, and the number of
  * events. Progress restarts both. `deadline.ts` explains what counts as progress.
  */
-import type { AttemptId, JournalEntry, Microseconds } from '@lisping/protocol';
+import type { AttemptId, JournalEntry, Microseconds } from '@lisping/core/protocol';
 import { isPartitioned, type ClusterConfig } from './config.ts';
 import { ReplacedOutputs, ShuffleProgress } from './deadline.ts';
 import type { OutputLosses } from './output-losses.ts';

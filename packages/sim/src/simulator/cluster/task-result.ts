@@ -1,6 +1,6 @@
 /** The results of executing a task, whether by user code or by a workload model. */
 import type { LispingError, Segment } from '@lisping/core';
-import type { ContentChecksum, TaskCounters } from '@lisping/protocol';
+import type { ContentChecksum, TaskCounters } from '@lisping/core/protocol';
 
 /** The contents of a part file. */
 export interface PartContent {

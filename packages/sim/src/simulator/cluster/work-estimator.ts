@@ -1,7 +1,7 @@
 /**
  * Finds the work that remains in a running cluster, and applies the bounds of `deadline.ts` to it.
  */
-import type { AttemptId, Microseconds } from '@lisping/protocol';
+import type { AttemptId, Microseconds } from '@lisping/core/protocol';
 import { replicaNode } from './nodes.ts';
 import {
   convergenceBound,

@@ -6,7 +6,7 @@
  * states the sizes and durations of tasks.
  */
 import type { LispingError } from '@lisping/core';
-import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/protocol';
+import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/core/protocol';
 import type { RemainingWork } from './deadline.ts';
 import type { StoredMapOutput } from './replica/disk.ts';
 import type { StoreView } from './observer.ts';

@@ -1,5 +1,5 @@
 /** The set of faults that have been injected and have not ended, and their combined effects. */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { BaseFault, DiskSlowFault, FaultRecord } from './fault.ts';
 
 type Delaying = FaultRecord & { readonly by?: Microseconds };

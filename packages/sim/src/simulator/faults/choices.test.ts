@@ -1,5 +1,5 @@
 // Tests the random choices behind a fault.
-import { Draws } from '@lisping/host/instruments';
+import { Draws } from '@lisping/runtime/host/instruments';
 import { expect, test } from 'vitest';
 import { Choices } from './choices.ts';
 

@@ -3,7 +3,7 @@
  * seed, the sequence's key and n, so making more or fewer choices under one key does not change
  * those under another.
  */
-import { mixKey, type Draws } from '@lisping/host/instruments';
+import { mixKey, type Draws } from '@lisping/runtime/host/instruments';
 
 export class Choices {
   private readonly draws: Draws;

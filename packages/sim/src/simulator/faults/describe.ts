@@ -1,6 +1,6 @@
 /** Describes the base faults in words, for timelines and reports. */
 import { formatSeconds } from '@lisping/core';
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { DelayFault, DuplicationFault, HoldFault, LossFault } from '../kernel/link-faults.ts';
 import { isLinkKind, type BaseFault, type BaseFaultKind, type FaultRecord } from './fault.ts';
 

@@ -6,7 +6,7 @@
  * A fault begins `at` and ends at `until`, or earlier if the world heals. `target` names a node,
  * except in link faults.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { LinkFault } from '../kernel/link-faults.ts';
 import type { DiskAfterCrash } from '../kernel/process.ts';
 

@@ -3,7 +3,7 @@
  * heals everything on request. Faults of processes, clocks and links are applied here. Faults of
  * disks, and the kinds that a protocol adds, are delegated to its {@link FaultTargets}.
  */
-import type { Microseconds, NodeId } from '@lisping/protocol';
+import type { Microseconds, NodeId } from '@lisping/core/protocol';
 import { ClockSkew } from '../kernel/clock.ts';
 import { EVENT } from '../kernel/event-queue.ts';
 import type { LinkFault } from '../kernel/link-faults.ts';

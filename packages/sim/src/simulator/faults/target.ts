@@ -1,6 +1,6 @@
 /** Parses and validates the `target` of a fault. */
 import { didYouMean, nearestName, shorten } from '@lisping/core';
-import type { NodeId } from '@lisping/protocol';
+import type { NodeId } from '@lisping/core/protocol';
 import { ANY_NODE } from '../kernel/network.ts';
 
 /**

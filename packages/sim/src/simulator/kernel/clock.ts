@@ -6,7 +6,7 @@
  * World time is the simulator's true time. If a clock jumps back by 2 s at world time 10 s, it
  * reads 10 s until world time 12 s, and then stays 2 s behind.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 
 const MILLION = 1_000_000;
 

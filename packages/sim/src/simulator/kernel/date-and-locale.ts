@@ -3,7 +3,11 @@
  * share both, so a determinism check would miss code that reads them. The check therefore runs its
  * second execution under this shift.
  */
-import { replaceClock, replaceDefaultLocale, replaceTimeOrigin } from '@lisping/host/instruments';
+import {
+  replaceClock,
+  replaceDefaultLocale,
+  replaceTimeOrigin,
+} from '@lisping/runtime/host/instruments';
 
 /** Chosen so that the year, month, day, weekday, hour, minute and second all change. */
 const DATE_SHIFT_MS = (((400 * 24 + 7) * 60 + 13) * 60 + 17) * 1000 + 123;

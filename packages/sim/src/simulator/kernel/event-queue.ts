@@ -11,7 +11,7 @@
  * and all lanes, so the lanes never affect the order. They save 9 to 16% of a schedule's CPU time.
  */
 import { assert, mix32 } from '@lisping/core';
-import { unboxed } from '@lisping/host/instruments';
+import { unboxed } from '@lisping/runtime/host/instruments';
 import type { OperationOf } from './operation.ts';
 import type { Protocol } from './machine.ts';
 import { FifoLane } from './fifo-lane.ts';

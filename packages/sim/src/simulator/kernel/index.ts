@@ -8,6 +8,6 @@ export { ANY_NODE, Network, type NetworkConfig } from './network.ts';
 export type { Fate, WorldObserver } from './observer.ts';
 export { Operation } from './operation.ts';
 export { type Host, Process } from './process.ts';
-export { Draws, mixKey, hashText } from '@lisping/host/instruments';
+export { Draws, mixKey, hashText } from '@lisping/runtime/host/instruments';
 export { scheduleSeed } from './random.ts';
 export { type Controller, World, WorldMemory } from './world.ts';

@@ -1,5 +1,5 @@
 /** The faults that the network applies to packets. */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 
 interface OnLink {
   /** When the fault begins, in microseconds since the start. */

@@ -6,7 +6,7 @@
  * each is a hash of the seed and of a key that identifies the subject, such as a message. So
  * removing one message from a run does not change the latency of the others.
  */
-import type { EffectId, Microseconds, NodeId, TimerId } from '@lisping/protocol';
+import type { EffectId, Microseconds, NodeId, TimerId } from '@lisping/core/protocol';
 
 /** The types in which the kernel is generic. This is a bundle of types; it has no values. */
 export interface Protocol {

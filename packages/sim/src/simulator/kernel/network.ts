@@ -7,8 +7,8 @@
  * A packet's key is an integer that identifies it. A draw is a random number that is computed from
  * the seed and a key.
  */
-import { Draws, hashText, mixKey } from '@lisping/host/instruments';
-import type { Microseconds } from '@lisping/protocol';
+import { Draws, hashText, mixKey } from '@lisping/runtime/host/instruments';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { LinkFault } from './link-faults.ts';
 import type { Protocol } from './machine.ts';
 import type { QueuedEvent } from './event-queue.ts';

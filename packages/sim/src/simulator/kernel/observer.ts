@@ -11,7 +11,7 @@
  *    `completed`);
  * 3. each effect as it is executed (`sent` or `asked`).
  */
-import type { Microseconds, NodeId, TimerId } from '@lisping/protocol';
+import type { Microseconds, NodeId, TimerId } from '@lisping/core/protocol';
 import type { Protocol } from './machine.ts';
 
 /** A process either crashes because of a fault or exits by its own decision. */

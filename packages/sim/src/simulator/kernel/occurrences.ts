@@ -9,7 +9,7 @@
  * the current and the previous five-minute period are kept, and an older key starts again at 0.
  * Whether a key expires depends only on the times at which that key occurred.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 
 /** Small, so that the tables of several small worlds that run in lockstep fit in the CPU cache. */
 const INITIAL_CAPACITY = 1 << 8;

@@ -3,7 +3,7 @@
  * nothing is looked up by id. The first of its result, its timeout and its issuer's crash closes
  * it.
  */
-import type { NodeId } from '@lisping/protocol';
+import type { NodeId } from '@lisping/core/protocol';
 import type { Protocol } from './machine.ts';
 
 /** The part of the issuing process that an operation needs. */

@@ -3,7 +3,7 @@
  * (1, 2, 3, …) with a new state machine. The host outlives them all and owns the durable state.
  */
 import { assert } from '@lisping/core';
-import type { Microseconds, NodeId } from '@lisping/protocol';
+import type { Microseconds, NodeId } from '@lisping/core/protocol';
 import type { ClockSkew } from './clock.ts';
 import { MAX_ROLES } from './dispatch.ts';
 import type { QueuedEvent } from './event-queue.ts';

@@ -1,5 +1,5 @@
 /** The lines of a timeline: the readable account of a run that is printed with a failure. */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 
 /** One line, printed as `4.100s  network  ✂ primary ⇹ replica-7`. */
 export interface TimelineLine {

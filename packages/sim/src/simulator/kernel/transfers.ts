@@ -1,7 +1,7 @@
 /**
  * Tracks the request and response bodies that are being transferred, so that a fault can cut them.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { ANY_NODE } from './network.ts';
 
 interface Transfer<Op> {

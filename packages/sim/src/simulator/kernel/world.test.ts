@@ -1,4 +1,4 @@
-import { nodeId, type NodeId } from '@lisping/protocol';
+import { nodeId, type NodeId } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import {
   EVENT,

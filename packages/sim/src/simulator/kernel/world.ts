@@ -9,8 +9,8 @@
  * I/O.
  */
 import { assert } from '@lisping/core';
-import { mixKey } from '@lisping/host/instruments';
-import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/protocol';
+import { mixKey } from '@lisping/runtime/host/instruments';
+import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/core/protocol';
 import { ANY_NODE, transferTime, type Network } from './network.ts';
 import { Occurrences } from './occurrences.ts';
 import type { Fate, StopReason } from './observer.ts';

@@ -1,6 +1,6 @@
 /** Evaluates the user's checks and goals on the state of one run. */
 import { LispingError } from '@lisping/core';
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { formatError } from './format-error.ts';
 import { NotLinearizableError, type ClientOperation } from './linearizable.ts';
 import type { Machine, MachineOutput } from './machine.ts';

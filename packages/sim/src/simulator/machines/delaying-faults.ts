@@ -5,7 +5,7 @@
  * 3.21 s then exposes a bug. Removing the cut alone makes the crash come too late. So this pass
  * also moves the crash earlier, by the 3.2 s for which the cut has delayed the system.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { BaseFault } from '../faults/fault.ts';
 import { derivedSeeds, type Candidate, type Trials } from '../faults/shrink/list-passes.ts';
 import { isEqual } from './plain-data.ts';

@@ -1,5 +1,5 @@
 /** Validates fault schedules against the nodes of a user's system. */
-import { nodeId, type NodeId } from '@lisping/protocol';
+import { nodeId, type NodeId } from '@lisping/core/protocol';
 import { isLinkKind, type BaseFault } from '../faults/fault.ts';
 import { BASE_RULES, type FaultSchema } from '../faults/parse.ts';
 import { checkFixedTarget, checkLink, suggest } from '../faults/target.ts';

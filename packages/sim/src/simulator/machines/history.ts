@@ -1,5 +1,5 @@
 /** Builds the history of one run from the `call` and `return` effects of its clients. */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { ClientOperation } from './linearizable.ts';
 
 type CallId = number | string | undefined;

@@ -3,8 +3,8 @@
  * and translates the machine's effects for the kernel.
  */
 import { assert, requireInteger } from '@lisping/core';
-import { hashText, mixKey, type Draws } from '@lisping/host/instruments';
-import type { EffectId, Microseconds, NodeId } from '@lisping/protocol';
+import { hashText, mixKey, type Draws } from '@lisping/runtime/host/instruments';
+import type { EffectId, Microseconds, NodeId } from '@lisping/core/protocol';
 import type { DiskAfterCrash, Host, Process } from '../kernel/process.ts';
 import { Operation } from '../kernel/operation.ts';
 import type { StateMachine } from '../kernel/machine.ts';

@@ -12,7 +12,7 @@
  * would be truthy: `keys.every((key) => linearizable(...))` would then pass.
  */
 import { formatSeconds, LispingError } from '@lisping/core';
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { canonicalText } from './plain-data.ts';
 import { formatValue } from './timeline/values.ts';
 

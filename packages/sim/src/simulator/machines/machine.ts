@@ -3,7 +3,7 @@
  * into a buffer. It does no I/O, reads no clock and never waits, so its inputs determine its
  * output.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 
 /**
  * An action that a machine requests by pushing it to {@link Machine.effects}. Effects are executed

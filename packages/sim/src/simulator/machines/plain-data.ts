@@ -3,7 +3,7 @@
  * from sharing an object, as serialization would. The digests feed keyed draws and the trace hash.
  */
 import { compareStrings, LispingError } from '@lisping/core';
-import { hashText, mixKey } from '@lisping/host/instruments';
+import { hashText, mixKey } from '@lisping/runtime/host/instruments';
 
 /** @throws LISPING_E_USAGE if the value is not plain data. */
 export function deepCopy<T>(value: T): T {

@@ -3,8 +3,8 @@
  * and messages are keyed by a digest of their content.
  */
 import { assert } from '@lisping/core';
-import { mixKey } from '@lisping/host/instruments';
-import type { CancelTimer, EffectId, Microseconds, NodeId, SetTimer } from '@lisping/protocol';
+import { mixKey } from '@lisping/runtime/host/instruments';
+import type { CancelTimer, EffectId, Microseconds, NodeId, SetTimer } from '@lisping/core/protocol';
 import type { KeyReader, Protocol } from '../kernel/machine.ts';
 import type { WorldObserver } from '../kernel/observer.ts';
 import type { MachineEffectResult, MachineEffect } from './machine.ts';

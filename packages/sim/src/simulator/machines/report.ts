@@ -1,6 +1,6 @@
 /** The result of `simulateMachines`, and its plain-text report. */
 import { formatCount, formatSeconds, plural } from '@lisping/core';
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
 import { isOmission, type TimelineLine } from '../kernel/timeline.ts';
 

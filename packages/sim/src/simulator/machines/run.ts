@@ -3,8 +3,8 @@
  * evaluates the checks after every event. The outcome depends only on the seed and the faults.
  */
 import { assert } from '@lisping/core';
-import { Draws } from '@lisping/host/instruments';
-import { nodeId, type Microseconds, type NodeId } from '@lisping/protocol';
+import { Draws } from '@lisping/runtime/host/instruments';
+import { nodeId, type Microseconds, type NodeId } from '@lisping/core/protocol';
 import { FaultInjector, type FaultTargets } from '../faults/injector.ts';
 import type { BaseFault, BaseFaultKind } from '../faults/fault.ts';
 import type { ActiveFaults } from '../faults/active.ts';

@@ -1,6 +1,9 @@
 // The public function `simulateMachines`: its options, its faults, and how it reports a failure.
 import { describe, expect, test } from 'vitest';
-import { failingIoMachine, throwingMachine } from '../../test/support/throwing-machine.ts';
+import {
+  failingIoMachine,
+  throwingMachine,
+} from '../../../test/simulator/support/throwing-machine.ts';
 import type { BaseFault } from '../faults/fault.ts';
 import type { Machine, MachineEffect, NodeContext } from './machine.ts';
 import { simulateMachines, type MachinesOptions } from './simulate-machines.ts';

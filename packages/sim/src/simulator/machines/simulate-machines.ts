@@ -3,7 +3,7 @@
  * and shrinking that test the MapReduce protocol.
  */
 import { LispingError, requireInteger } from '@lisping/core';
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { parseSchedule } from '../faults/parse.ts';
 import { suggest } from '../faults/target.ts';
 import { differsOnlyByDateClass, withOtherDateAndLocale } from '../kernel/date-and-locale.ts';

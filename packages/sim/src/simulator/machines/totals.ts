@@ -1,5 +1,5 @@
 /** Sums the outcomes of a simulation's schedules, and decides its verdict. */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { BaseFaultKind } from '../faults/fault.ts';
 import { combinedHash } from '../kernel/trace-hash.ts';
 import { lacksResponses, type MachineFailure, type MachinesResult } from './report.ts';

@@ -3,7 +3,7 @@
  * it must fail.
  */
 import type { AnyJob, LispingError } from '@lisping/core';
-import type { TaskError } from '@lisping/protocol';
+import type { TaskError } from '@lisping/core/protocol';
 
 export type Expected =
   | {

@@ -12,7 +12,7 @@ import {
   type AnyJob,
   type Emit,
 } from '@lisping/core';
-import { csv, lines } from '@lisping/formats';
+import { csv, lines } from '@lisping/core/formats';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';

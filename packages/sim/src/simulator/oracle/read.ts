@@ -16,7 +16,7 @@ import {
   type InputBytes,
   type Split,
 } from '@lisping/core';
-import { inputFormatOf, layoutOf } from '@lisping/formats';
+import { inputFormatOf, layoutOf } from '@lisping/core/formats';
 import { readsOnlySource } from '../workload/job-workload.ts';
 import type { OracleInput } from './input.ts';
 

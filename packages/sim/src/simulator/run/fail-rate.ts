@@ -1,6 +1,6 @@
 /** The fault model behind `--fail-rate`: independent replica crashes and nothing else. */
-import { Draws, mixKey } from '@lisping/host/instruments';
-import type { Microseconds } from '@lisping/protocol';
+import { Draws, mixKey } from '@lisping/runtime/host/instruments';
+import type { Microseconds } from '@lisping/core/protocol';
 import { nodeName, replicaNode } from '../cluster/nodes.ts';
 import { sortByTime, type CrashFault } from '../faults/fault.ts';
 

@@ -3,7 +3,7 @@
  * faults are spread over it. The baseline is a mean of several runs, with which a result compares
  * the job's times under faults.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { maxStepDuration, type ClusterConfig } from '../cluster/config.ts';
 import { NO_KNOBS, type Knobs } from '../cluster/knobs.ts';
 import type { Observer } from '../cluster/protocol.ts';

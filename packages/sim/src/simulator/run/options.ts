@@ -6,7 +6,7 @@ import {
   type InputBytes,
   type Split,
 } from '@lisping/core';
-import type { Microseconds, Timing } from '@lisping/protocol';
+import type { Microseconds, Timing } from '@lisping/core/protocol';
 import type { ClusterConfig } from '../cluster/config.ts';
 import { replicasWithKnobs, type KnobGenerator, type Knobs } from '../cluster/knobs.ts';
 import type { Fault } from '../cluster/faults/fault.ts';

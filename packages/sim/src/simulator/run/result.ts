@@ -1,7 +1,7 @@
 /** The result of `simulate()`, and the accumulator that sums its statistics over schedules. */
 import { createHash } from 'node:crypto';
 import type { LispingError } from '@lisping/core';
-import type { JobCompleted, Microseconds } from '@lisping/protocol';
+import type { JobCompleted, Microseconds } from '@lisping/core/protocol';
 import type { Check } from '../checkers/index.ts';
 import type { ScheduleOutcome } from '../cluster/cluster.ts';
 import type { Knobs } from '../cluster/knobs.ts';

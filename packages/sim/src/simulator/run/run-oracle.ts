@@ -3,7 +3,11 @@
  * calls user code, which may loop forever, so it runs with a timeout.
  */
 import { LispingError } from '@lisping/core';
-import { runWithWatchdog, suppressSideEffects, WatchdogTimeout } from '@lisping/host/instruments';
+import {
+  runWithWatchdog,
+  suppressSideEffects,
+  WatchdogTimeout,
+} from '@lisping/runtime/host/instruments';
 import { expectError, type Expected } from '../oracle/expected.ts';
 import { expectedOutput } from '../oracle/oracle.ts';
 import type { JobWorkload } from '../workload/job-workload.ts';

@@ -10,7 +10,7 @@
  * its thread's memo. If the loop's memo lacks one of them, the loop runs the schedule itself.
  */
 import { LispingError } from '@lisping/core';
-import type { JobCompleted, Microseconds } from '@lisping/protocol';
+import type { JobCompleted, Microseconds } from '@lisping/core/protocol';
 import type { Check } from '../checkers/index.ts';
 import type { ScheduleOutcome } from '../cluster/cluster.ts';
 import type { Memo } from '../workload/memo.ts';

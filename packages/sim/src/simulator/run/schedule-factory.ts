@@ -7,7 +7,7 @@
  * the default, such as one slot per replica. The expected result comes from the oracle, a
  * sequential run, and the memo caches task results.
  */
-import { jobId, type JobSpec, type Microseconds, type Timing } from '@lisping/protocol';
+import { jobId, type JobSpec, type Microseconds, type Timing } from '@lisping/core/protocol';
 import {
   extraTransferBound,
   maxLatency,

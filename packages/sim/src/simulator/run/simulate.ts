@@ -7,8 +7,8 @@
  * the memo (a cache of task results). The makespan is the job's duration without faults, over which
  * the faults are spread.
  */
-import { Draws } from '@lisping/host/instruments';
-import { DEFAULT_TIMING, type Microseconds, type Timing } from '@lisping/protocol';
+import { Draws } from '@lisping/runtime/host/instruments';
+import { DEFAULT_TIMING, type Microseconds, type Timing } from '@lisping/core/protocol';
 import type { Schedule } from '../cluster/cluster.ts';
 import { DEFAULT_CLUSTER_CONFIG, type ClusterConfig } from '../cluster/config.ts';
 import type { Fault } from '../cluster/faults/fault.ts';

@@ -4,7 +4,7 @@
  * explains it. For example, a store that stays full may fail a job, but a crashed replica may not.
  */
 import { LispingError } from '@lisping/core';
-import type { JobCompleted, JobId } from '@lisping/protocol';
+import type { JobCompleted, JobId } from '@lisping/core/protocol';
 import { isCausedByFault } from '../checkers/fault-excuses.ts';
 import type { Check } from '../checkers/index.ts';
 import { hasShuffleOutage } from '../checkers/support/shuffle-outage.ts';

@@ -1,6 +1,6 @@
 /** Sums the counters and the partition sizes of a job's committed tasks, for the HTML report. */
 import { statisticsOf, sumCounters } from '@lisping/core';
-import type { Epoch, JobId, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
+import type { Epoch, JobId, JournalEntry, Microseconds, NodeId } from '@lisping/core/protocol';
 import type { Observer } from '../cluster/protocol.ts';
 
 /** The totals over the tasks that committed, even if the job then failed. */

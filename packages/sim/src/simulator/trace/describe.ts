@@ -9,7 +9,7 @@ import {
   type JournalEntry,
   type Message,
   type StoreOperation,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { nodeName } from '../cluster/nodes.ts';
 
 /** The parts of an attempt's name. `job` is present if several jobs run. */

@@ -13,7 +13,7 @@ import {
   type Message,
   type Microseconds,
   type NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { InjectionPoint } from '../cluster/faults/injection-point.ts';
 import { nodeName } from '../cluster/nodes.ts';
 import type { Observer } from '../cluster/protocol.ts';

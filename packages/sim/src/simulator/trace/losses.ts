@@ -2,7 +2,7 @@
  * Traces the work that a crash or a corrupt disk destroys. The state machines emit no effect for
  * such a loss, so this reads the replica's real state at the moment of the fault.
  */
-import type { AttemptId, Microseconds, NodeId } from '@lisping/protocol';
+import type { AttemptId, Microseconds, NodeId } from '@lisping/core/protocol';
 import type { Fault } from '../cluster/faults/fault.ts';
 import { nodeName, nodeOfName, replicaIndex } from '../cluster/nodes.ts';
 import type { ReplicaView, WorldView } from '../cluster/observer.ts';

@@ -1,5 +1,5 @@
 /** Counts the committed tasks of a running schedule, for progress displays. */
-import type { Epoch, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
+import type { Epoch, JournalEntry, Microseconds, NodeId } from '@lisping/core/protocol';
 import type { Observer } from '../cluster/protocol.ts';
 
 /** The progress of one schedule, as passed to the `onTasks` option. */

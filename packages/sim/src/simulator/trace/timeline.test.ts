@@ -1,4 +1,4 @@
-import { attemptName, epoch, jobId, nodeId, type AttemptId } from '@lisping/protocol';
+import { attemptName, epoch, jobId, nodeId, type AttemptId } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { PRIMARY, replicaNode, SUCCESSOR } from '../cluster/nodes.ts';
 import { Timeline } from './timeline.ts';

@@ -13,7 +13,7 @@ import type {
   NodeId,
   StoreOperation,
   StoreStatus,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { nodeName } from '../cluster/nodes.ts';
 import { faultEndText, faultText } from '../cluster/faults/describe.ts';
 import { faultLocation } from '../faults/describe.ts';

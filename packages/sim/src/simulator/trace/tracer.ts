@@ -2,7 +2,13 @@
  * Turns a run into a stream of plain, JSON-serializable events, for `--trace` and the HTML report.
  * The tracer runs only on request, and the trace hash does not depend on it.
  */
-import type { Effect, Message, Microseconds, NodeId, ScoreboardEntry } from '@lisping/protocol';
+import type {
+  Effect,
+  Message,
+  Microseconds,
+  NodeId,
+  ScoreboardEntry,
+} from '@lisping/core/protocol';
 import { nodeName, PRIMARY, SUCCESSOR } from '../cluster/nodes.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
 import type { Fate } from '../kernel/observer.ts';

@@ -31,8 +31,8 @@ import {
   type Split,
   type TaskConfig,
 } from '@lisping/core';
-import type { JobPlan, JobSpec, PlannedSplit, TaskCounters } from '@lisping/protocol';
-import { inputFormatOf, layoutOf } from '@lisping/formats';
+import type { JobPlan, JobSpec, PlannedSplit, TaskCounters } from '@lisping/core/protocol';
+import { inputFormatOf, layoutOf } from '@lisping/core/formats';
 import {
   blockSideEffects,
   TaskWatchdog,
@@ -40,7 +40,7 @@ import {
   withGroupSteps,
   type SideEffect,
   type Step,
-} from '@lisping/host/instruments';
+} from '@lisping/runtime/host/instruments';
 import { reverseValues, withoutCombiner } from './nondeterministic-map.ts';
 import type { MapResult, PartContent, ReduceResult } from '../cluster/task-result.ts';
 

@@ -10,14 +10,14 @@
  */
 import { createHash } from 'node:crypto';
 import type { LispingError, Segment } from '@lisping/core';
-import { Draws } from '@lisping/host/instruments';
+import { Draws } from '@lisping/runtime/host/instruments';
 import {
   epoch,
   type AttemptId,
   type JobPlan,
   type JobSpec,
   type TaskError,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { attemptKey } from '../cluster/keys.ts';
 import type { RemainingTask, RemainingWork } from '../cluster/deadline.ts';
 import type { StoredMapOutput } from '../cluster/replica/disk.ts';

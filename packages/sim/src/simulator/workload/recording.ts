@@ -6,7 +6,7 @@
  * The memo is the cache of task results that all schedules (simulated runs) of a job share.
  */
 import type { LispingError } from '@lisping/core';
-import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/protocol';
+import type { AttemptId, JobPlan, JobSpec, Microseconds, TaskError } from '@lisping/core/protocol';
 import type { RemainingWork } from '../cluster/deadline.ts';
 import type { StoredMapOutput } from '../cluster/replica/disk.ts';
 import type { ClusterSnapshot, SubmittedJob, WorkloadPort } from '../cluster/workload-port.ts';

@@ -1,16 +1,16 @@
 // Audits dataset programs on a table in memory, and lists wrong programs. A limit in rows stands in
 // for the time limit, so that no test depends on speed.
 import { appendFileSync } from 'node:fs';
-import { createAnalyzer } from '@lisping/bundle/analysis';
-import { CALLER_LOCATOR } from '@lisping/bundle/evaluate';
-import { checkProgram, type CheckResult } from '@lisping/check';
+import { createAnalyzer } from '@lisping/runtime/bundle/analysis';
+import { CALLER_LOCATOR } from '@lisping/runtime/bundle/evaluate';
+import { checkProgram, type CheckResult } from '@lisping/sim/check';
 import { type CompiledProgram, type SourceAnalyzer } from '@lisping/core';
-import { DELETE, fromRows, outputs, read, type Dataset } from '@lisping/dataset';
-import { resolveSettings } from '@lisping/driver';
-import { csv } from '@lisping/formats';
-import { compileExport } from '@lisping/host';
+import { DELETE, fromRows, outputs, read, type Dataset } from '@lisping/core/dataset';
+import { resolveSettings } from '@lisping/runtime/driver';
+import { csv } from '@lisping/core/formats';
+import { compileExport } from '@lisping/runtime/host';
 import { expect } from 'vitest';
-import type { CheckHost } from '../../src/request.ts';
+import type { CheckHost } from '../../../src/check/request.ts';
 
 export const ROWS = 5000;
 /** No program here hangs. On a very busy machine, the default would take a slow step for a hang. */

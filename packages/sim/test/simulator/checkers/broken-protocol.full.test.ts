@@ -16,7 +16,7 @@ test.each([
     detail: 'reported store-full, but its host returned no such result',
   },
 ])('a false report is detected: $replacement', async ({ detail, ...edit }) => {
-  const edits = [{ file: 'protocol/src/replica/attempts.ts', ...edit }];
+  const edits = [{ file: 'core/src/protocol/replica/attempts.ts', ...edit }];
   const kill = await findKill({ edits }, { schedules: 200 });
   expect(kill?.failedChecks).toMatchObject([
     { name: 'reported-failures-happened', detail: expect.stringContaining(detail) },
@@ -24,7 +24,7 @@ test.each([
 });
 
 test('a job that keeps moving its maps and reduces is reported within minutes', async () => {
-  const file = 'protocol/src/primary/shuffle-stall.ts';
+  const file = 'core/src/protocol/primary/shuffle-stall.ts';
   const neverFails = [
     { file, anchor: '!mayRestart(task.job.restarts, task)', replacement: 'false' },
   ];

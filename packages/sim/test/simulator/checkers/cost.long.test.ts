@@ -1,16 +1,16 @@
 // Holds the scheduler to the cost budgets in testdata/cost-budgets.json. After a deliberate change
 // of policy, record them again and explain the difference in the commit message:
 //
-//   REWRITE=1 LISPING_TIERS=long npx vitest run packages/sim/test/checkers/cost.long.test.ts
+//   REWRITE=1 LISPING_TIERS=long npx vitest run packages/sim/test/simulator/checkers/cost.long.test.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { clusterOptions } from '../support/run-schedule.ts';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
-import type { SimulationOptions } from '../../src/run/options.ts';
-import { simulate } from '../../src/run/simulate.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import type { SimulationOptions } from '../../../src/simulator/run/options.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
 import { CostObserver, noCost } from '../support/cost.ts';
 
-const BUDGETS = new URL('../../testdata/cost-budgets.json', import.meta.url);
+const BUDGETS = new URL('../../../testdata/simulator/cost-budgets.json', import.meta.url);
 const SCHEDULES = 12;
 
 /** A total may differ from its budget by 10%, or by one unit per schedule if that is more. */

@@ -1,12 +1,12 @@
 // The swarm must hit every coverage mark. A passing check says nothing about a situation that
 // never arose.
 import { job, sum } from '@lisping/core';
-import { timingForLease } from '@lisping/protocol';
+import { timingForLease } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { Marks, MARKS, noMarks } from '@lisping/test-support/marks';
-import { SCENARIOS } from '../../src/search/swarm/scenarios/index.ts';
-import { swarmFaults } from '../../src/search/swarm/swarm.ts';
-import { simulate } from '../../src/run/simulate.ts';
+import { SCENARIOS } from '../../../src/simulator/search/swarm/scenarios/index.ts';
+import { swarmFaults } from '../../../src/simulator/search/swarm/swarm.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
 import { clusterOptions } from '../support/run-schedule.ts';
 
 const wordCount = job({

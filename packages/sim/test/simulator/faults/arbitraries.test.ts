@@ -3,10 +3,10 @@ import { checkProperty } from '@lisping/test-support/properties';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { faultsArbitrary } from '../../src/arbitraries.ts';
-import { parseFaults } from '../../src/cluster/faults/parse.ts';
-import { referenceWorkload } from '../../src/workload/reference/workload.ts';
-import { simulate } from '../../src/run/simulate.ts';
+import { faultsArbitrary } from '../../../src/simulator/arbitraries.ts';
+import { parseFaults } from '../../../src/simulator/cluster/faults/parse.ts';
+import { referenceWorkload } from '../../../src/simulator/workload/reference/workload.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
 
 const REPLICAS = 3;
 const setting = { replicas: REPLICAS, makespan: 20_000_000, maps: 6, reduces: 2 };

@@ -1,15 +1,15 @@
 // Each fault kind has its documented effect on a cluster, and the job still ends correctly.
-import type { AttemptId, Microseconds } from '@lisping/protocol';
+import type { AttemptId, Microseconds } from '@lisping/core/protocol';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { nodeName, replicaIndex, replicaNode } from '../../src/cluster/nodes.ts';
-import { StoredMapOutput } from '../../src/cluster/replica/disk.ts';
-import { FAULT_KINDS, type Fault } from '../../src/cluster/faults/fault.ts';
-import type { Observer } from '../../src/cluster/protocol.ts';
-import type { WorldView } from '../../src/cluster/observer.ts';
-import { referenceWorkload } from '../../src/workload/reference/workload.ts';
-import { simulate } from '../../src/run/simulate.ts';
-import type { SimulationResult } from '../../src/run/result.ts';
-import { swarmFaults } from '../../src/search/swarm/swarm.ts';
+import { nodeName, replicaIndex, replicaNode } from '../../../src/simulator/cluster/nodes.ts';
+import { StoredMapOutput } from '../../../src/simulator/cluster/replica/disk.ts';
+import { FAULT_KINDS, type Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import type { Observer } from '../../../src/simulator/cluster/protocol.ts';
+import type { WorldView } from '../../../src/simulator/cluster/observer.ts';
+import { referenceWorkload } from '../../../src/simulator/workload/reference/workload.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import type { SimulationResult } from '../../../src/simulator/run/result.ts';
+import { swarmFaults } from '../../../src/simulator/search/swarm/swarm.ts';
 import { runSchedule } from '../support/run-schedule.ts';
 
 const reference = referenceWorkload();

@@ -6,18 +6,18 @@ import {
   encodeMessage,
   type Client,
   type Message,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { ROUND_TRIP, routeOf } from '../../src/cluster/codec.ts';
-import { DEFAULT_CLUSTER_CONFIG } from '../../src/cluster/config.ts';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { CLIENT } from '../../src/cluster/nodes.ts';
-import { expectFailure, INPUT_MISSING } from '../../src/oracle/expected.ts';
-import { ScheduleFactory } from '../../src/run/schedule-factory.ts';
-import { JobWorkload } from '../../src/workload/job-workload.ts';
-import { Memo } from '../../src/workload/memo.ts';
+import { ROUND_TRIP, routeOf } from '../../../src/simulator/cluster/codec.ts';
+import { DEFAULT_CLUSTER_CONFIG } from '../../../src/simulator/cluster/config.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import { CLIENT } from '../../../src/simulator/cluster/nodes.ts';
+import { expectFailure, INPUT_MISSING } from '../../../src/simulator/oracle/expected.ts';
+import { ScheduleFactory } from '../../../src/simulator/run/schedule-factory.ts';
+import { JobWorkload } from '../../../src/simulator/workload/job-workload.ts';
+import { Memo } from '../../../src/simulator/workload/memo.ts';
 import { clusterOptions } from '../support/run-schedule.ts';
 
 /** These faults make the nodes send every kind of report, and replay the journal twice. */

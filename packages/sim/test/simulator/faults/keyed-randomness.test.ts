@@ -1,15 +1,15 @@
 // Each message draws its latency from its own key, so a fault does not shift the draws of the
 // others.
-import type { Message, Microseconds, NodeId } from '@lisping/protocol';
+import type { Message, Microseconds, NodeId } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { swarmFaults } from '../../src/search/swarm/swarm.ts';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { MessageKeys } from '../../src/cluster/keys.ts';
-import { Occurrences } from '../../src/kernel/occurrences.ts';
-import type { Observer } from '../../src/cluster/protocol.ts';
-import { referenceWorkload } from '../../src/workload/reference/workload.ts';
-import { simulate } from '../../src/run/simulate.ts';
+import { swarmFaults } from '../../../src/simulator/search/swarm/swarm.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import { MessageKeys } from '../../../src/simulator/cluster/keys.ts';
+import { Occurrences } from '../../../src/simulator/kernel/occurrences.ts';
+import type { Observer } from '../../../src/simulator/cluster/protocol.ts';
+import { referenceWorkload } from '../../../src/simulator/workload/reference/workload.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
 
 const REPLICAS = 6;
 

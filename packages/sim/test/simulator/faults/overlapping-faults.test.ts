@@ -1,12 +1,12 @@
 // Overlapping faults on one target: each applies for its own interval, and only once.
-import type { NodeId } from '@lisping/protocol';
+import type { NodeId } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
-import { replicaNode } from '../../src/cluster/nodes.ts';
-import type { BaseFault } from '../../src/faults/fault.ts';
-import { parseLink } from '../../src/faults/target.ts';
-import type { Machine, MachineEffect } from '../../src/machines/machine.ts';
-import { ANY_NODE } from '../../src/kernel/network.ts';
-import { simulateMachines } from '../../src/machines/simulate-machines.ts';
+import { replicaNode } from '../../../src/simulator/cluster/nodes.ts';
+import type { BaseFault } from '../../../src/simulator/faults/fault.ts';
+import { parseLink } from '../../../src/simulator/faults/target.ts';
+import type { Machine, MachineEffect } from '../../../src/simulator/machines/machine.ts';
+import { ANY_NODE } from '../../../src/simulator/kernel/network.ts';
+import { simulateMachines } from '../../../src/simulator/machines/simulate-machines.ts';
 
 test('*<->* matches each packet once, and a<->b has two directions', () => {
   const nodeOf = (name: string): NodeId => replicaNode(Number(name));

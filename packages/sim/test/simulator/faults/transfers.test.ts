@@ -6,15 +6,15 @@ import {
   type EffectResult,
   type Message,
   type NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { CostObserver, noCost } from '../support/cost.ts';
-import { DEFAULT_CLUSTER_CONFIG } from '../../src/cluster/config.ts';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
-import type { Knobs } from '../../src/cluster/knobs.ts';
-import { nodeName } from '../../src/cluster/nodes.ts';
-import type { Observer } from '../../src/cluster/protocol.ts';
-import { simulate } from '../../src/run/simulate.ts';
+import { DEFAULT_CLUSTER_CONFIG } from '../../../src/simulator/cluster/config.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import type { Knobs } from '../../../src/simulator/cluster/knobs.ts';
+import { nodeName } from '../../../src/simulator/cluster/nodes.ts';
+import type { Observer } from '../../../src/simulator/cluster/protocol.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
 import { clusterOptions } from '../support/run-schedule.ts';
 
 function run(knobs: Knobs, faults: readonly Fault[], ...observers: Observer[]): void {

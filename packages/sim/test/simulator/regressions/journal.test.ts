@@ -1,8 +1,8 @@
 // Bugs in the window between a decision of the primary and the moment when it becomes durable.
 import { job } from '@lisping/core';
-import { attemptName, type AttemptId } from '@lisping/protocol';
+import { attemptName, type AttemptId } from '@lisping/core/protocol';
 import { describe, expect, test } from 'vitest';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
 import { entriesOf, runSchedule, type History } from '../support/run-schedule.ts';
 
 function slowJournal(at: number, by: number, until = 80_000_000): Fault {

@@ -1,8 +1,8 @@
 // Bugs in registration, leases and failover.
-import { DEFAULT_TIMING, timingForLease } from '@lisping/protocol';
+import { DEFAULT_TIMING, timingForLease } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { nodeName, PRIMARY } from '../../src/cluster/nodes.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import { nodeName, PRIMARY } from '../../../src/simulator/cluster/nodes.ts';
 import { entriesOf, runSchedule } from '../support/run-schedule.ts';
 
 // The replica timed out while its registration was being journaled, and was lost again and again.

@@ -1,6 +1,6 @@
 // Bugs in which the primary counted its own pause, or a jump of its clock, as part of a duration.
 import { expect, test } from 'vitest';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
 import { entriesOf, runSchedule } from '../support/run-schedule.ts';
 
 /** Longer than the shuffle timeout. */

@@ -1,7 +1,7 @@
 // Bugs in fetching segments and in deciding which node is at fault when a fetch fails.
 import { describe, expect, test } from 'vitest';
 import { variantOptions } from '@lisping/test-support/variants';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
 import { entriesOf, referenceOptions, runSchedule } from '../support/run-schedule.ts';
 
 type LastingFault = Fault & { readonly until: number };

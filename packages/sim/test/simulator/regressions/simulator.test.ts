@@ -1,6 +1,6 @@
 // Bugs in the simulator's model of transfers and of long or overlapping faults.
 import { describe, expect, test } from 'vitest';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
 import { simulateModel, type ModelResult } from '../support/model/simulate-model.ts';
 import { runSchedule } from '../support/run-schedule.ts';
 

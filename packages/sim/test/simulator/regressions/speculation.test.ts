@@ -1,7 +1,7 @@
 // Bugs that kept a straggler from getting a useful speculative attempt, or started a useless one.
 import { expect, test } from 'vitest';
 import { variantOptions } from '@lisping/test-support/variants';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
 import { entriesOf, runSchedule } from '../support/run-schedule.ts';
 
 function slow(replica: number, at: number, until: number): Fault {

@@ -3,15 +3,15 @@
 // schedules. After an intended change, record them again and say in the commit message why they
 // changed:
 //
-//   REWRITE=1 npx vitest run packages/sim/test/run/cluster-hashes.test.ts
+//   REWRITE=1 npx vitest run packages/sim/test/simulator/run/cluster-hashes.test.ts
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
-import { simulate } from '../../src/run/simulate.ts';
-import { swarmKnobs } from '../../src/search/swarm/swarm-knobs.ts';
-import { swarmFaults } from '../../src/search/swarm/swarm.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import { swarmKnobs } from '../../../src/simulator/search/swarm/swarm-knobs.ts';
+import { swarmFaults } from '../../../src/simulator/search/swarm/swarm.ts';
 
-const HASHES = new URL('../../testdata/cluster-hashes.txt', import.meta.url);
+const HASHES = new URL('../../../testdata/simulator/cluster-hashes.txt', import.meta.url);
 const SCHEDULES = 8;
 
 test('the swarm passes on every cluster, and gives the recorded hashes', () => {

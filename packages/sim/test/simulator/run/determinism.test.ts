@@ -2,12 +2,12 @@
 import { job, sum } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
-import type { SimulationOptions } from '../../src/run/options.ts';
-import { scheduleSeed } from '../../src/kernel/random.ts';
-import { simulate } from '../../src/run/simulate.ts';
-import { swarmFaults } from '../../src/search/swarm/swarm.ts';
-import type { TraceEvent } from '../../src/trace/tracer.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import type { SimulationOptions } from '../../../src/simulator/run/options.ts';
+import { scheduleSeed } from '../../../src/simulator/kernel/random.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import { swarmFaults } from '../../../src/simulator/search/swarm/swarm.ts';
+import type { TraceEvent } from '../../../src/simulator/trace/tracer.ts';
 import { clusterOptions } from '../support/run-schedule.ts';
 
 function options(seed: string): SimulationOptions {

@@ -1,14 +1,14 @@
 // Whole simulations of a word count under faults.
-import type { Microseconds, NodeId, StoreOperation } from '@lisping/protocol';
+import type { Microseconds, NodeId, StoreOperation } from '@lisping/core/protocol';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { PRIMARY, SUCCESSOR } from '../../src/cluster/nodes.ts';
-import type { Observer } from '../../src/cluster/protocol.ts';
-import type { SimulationOptions } from '../../src/run/options.ts';
-import { simulate } from '../../src/run/simulate.ts';
-import { swarmFaults } from '../../src/search/swarm/swarm.ts';
-import { referenceWorkload } from '../../src/workload/reference/workload.ts';
+import { PRIMARY, SUCCESSOR } from '../../../src/simulator/cluster/nodes.ts';
+import type { Observer } from '../../../src/simulator/cluster/protocol.ts';
+import type { SimulationOptions } from '../../../src/simulator/run/options.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import { swarmFaults } from '../../../src/simulator/search/swarm/swarm.ts';
+import { referenceWorkload } from '../../../src/simulator/workload/reference/workload.ts';
 
 const { inputs, ...workload } = referenceWorkload();
 

@@ -1,13 +1,13 @@
 // How the simulator feeds input to a job: empty input, line endings and mutable records.
 import { type AnyJob, type Emit, job, sum } from '@lisping/core';
-import { bytes } from '@lisping/formats';
+import { bytes } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
-import type { SimulationOptions } from '../../src/run/options.ts';
-import { simulate } from '../../src/run/simulate.ts';
-import { swarmKnobs } from '../../src/search/swarm/swarm-knobs.ts';
-import { swarmFaults } from '../../src/search/swarm/swarm.ts';
+import type { SimulationOptions } from '../../../src/simulator/run/options.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import { swarmKnobs } from '../../../src/simulator/search/swarm/swarm-knobs.ts';
+import { swarmFaults } from '../../../src/simulator/search/swarm/swarm.ts';
 
 const defaults = optionsFor(CLUSTERS[0]!);
 

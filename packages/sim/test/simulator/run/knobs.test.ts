@@ -1,18 +1,21 @@
 // Knobs are generated, take effect, replay and shrink.
 import { job, sum } from '@lisping/core';
-import { DEFAULT_TIMING, type JobId, type JournalEntry } from '@lisping/protocol';
+import { DEFAULT_TIMING, type JobId, type JournalEntry } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { NO_KNOBS, timingWithKnobs, type Knobs } from '../../src/cluster/knobs.ts';
-import type { Observer } from '../../src/cluster/protocol.ts';
-import { reverseValues, withoutCombiner } from '../../src/workload/nondeterministic-map.ts';
-import { shrink } from '../../src/search/shrink/shrink.ts';
-import { simulate } from '../../src/run/simulate.ts';
-import type { SimulationOptions } from '../../src/run/options.ts';
-import { swarmFaults } from '../../src/search/swarm/swarm.ts';
-import { swarmKnobs } from '../../src/search/swarm/swarm-knobs.ts';
-import { JobWorkload } from '../../src/workload/job-workload.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import { NO_KNOBS, timingWithKnobs, type Knobs } from '../../../src/simulator/cluster/knobs.ts';
+import type { Observer } from '../../../src/simulator/cluster/protocol.ts';
+import {
+  reverseValues,
+  withoutCombiner,
+} from '../../../src/simulator/workload/nondeterministic-map.ts';
+import { shrink } from '../../../src/simulator/search/shrink/shrink.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import type { SimulationOptions } from '../../../src/simulator/run/options.ts';
+import { swarmFaults } from '../../../src/simulator/search/swarm/swarm.ts';
+import { swarmKnobs } from '../../../src/simulator/search/swarm/swarm-knobs.ts';
+import { JobWorkload } from '../../../src/simulator/workload/job-workload.ts';
 
 const wordCount = job({
   name: 'word-count',

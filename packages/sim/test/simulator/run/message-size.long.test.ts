@@ -1,10 +1,10 @@
 // No control message exceeds 256 KB, however large the job or whatever its code does.
 import { encodeUtf8, job, type AnyJob } from '@lisping/core';
-import { encodedSize, type Message } from '@lisping/protocol';
+import { encodedSize, type Message } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
-import type { Observer } from '../../src/cluster/protocol.ts';
+import type { Observer } from '../../../src/simulator/cluster/protocol.ts';
 import { simulateModel } from '../support/model/simulate-model.ts';
-import { simulate } from '../../src/run/simulate.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
 import { clusterOptions } from '../support/run-schedule.ts';
 
 const MAX_BYTES = 256_000;

@@ -1,9 +1,9 @@
 // Several jobs share a cluster. A model gives their sizes and durations, so no user code runs.
 import { describe, expect, test } from 'vitest';
 import { buildMutant, mutantNamed } from '@lisping/test-support/mutation';
-import { FAULT_KINDS, type Fault } from '../../src/cluster/faults/fault.ts';
-import type { FaultGenerator } from '../../src/cluster/faults/generator.ts';
-import { swarmFaults } from '../../src/search/swarm/swarm.ts';
+import { FAULT_KINDS, type Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import type { FaultGenerator } from '../../../src/simulator/cluster/faults/generator.ts';
+import { swarmFaults } from '../../../src/simulator/search/swarm/swarm.ts';
 import type { ModelJob, ModelWorkload } from '../support/model/model.ts';
 import { simulateModel, type ModelOptions } from '../support/model/simulate-model.ts';
 

@@ -1,7 +1,7 @@
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { simulate } from '../../src/run/simulate.ts';
-import type { TaskProgress } from '../../src/trace/progress.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import type { TaskProgress } from '../../../src/simulator/trace/progress.ts';
 
 const count = job({
   name: 'count',

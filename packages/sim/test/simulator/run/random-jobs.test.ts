@@ -5,10 +5,10 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { bytes, keyValue, lines } from '@lisping/formats';
+import { bytes, keyValue, lines } from '@lisping/core/formats';
 import { exactSum, job, max, min, sum, withInstructions, type AnyJob } from '@lisping/core';
-import type { Fault } from '../../src/cluster/faults/fault.ts';
-import { simulate } from '../../src/run/simulate.ts';
+import type { Fault } from '../../../src/simulator/cluster/faults/fault.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
 
 const SECOND = 1_000_000;
 const REPLICAS = 3;

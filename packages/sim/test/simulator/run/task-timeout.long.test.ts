@@ -1,7 +1,7 @@
 // The simulator stops user code that makes no progress. These tests wait for real timeouts.
 import { job, sum, type AnyJob, type Emit } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { JobWorkload } from '../../src/workload/job-workload.ts';
+import { JobWorkload } from '../../../src/simulator/workload/job-workload.ts';
 
 /** By default, one map and one reduce, which may make no progress for 300 ms. */
 function workloadOf(

@@ -1,9 +1,9 @@
 // How the simulator reports user code that throws or is nondeterministic.
 import { job, sum, type AnyJob, type MapContext } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
-import { referenceWorkload } from '../../src/workload/reference/workload.ts';
-import { simulate } from '../../src/run/simulate.ts';
-import type { SimulationOptions } from '../../src/run/options.ts';
+import { referenceWorkload } from '../../../src/simulator/workload/reference/workload.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import type { SimulationOptions } from '../../../src/simulator/run/options.ts';
 
 const { inputs } = referenceWorkload();
 const input = inputs.map(({ path, bytes }) => ({ path, bytes: bytes.subarray(0, 20_000) }));

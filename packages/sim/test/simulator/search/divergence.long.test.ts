@@ -5,14 +5,14 @@ import { rmSync } from 'node:fs';
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { buildMutant, bundleProgram, LEAKS, type Leak } from '@lisping/test-support/mutation';
-import type { SimulationOptions } from '../../src/run/options.ts';
+import type { SimulationOptions } from '../../../src/simulator/run/options.ts';
 import {
   checkDeterminism,
   compareRuns,
   describeDivergence,
   type Divergence,
-} from '../../src/search/determinism/divergence.ts';
-import type { Recording } from '../../src/search/determinism/recording.ts';
+} from '../../../src/simulator/search/determinism/divergence.ts';
+import type { Recording } from '../../../src/simulator/search/determinism/recording.ts';
 
 const wordCount = job({
   name: 'word-count',

@@ -3,10 +3,10 @@
 import { job, sum } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { buildMutant, mutantNamed } from '@lisping/test-support/mutation';
-import type { FaultGenerator } from '../../src/cluster/faults/generator.ts';
-import type { SimulationOptions } from '../../src/run/options.ts';
-import { simulate } from '../../src/run/simulate.ts';
-import type { ShrinkResult } from '../../src/search/shrink/shrink.ts';
+import type { FaultGenerator } from '../../../src/simulator/cluster/faults/generator.ts';
+import type { SimulationOptions } from '../../../src/simulator/run/options.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import type { ShrinkResult } from '../../../src/simulator/search/shrink/shrink.ts';
 
 const REPLICAS = 4;
 

@@ -15,10 +15,10 @@ import {
   type Message,
   type Microseconds,
   type NodeId,
-} from '@lisping/protocol';
-import type { WorldView } from '../../src/cluster/observer.ts';
-import type { Observer } from '../../src/cluster/protocol.ts';
-import type { Fate } from '../../src/kernel/observer.ts';
+} from '@lisping/core/protocol';
+import type { WorldView } from '../../../src/simulator/cluster/observer.ts';
+import type { Observer } from '../../../src/simulator/cluster/protocol.ts';
+import type { Fate } from '../../../src/simulator/kernel/observer.ts';
 
 /** Costs, summed over any number of schedules unless stated otherwise. */
 export interface Cost {

@@ -7,14 +7,14 @@ import type {
   JournalEntry,
   Message,
   NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { expect } from 'vitest';
 import { CLUSTERS, optionsFor } from '@lisping/test-support/clusters';
-import type { Observer } from '../../src/cluster/protocol.ts';
-import type { SimulationOptions } from '../../src/run/options.ts';
-import type { SimulationResult } from '../../src/run/result.ts';
-import { simulate } from '../../src/run/simulate.ts';
-import { referenceWorkload } from '../../src/workload/reference/workload.ts';
+import type { Observer } from '../../../src/simulator/cluster/protocol.ts';
+import type { SimulationOptions } from '../../../src/simulator/run/options.ts';
+import type { SimulationResult } from '../../../src/simulator/run/result.ts';
+import { simulate } from '../../../src/simulator/run/simulate.ts';
+import { referenceWorkload } from '../../../src/simulator/workload/reference/workload.ts';
 
 /** Returns the options of one of the {@link CLUSTERS}. */
 export function clusterOptions(name: string): SimulationOptions {

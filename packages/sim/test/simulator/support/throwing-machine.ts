@@ -1,6 +1,6 @@
 // Machines that throw. They live outside src/, because errors from there get no source location.
 import { opendirSync } from 'node:fs';
-import type { Machine } from '../../src/machines/machine.ts';
+import type { Machine } from '../../../src/simulator/machines/machine.ts';
 
 export function throwingMachine(): Machine {
   return {

@@ -1,7 +1,7 @@
 // The interface through which Lisping uses HDFS. It has two implementations: the built-in client
 // (webhdfs.ts) and an adapter for the npm package `webhdfs` (npm-webhdfs.ts). The conformance suite
 // in test/support/conformance tests both against the guarantees documented here.
-import type { Checksum, Speculation } from '@lisping/io';
+import type { Checksum, Speculation } from '@lisping/storage/io';
 
 /** Metadata of a file or directory. */
 export interface FileStatus {

@@ -1,7 +1,7 @@
 // Resolves a user's HDFS path to a cluster and an absolute path, using flags and the environment.
 // Secrets come only from the environment, because other users can see command lines.
 import { LispingError } from '@lisping/core';
-import { assertNotViewFs } from '@lisping/io';
+import { assertNotViewFs } from '@lisping/storage/io';
 import { nameNodeUrls, stripDefaultRpcPort } from '../conf/addresses.ts';
 import { parseCommaList } from '../conf/comma-list.ts';
 import { localConfiguration, notConfiguredError } from '../conf/local-configuration.ts';

@@ -5,7 +5,7 @@ import { createReadStream } from 'node:fs';
 import { lstat, link, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { compareStrings, errorCode, hasErrorCode, LispingError, shellCommand } from '@lisping/core';
-import { writeError } from '@lisping/io';
+import { writeError } from '@lisping/storage/io';
 import { statusOrNull } from './exists.ts';
 import type { FileStatus, Hdfs } from './hdfs.ts';
 import { childOf } from './hdfs-path.ts';

@@ -1,6 +1,6 @@
 // Delegation tokens in setups that the test cluster does not cover: expiry, and a failing proxy.
 import { expect, test } from 'vitest';
-import { serve } from '../../test/support/serve.ts';
+import { serve } from '../../../test/hdfs/support/serve.ts';
 import { createClient } from '../client/http/client.ts';
 import { cancelToken, withSharedToken } from './delegation-token.ts';
 

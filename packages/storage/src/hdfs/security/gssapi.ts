@@ -48,7 +48,7 @@ export class GssapiContext {
   constructor(url: URL, environment: NodeJS.ProcessEnv) {
     this.url = url;
     this.environment = environment;
-    this.#child = fork(new URL('./gssapi-process.js', import.meta.url), {
+    this.#child = fork(new URL('./gssapi-process.ts', import.meta.url), {
       env: environment,
       execArgv: [],
       serialization: 'advanced',

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { machine } from '../../test/support/committer-contract.ts';
+import { machine } from '../../../test/io/support/committer-contract.ts';
 import { localFileSystem } from '../local/file-system.ts';
 import { isLocalDisk, listenAt } from '../local/liveness-socket.ts';
 import { TableLock, type LockOptions } from './lock.ts';

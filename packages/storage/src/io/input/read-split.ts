@@ -15,8 +15,8 @@ import {
   type OnRecord,
   type RecordParser,
 } from '@lisping/core';
-import { layoutOf } from '@lisping/formats/row-files';
-import { createDecompressingParser } from '@lisping/formats/decompress';
+import { layoutOf } from '@lisping/core/formats/row-files';
+import { createDecompressingParser } from '@lisping/core/formats/decompress';
 import { inputChangedError } from '../errors.ts';
 import type { FileRef, OpenFile } from '../file-system.ts';
 import { ReadAhead } from '../read-ahead/read-ahead.ts';

@@ -7,7 +7,7 @@ import {
   createPartitionNamer,
   DEFAULT_PARTITION,
   parsePartitionName,
-} from '@lisping/formats/partitions';
+} from '@lisping/core/formats/partitions';
 import type { ListedFile } from '../file-system.ts';
 import { childOf, isWithin, prefixesOf } from '../location.ts';
 import { listRange, locateInRange, parseRange, type PartitionRange } from './partition-range.ts';

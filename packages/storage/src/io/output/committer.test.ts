@@ -1,6 +1,6 @@
 // The rules for existing tables, which do not depend on the file system. test/contract.test.ts
 // covers those that do, and test/commit-faults.test.ts and test/crashes.test.ts cover recovery.
-import { jsonLines } from '@lisping/formats';
+import { jsonLines } from '@lisping/core/formats';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import {
   commit,
@@ -12,9 +12,9 @@ import {
   replacing,
   stage,
   type Tree,
-} from '../../test/support/committer-contract.ts';
-import { hasCode, treeOf } from '../../test/support/contract.ts';
-import { misfit, tableIn } from '../../test/support/load-contract.ts';
+} from '../../../test/io/support/committer-contract.ts';
+import { hasCode, treeOf } from '../../../test/io/support/contract.ts';
+import { misfit, tableIn } from '../../../test/io/support/load-contract.ts';
 import type { FileSystem } from '../file-system.ts';
 import { findFiles } from '../input/find-files.ts';
 import { MEMORY, MemoryFileSystem } from '../memory.ts';

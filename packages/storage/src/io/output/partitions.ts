@@ -12,7 +12,7 @@ import {
   normalizePartitionValue,
   parseAsAnyType,
   parsePartitionName,
-} from '@lisping/formats/partitions';
+} from '@lisping/core/formats/partitions';
 import type { ListedFile, Listing } from '../file-system.ts';
 import { existsError, type WriteMode } from '../load-rules/modes.ts';
 import {

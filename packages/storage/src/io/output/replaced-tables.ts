@@ -91,7 +91,7 @@ function createEmptinessTest(header = ''): (file: ListedFile) => boolean {
 }
 
 async function readRows(files: FileSystem, file: FileRef | null): Promise<number | null> {
-  const { countParquetRows } = await import('@lisping/formats/fit');
+  const { countParquetRows } = await import('@lisping/core/formats/fit');
   return file && (await runRangeReader(files, file, countParquetRows(file)));
 }
 

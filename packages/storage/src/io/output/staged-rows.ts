@@ -25,7 +25,7 @@ export async function assertStagedInNamed(
   const location = childOf(staging.directory, path);
   const status = staging.isAtomic ? await files.status(location) : null;
   if (schema === undefined || status === null) throw otherPartitionError(others, undefined);
-  const { showFirstRow } = await import('@lisping/formats/fit');
+  const { showFirstRow } = await import('@lisping/core/formats/fit');
   const file = fileAt(location, status);
   throw otherPartitionError(others, await runRangeReader(files, file, showFirstRow(schema, file)));
 }

@@ -1,8 +1,8 @@
-// Compares one output of a load with the files of its table (ADR 76). `@lisping/formats/fit` does
+// Compares one output of a load with the files of its table (ADR 76). `@lisping/core/formats/fit` does
 // the comparison for each format. This module chooses the files to compare, and builds the errors.
 import { posix } from 'node:path';
 import { compareStrings, errorCode, LispingError, shorten, type FileSchema } from '@lisping/core';
-import type { Fate, Fit, Misfit } from '@lisping/formats/fit';
+import type { Fate, Fit, Misfit } from '@lisping/core/formats/fit';
 import { runRangeReader, type FileRef, type FileSystem } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';
 import { escapeName } from '../input/glob/name-pattern.ts';
@@ -41,7 +41,7 @@ export interface FitOptions extends RepairFlags {
  * Imports the formats on demand. They are slow to load, and a run that creates its output does not
  * need them.
  */
-const loadFormats = () => import('@lisping/formats/fit');
+const loadFormats = () => import('@lisping/core/formats/fit');
 
 /** Checks that one output has the format, columns and compression of its table's existing files. */
 export class TableFit {

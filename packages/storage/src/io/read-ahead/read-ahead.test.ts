@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { feedParser, totalLength, type FileSlice, type InputFormat } from '@lisping/core';
-import { hive, lines, orc, parquet } from '@lisping/formats';
+import { hive, lines, orc, parquet } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
 import type { FileRef, OpenFile } from '../file-system.ts';
 import { splitFiles } from '../input/read-split.ts';
@@ -11,7 +11,7 @@ import { contains } from './prefetcher.ts';
 import { ReadAhead } from './read-ahead.ts';
 
 const ORC = readFileSync(
-  new URL('../../../formats/testdata/orc/hive-sales-none.orc', import.meta.url),
+  new URL('../../../../core/testdata/formats/orc/hive-sales-none.orc', import.meta.url),
 );
 const CONTEXT = {
   decode: (bytes: Uint8Array, start: number, end: number) =>

@@ -9,7 +9,7 @@
 //
 // Hadoop, Hive and Spark skip these names. None of them outlasts the run.
 import { errorCode, parseJson, shellQuote } from '@lisping/core';
-import { parsePartitionName } from '@lisping/formats/partitions';
+import { parsePartitionName } from '@lisping/core/formats/partitions';
 import { fileAt, readAll, type FileSystem } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
 import { isHdfs } from '../stores.ts';

@@ -16,7 +16,7 @@ import {
   rejectedError,
   type GssapiContext,
   type GssapiRequest,
-} from '@lisping/hdfs';
+} from '@lisping/storage/hdfs';
 import { encodeFrame, NotThrift } from './binary.ts';
 import { ByteReader } from './byte-reader.ts';
 import { framedTransport, type Transport } from './transport.ts';

@@ -139,7 +139,7 @@ function withClientCredentials(
 
 function withSignature(service: string, region: string, environment: Variables): Authorization {
   const secrets: string[] = [];
-  const loadKeys = async () => (await import('@lisping/s3')).accessFrom(environment);
+  const loadKeys = async () => (await import('@lisping/storage/s3')).accessFrom(environment);
   let findKeys: ReturnType<typeof loadKeys> | undefined;
   return {
     variables: 'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',

@@ -1,7 +1,7 @@
 // The interface to one table of an Iceberg catalog, and its implementation by the REST protocol
 // (open-api/rest-catalog-open-api.yaml in apache/iceberg).
 import { LispingError } from '@lisping/core';
-import { TABLE_SCHEME } from '@lisping/io';
+import { TABLE_SCHEME } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { CommitRefusedError, unsupportedError } from '../errors.ts';
 import { createLocationCheck, type ClientSettings } from '../metadata/trust.ts';

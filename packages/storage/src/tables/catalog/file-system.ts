@@ -4,7 +4,12 @@
 // reached through `openMetastore`.
 import { createHash } from 'node:crypto';
 import { LispingError, withOverrides } from '@lisping/core';
-import { inputChangedError, TABLE_SCHEME, type FileSystem, type Metastore } from '@lisping/io';
+import {
+  inputChangedError,
+  TABLE_SCHEME,
+  type FileSystem,
+  type Metastore,
+} from '@lisping/storage/io';
 import { findUrlOfTable } from '../hive/table.ts';
 import { createLocationCheck, type ClientSettings, type LocationCheck } from '../metadata/trust.ts';
 import { restTable } from './catalog.ts';
@@ -37,7 +42,7 @@ const NO_DIRECTORIES = {
  * @throws `LISPING_E_CONFIG` if they configure neither.
  */
 export async function catalogFileSystem(settings: ClientSettings): Promise<FileSystem> {
-  const { findMetastore } = await import('@lisping/metastore');
+  const { findMetastore } = await import('@lisping/storage/metastore');
   const metastore = findMetastore(settings.environment);
   if (metastore === null) return restFileSystem(settings);
   const checked = withLocationCheck(metastore, createLocationCheck(metastore.servers, settings));

@@ -1,7 +1,7 @@
 // Sends requests to the REST catalog that the variable LISPING_CATALOG names.
 import { text as readText } from 'node:stream/consumers';
 import { errorCode, errorMessage, isLispingError, LispingError, shorten } from '@lisping/core';
-import { Backoff, Transport } from '@lisping/http';
+import { Backoff, Transport } from '@lisping/storage/http';
 import * as v from 'valibot';
 import { stringifyExactJson, tryParseExactJson, type Schema } from '../metadata/json.ts';
 import {

@@ -1,6 +1,6 @@
 // The actions in the log of a Delta Lake table, as PROTOCOL.md in delta-io/delta defines them. A
 // commit is JSON Lines, and a checkpoint is Parquet with the same fields.
-import { parquet } from '@lisping/formats';
+import { parquet } from '@lisping/core/formats';
 import * as v from 'valibot';
 import { MetadataBudget } from '../metadata/budget.ts';
 import { readBytes, readRecords, type ReadableFiles } from '../metadata/files.ts';

@@ -5,8 +5,8 @@
 // Other tools delete the commits that a checkpoint covers. So the checkpoint must also keep the
 // state that only those tools use, such as the progress of a stream.
 import { createWarning, errorMessage, type Warning } from '@lisping/core';
-import { mapOf, nullable, parquet, type Schema } from '@lisping/formats';
-import { contentOf, type FileSystem } from '@lisping/io';
+import { mapOf, nullable, parquet, type Schema } from '@lisping/core/formats';
+import { contentOf, type FileSystem } from '@lisping/storage/io';
 import type { Action } from './actions.ts';
 import { withRowCounts } from './deleted-rows.ts';
 import { checkpointLocation, logDirectoryOf, readVersion, type Snapshot } from './log.ts';

@@ -1,7 +1,7 @@
 // Commits to a Delta Lake table, by creating the next file of its log. If two writers have both
 // read version 4, both try to create `_delta_log/00000000000000000005.json`. The create is
 // exclusive, so only one of them succeeds.
-import type { FileSystem } from '@lisping/io';
+import type { FileSystem } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { stringifyExactJson } from '../metadata/json.ts';
 import type { Change, CommitMode, PreparedCommit } from '../lake-table.ts';

@@ -1,7 +1,7 @@
 // Finds and reads the deletion vector of a data file in a Delta Lake table: a bitmap of the rows
 // that count as deleted. The vector is either inline in the log, as Z85 text, or in a file that may
 // hold several vectors.
-import { requestAll } from '@lisping/io';
+import { requestAll } from '@lisping/storage/io';
 import { corruptError } from '../errors.ts';
 import { decodeDeletionVector, FRAME_BYTES, unframe } from '../metadata/deletion-vector.ts';
 import { readBytes, readFooter, type ReadableFiles } from '../metadata/files.ts';

@@ -5,7 +5,7 @@
 //
 // The commit that took a name still has it, until Spark deletes that commit too.
 import { createWarning, type Warning } from '@lisping/core';
-import { requestAll } from '@lisping/io';
+import { requestAll } from '@lisping/storage/io';
 import { parseInterval } from '../metadata/durations.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
 import { readActions } from './actions.ts';

@@ -1,7 +1,7 @@
 // Replays the log of a Delta Lake table: its newest complete checkpoint, and the commits after
 // that.
 import { compareStrings, LispingError } from '@lisping/core';
-import { requestAll, toLocation } from '@lisping/io';
+import { requestAll, toLocation } from '@lisping/storage/io';
 import { corruptError, missingFileError, missingVersionError } from '../errors.ts';
 import { MetadataBudget } from '../metadata/budget.ts';
 import { isAbsolute, resolveUrl, type ReadableFiles } from '../metadata/files.ts';

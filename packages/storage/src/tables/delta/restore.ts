@@ -4,7 +4,7 @@
 // again.
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { FileSystem } from '@lisping/io';
+import type { FileSystem } from '@lisping/storage/io';
 import { restoreMismatchError } from '../errors.ts';
 import type { AppendNames, PreparedCommit } from '../lake-table.ts';
 import type { Action, AddAction } from './actions.ts';

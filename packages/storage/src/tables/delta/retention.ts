@@ -7,7 +7,7 @@
 //
 // We find the removed files by reading those commits. A checkpoint also lists removed files, as
 // "tombstones", but only for the table's own retention, and the user may ask for a longer one.
-import { requestAll } from '@lisping/io';
+import { requestAll } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { corruptError } from '../errors.ts';
 import { parseInterval, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';

@@ -1,6 +1,6 @@
 // Converts between the schema of a Delta Lake table, which is Spark's JSON, and columns.
 import { assert, type TableColumn } from '@lisping/core';
-import { byTypeName, type LakeScalarName } from '@lisping/formats/tables';
+import { byTypeName, type LakeScalarName } from '@lisping/core/formats/tables';
 import * as v from 'valibot';
 import { corruptError, unsupportedError } from '../errors.ts';
 import {

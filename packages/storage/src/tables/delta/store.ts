@@ -1,7 +1,7 @@
 // Finds or creates the Delta Lake table in an output directory.
 import { randomUUID } from 'node:crypto';
 import { LispingError, type TableColumn } from '@lisping/core';
-import { isDesktopFile, type FileSystem } from '@lisping/io';
+import { isDesktopFile, type FileSystem } from '@lisping/storage/io';
 import { isRunDirectory } from '../run-directory.ts';
 import type { TableDefinition, TableStore, WritableTable } from '../lake-table.ts';
 import type { Protocol } from './actions.ts';

@@ -1,6 +1,6 @@
 // Turns the files that a run adds and removes into the actions of a Delta Lake commit.
 import { assert, type TableColumn, type Warning } from '@lisping/core';
-import type { FileSystem } from '@lisping/io';
+import type { FileSystem } from '@lisping/storage/io';
 import type {
   AppendNames,
   Change,

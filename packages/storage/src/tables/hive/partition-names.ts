@@ -1,6 +1,6 @@
 // The names by which a metastore knows partitions. They are spelled like directories, wherever the
 // files really are.
-import { DEFAULT_PARTITION, parsePartitionName } from '@lisping/formats/partitions';
+import { DEFAULT_PARTITION, parsePartitionName } from '@lisping/core/formats/partitions';
 
 /**
  * Returns the values of a partition as the metastore has them: `['2026', 'a/b']` for

@@ -1,8 +1,8 @@
 // The schema and the first rows of a Hive table, for `lisping head`. It looks only at the
 // partitions that it needs.
 import { errorCode, isLispingError, plural, type LispingError, type Warning } from '@lisping/core';
-import { hive, type Schema } from '@lisping/formats';
-import { findConsistently, type FileRef, type MetastoreReader } from '@lisping/io';
+import { hive, type Schema } from '@lisping/core/formats';
+import { findConsistently, type FileRef, type MetastoreReader } from '@lisping/storage/io';
 import type { ReadableFiles } from '../metadata/files.ts';
 import {
   declareReadable,

@@ -12,15 +12,15 @@ import {
   type TableFile,
   type Warning,
 } from '@lisping/core';
-import { DEFAULT_PARTITION } from '@lisping/formats/partitions';
-import { createLengthEnforcer } from '@lisping/formats/tables';
+import { DEFAULT_PARTITION } from '@lisping/core/formats/partitions';
+import { createLengthEnforcer } from '@lisping/core/formats/tables';
 import {
   requestAll,
   type FileRef,
   type InputFinder,
   type MetastorePartition,
   type MetastoreReader,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { resolveUrl } from '../metadata/files.ts';
 import { warnOfOutsideFiles } from '../metadata/trust.ts';
 import { describePartition, rootPathOf, type FileFilter, type TableFiles } from '../table.ts';

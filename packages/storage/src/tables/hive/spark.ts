@@ -3,7 +3,7 @@
 // Spark usually also describes such a table for Hive. If it cannot, as for a type that Hive lacks,
 // it leaves placeholders for the columns and the location, and only the properties have the truth.
 import { shellCommand } from '@lisping/core';
-import type { MetastoreColumn, MetastoreTable, Properties } from '@lisping/io';
+import type { MetastoreColumn, MetastoreTable, Properties } from '@lisping/storage/io';
 import { parseSparkFields, type SparkType } from '../delta/schema.ts';
 import type { Refuse } from './storage.ts';
 

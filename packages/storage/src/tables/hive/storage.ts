@@ -1,8 +1,8 @@
 // Interprets the storage descriptor of a table or a partition: its format, its directory, and the
 // layout of its text.
 import type { TextLayout } from '@lisping/core';
-import { DEFAULT_TEXT_LAYOUT } from '@lisping/formats/tables';
-import type { Properties, StorageDescriptor } from '@lisping/io';
+import { DEFAULT_TEXT_LAYOUT } from '@lisping/core/formats/tables';
+import type { Properties, StorageDescriptor } from '@lisping/storage/io';
 
 export type StoredFormat = 'text' | 'SequenceFile' | 'Avro' | 'ORC' | 'Parquet';
 

@@ -6,7 +6,7 @@ import {
   type MetastoreReader,
   type MetastoreTable,
   type TableName,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { unsupportedError } from '../errors.ts';
 import { resolveUrl } from '../metadata/files.ts';
 import type { Table } from '../table.ts';

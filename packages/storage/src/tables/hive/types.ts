@@ -1,7 +1,7 @@
 // Parses the types of a Hive table's columns. For example, `map<string,array<int>>` becomes a map
 // with two children: a key of the type `string`, and a value that is a list of `int32`.
 import { shorten, type TableColumn } from '@lisping/core';
-import type { MetastoreColumn } from '@lisping/io';
+import type { MetastoreColumn } from '@lisping/storage/io';
 
 /**
  * The scalar types whose names differ in a `TableColumn`. The others, such as `char(5)`, keep

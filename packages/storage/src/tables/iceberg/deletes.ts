@@ -6,8 +6,12 @@
 // detects but cannot read them. Each commit has a sequence number, and a delete never applies to
 // later data: position deletes with the number 5 may apply to the data files of their partition
 // with numbers up to 5, but not to one with the number 6.
-import { parquet } from '@lisping/formats';
-import { DeletedRowsEncoder, encodeDeletedRows, mergeDeletedRows } from '@lisping/formats/tables';
+import { parquet } from '@lisping/core/formats';
+import {
+  DeletedRowsEncoder,
+  encodeDeletedRows,
+  mergeDeletedRows,
+} from '@lisping/core/formats/tables';
 import { corruptError, unsupportedError } from '../errors.ts';
 import { MetadataBudget } from '../metadata/budget.ts';
 import { decodeDeletionVector, unframe } from '../metadata/deletion-vector.ts';

@@ -1,7 +1,7 @@
 // Reads the manifests of an Iceberg snapshot: Avro files that list its data files and its delete
 // files.
-import { avro } from '@lisping/formats';
-import { requestAll } from '@lisping/io';
+import { avro } from '@lisping/core/formats';
+import { requestAll } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { MetadataBudget } from '../metadata/budget.ts';
 import { readRecords, type ReadableFiles } from '../metadata/files.ts';

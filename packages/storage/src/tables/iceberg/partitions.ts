@@ -8,7 +8,7 @@ import {
   parseScalar,
   periodOf,
   type LakeScalarName,
-} from '@lisping/formats/tables';
+} from '@lisping/core/formats/tables';
 import type { PartitionValues } from '../lake-table.ts';
 import { specOf, type Metadata } from './metadata.ts';
 

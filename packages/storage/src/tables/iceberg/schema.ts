@@ -1,6 +1,6 @@
 // Converts between the schema of an Iceberg table and columns.
 import { assert, type TableColumn } from '@lisping/core';
-import { byTypeName, type LakeScalarName } from '@lisping/formats/tables';
+import { byTypeName, type LakeScalarName } from '@lisping/core/formats/tables';
 import * as v from 'valibot';
 import { Count, type Schema } from '../metadata/json.ts';
 import type { StoredNames } from './name-mapping.ts';

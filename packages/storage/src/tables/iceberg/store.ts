@@ -1,6 +1,6 @@
 // Finds or creates an Iceberg table in a catalog.
 import { LispingError, type TableColumn } from '@lisping/core';
-import type { FileSystem } from '@lisping/io';
+import type { FileSystem } from '@lisping/storage/io';
 import type { CatalogTable } from '../catalog/catalog.ts';
 import { corruptError } from '../errors.ts';
 import type { TableDefinition, TableStore, WritableTable } from '../lake-table.ts';

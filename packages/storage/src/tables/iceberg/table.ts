@@ -1,7 +1,7 @@
 // Presents a snapshot of an Iceberg table as a `LakeTable`.
 import { compareStrings, shorten, type ColumnRange, type TableColumn } from '@lisping/core';
-import { countDeletedRows } from '@lisping/formats/tables';
-import { toLocation } from '@lisping/io';
+import { countDeletedRows } from '@lisping/core/formats/tables';
+import { toLocation } from '@lisping/storage/io';
 import { corruptError, missingVersionError, unsupportedError } from '../errors.ts';
 import { resolveUrl, type ReadableFiles } from '../metadata/files.ts';
 import { warnOfOutsideFiles } from '../metadata/trust.ts';

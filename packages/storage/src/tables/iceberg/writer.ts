@@ -6,7 +6,7 @@
 // then asks the catalog to make that snapshot current, provided that the table has not changed.
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { TableColumn } from '@lisping/core';
-import { contentOf, requestAll, type FileSystem } from '@lisping/io';
+import { contentOf, requestAll, type FileSystem } from '@lisping/storage/io';
 import type { CatalogTable, CommitRequest } from '../catalog/catalog.ts';
 import { unsupportedError } from '../errors.ts';
 import type {

@@ -9,7 +9,7 @@
 // Lisping decodes the bitmap itself, since a library would add WebAssembly (ADR 126).
 import { crc32 } from 'node:zlib';
 import { errorMessage } from '@lisping/core';
-import { Cursor, DeletedRowsEncoder } from '@lisping/formats/tables';
+import { Cursor, DeletedRowsEncoder } from '@lisping/core/formats/tables';
 import { corruptError } from '../errors.ts';
 
 const MAGIC = 1_681_511_377;

@@ -1,7 +1,7 @@
 // Reads the files that a table's metadata names.
 import { isUrl, type ByteRange, type InputFormat } from '@lisping/core';
-import { visitRecords } from '@lisping/formats/first-records';
-import { readStatistics, type FileStatistics } from '@lisping/formats/tables';
+import { visitRecords } from '@lisping/core/formats/first-records';
+import { readStatistics, type FileStatistics } from '@lisping/core/formats/tables';
 import {
   fileAt,
   isHdfs,
@@ -15,7 +15,7 @@ import {
   type FileRef,
   type FileSystem,
   type PathStyle,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { missingFileError, unsupportedError } from '../errors.ts';
 import type { MetadataBudget } from './budget.ts';
 

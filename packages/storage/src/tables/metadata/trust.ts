@@ -17,7 +17,7 @@ import {
   LocationResolver,
   resolveLinks,
   splitOrigin,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { Variables } from '../catalog/authorization.ts';
 import type { LakeTable } from '../lake-table.ts';
 import { isLocalUrl } from './files.ts';

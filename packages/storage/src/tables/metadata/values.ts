@@ -6,7 +6,7 @@ import {
   parseScalar,
   timestampText,
   type LakeScalarName,
-} from '@lisping/formats/tables';
+} from '@lisping/core/formats/tables';
 
 /**
  * What the minimum and maximum of a column count, for the types whose bounds all writers get right.

@@ -7,7 +7,7 @@ import {
   type InputOutline,
   type TableColumn,
 } from '@lisping/core';
-import { toTableColumn } from '@lisping/formats/tables';
+import { toTableColumn } from '@lisping/core/formats/tables';
 import type { Table } from '../table.ts';
 
 /**

@@ -1,6 +1,6 @@
 // Opens any table that an input names, behind one interface for a run and for `lisping head`.
 import { LispingError } from '@lisping/core';
-import type { InputFinder, MetastoreReader, TableLocation } from '@lisping/io';
+import type { InputFinder, MetastoreReader, TableLocation } from '@lisping/storage/io';
 import { readAvroColumns } from '../hive/avro-schema.ts';
 import { previewHiveTable } from '../hive/preview.ts';
 import { listDirectories, selectDirectories } from '../hive/scan.ts';

@@ -1,7 +1,7 @@
 // Opens the table that an input names.
 import { LispingError } from '@lisping/core';
-import { parseTime } from '@lisping/formats/tables';
-import type { TableLocation } from '@lisping/io';
+import { parseTime } from '@lisping/core/formats/tables';
+import type { TableLocation } from '@lisping/storage/io';
 import { DeltaHistory } from '../delta/history.ts';
 import { missingVersionError } from '../errors.ts';
 import { IcebergHistory } from '../iceberg/history.ts';

@@ -6,11 +6,11 @@ import {
   type TableColumn,
   type Warning,
 } from '@lisping/core';
-import { parquet, type Schema } from '@lisping/formats';
-import { firstRecords } from '@lisping/formats/first-records';
-import type { Preview } from '@lisping/formats/preview';
-import { toDeclaration } from '@lisping/formats/tables';
-import { runRangeReader, type FileRef } from '@lisping/io';
+import { parquet, type Schema } from '@lisping/core/formats';
+import { firstRecords } from '@lisping/core/formats/first-records';
+import type { Preview } from '@lisping/core/formats/preview';
+import { toDeclaration } from '@lisping/core/formats/tables';
+import { runRangeReader, type FileRef } from '@lisping/storage/io';
 import { unsupportedError } from '../errors.ts';
 import type { ReadableFiles } from '../metadata/files.ts';
 import type { LakeTable } from '../lake-table.ts';

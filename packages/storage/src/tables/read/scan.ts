@@ -4,7 +4,7 @@
 // Files that cannot pass the program's filters are left out. For example, a filter on `id > 100`
 // skips a file whose statistics give a maximum `id` of 80.
 import { compareStrings, type InputDirectory, type TableFile } from '@lisping/core';
-import { requestAll, type FileRef } from '@lisping/io';
+import { requestAll, type FileRef } from '@lisping/storage/io';
 import { MetadataBudget } from '../metadata/budget.ts';
 import { findFile, type ReadableFiles } from '../metadata/files.ts';
 import type { DataFile, LakeTable } from '../lake-table.ts';

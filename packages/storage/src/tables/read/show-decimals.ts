@@ -1,8 +1,8 @@
 // Spells the decimals of a table's rows as `lisping head` shows those of a file. A `Decimal` has no
 // scale, so only its column can tell that 12.5 is `12.50`.
 import { isDecimal, type TableColumn } from '@lisping/core';
-import { isRow } from '@lisping/formats';
-import { parseScalar } from '@lisping/formats/tables';
+import { isRow } from '@lisping/core/formats';
+import { parseScalar } from '@lisping/core/formats/tables';
 
 /** Replaces each decimal of a row or a struct with its text, at any depth. */
 export function showDecimals(

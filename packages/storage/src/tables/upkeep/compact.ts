@@ -3,9 +3,9 @@
 // task reads one group of small files.
 import { randomUUID } from 'node:crypto';
 import { LispingError, type TableColumn, type TableTarget, type Warning } from '@lisping/core';
-import type { Schema } from '@lisping/formats';
-import { toDeclaration } from '@lisping/formats/tables';
-import { requestAll, type FileRef, type TableCommit } from '@lisping/io';
+import type { Schema } from '@lisping/core/formats';
+import { toDeclaration } from '@lisping/core/formats/tables';
+import { requestAll, type FileRef, type TableCommit } from '@lisping/storage/io';
 import type { DataFile, WritableTable } from '../lake-table.ts';
 import { createCopyTest } from '../metadata/trust.ts';
 import { declareReadable } from '../read/preview.ts';

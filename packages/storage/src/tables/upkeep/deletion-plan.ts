@@ -13,7 +13,7 @@ import {
   LocationResolver,
   requestAll,
   type FileSystem,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { Expiry, LakeTable, WritableTable } from '../lake-table.ts';
 import { createPlaceFinder } from '../metadata/trust.ts';
 import type { StoredFile, TableListing } from './listing.ts';

@@ -8,7 +8,7 @@ import {
   requestAll,
   type DirectoryEntry,
   type FileSystem,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { LakeTable } from '../lake-table.ts';
 import { listIcebergMetadata } from '../metadata/files.ts';
 import { ownsDirectory } from '../metadata/trust.ts';

@@ -1,6 +1,11 @@
 // Finds the table that a `lisping table` command names.
 import { LispingError, shellQuote } from '@lisping/core';
-import { locateTable, type FileSystem, type Location, type TableLocation } from '@lisping/io';
+import {
+  locateTable,
+  type FileSystem,
+  type Location,
+  type TableLocation,
+} from '@lisping/storage/io';
 import { lookUpTable } from '../hive/table.ts';
 import type { ClientSettings } from '../metadata/trust.ts';
 import { openHistory } from '../read/open.ts';

@@ -1,7 +1,7 @@
 // Makes an old version of a table current again. It copies no rows, so the version's files must
 // still exist.
 import { assert, errorMessage, LispingError, type TableColumn, type Warning } from '@lisping/core';
-import { requestAll, type TableCommit } from '@lisping/io';
+import { requestAll, type TableCommit } from '@lisping/storage/io';
 import { countChangesBetween } from '../changes.ts';
 import { CommitRefusedError, restoreMismatchError } from '../errors.ts';
 import { formatDuration } from '../metadata/durations.ts';

@@ -13,7 +13,7 @@
 // 5. Expire the old versions in the metadata, and only then delete their files.
 import { posix } from 'node:path';
 import { compareStrings, LispingError } from '@lisping/core';
-import { conflictError, createMatcher, requestAll, type FileSystem } from '@lisping/io';
+import { conflictError, createMatcher, requestAll, type FileSystem } from '@lisping/storage/io';
 import { formatDuration, parseDuration, RETENTION_DEFAULT_MS } from '../metadata/durations.ts';
 import type { RetainedVersion, Retention } from '../lake-table.ts';
 import { planDeletion, type VacuumLeftovers } from './deletion-plan.ts';

@@ -1,7 +1,7 @@
 // The names of `--append NAME`. A lake table records each, so that a repeated append is skipped.
 import { hash } from 'node:crypto';
 import { compareStrings } from '@lisping/core';
-import { addDigests } from '@lisping/formats/tables';
+import { addDigests } from '@lisping/core/formats/tables';
 import type { NewFile, WritableTable } from '../lake-table.ts';
 import type { CommitOptions, RecordedAppend } from './commit-options.ts';
 import type { ReplacementMode } from './replacement.ts';

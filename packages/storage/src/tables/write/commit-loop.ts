@@ -22,7 +22,7 @@ import {
   type FileSystem,
   type PartitionChanges,
   type TableCommit,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { countRows } from '../changes.ts';
 import { CommitRefusedError, corruptError } from '../errors.ts';
 import type {

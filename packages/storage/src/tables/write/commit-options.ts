@@ -1,6 +1,6 @@
 // The options of a commit to a lake table.
 import type { Warning } from '@lisping/core';
-import type { LoadRuleOptions, WriteMode } from '@lisping/io';
+import type { LoadRuleOptions, WriteMode } from '@lisping/storage/io';
 import type { ReplacementMode } from './replacement.ts';
 
 /**

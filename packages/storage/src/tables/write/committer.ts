@@ -17,7 +17,7 @@ import {
   type PartNaming,
   type StagingArea,
   type TableCommit,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { NewFile, TableWriter } from '../lake-table.ts';
 import { readFooter } from '../metadata/files.ts';
 import { runDirectoryName } from '../run-directory.ts';

@@ -1,6 +1,6 @@
 // Finds in a lake table what an earlier run has committed, for a command that is repeated after its
 // client has died.
-import { createMatcher, type FileSystem, type TableCommit } from '@lisping/io';
+import { createMatcher, type FileSystem, type TableCommit } from '@lisping/storage/io';
 import type { WritableTable } from '../lake-table.ts';
 import type { ClientSettings } from '../metadata/trust.ts';
 import { storeAt } from '../store.ts';

@@ -1,8 +1,8 @@
 // Checks that the output of a program fits a table. A run adds columns only with `--add-columns`,
 // since a typo would otherwise become a column.
 import { LispingError, shellCommand, type TableColumn } from '@lisping/core';
-import { parseScalar, toTableColumn } from '@lisping/formats/tables';
-import { existsError, type OutputLayout } from '@lisping/io';
+import { parseScalar, toTableColumn } from '@lisping/core/formats/tables';
+import { existsError, type OutputLayout } from '@lisping/storage/io';
 import type {
   LakeTable,
   TableDefinition,

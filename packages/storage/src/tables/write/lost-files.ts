@@ -2,7 +2,7 @@
 // commit, so a vacuum deletes them once they are a week old (ADR 93). A commit would then lack
 // their rows, or leave the table unreadable.
 import { LispingError } from '@lisping/core';
-import { requestAll, type FileSystem } from '@lisping/io';
+import { requestAll, type FileSystem } from '@lisping/storage/io';
 import type { NewFile } from '../lake-table.ts';
 
 /** Throws unless the staging area still lists each of the `written` paths. */

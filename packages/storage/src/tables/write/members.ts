@@ -30,7 +30,7 @@ import {
   type StagingArea,
   type TableCommit,
   type WriteMode,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { TableSource } from '../read/open.ts';
 import type { RecordedAppend } from './commit-options.ts';
 import type { TableCommitter } from './committer.ts';

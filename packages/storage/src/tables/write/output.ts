@@ -16,7 +16,7 @@ import {
   type NamedPartitions,
   type OutputLayout,
   type TableCommit,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { ClientSettings } from '../metadata/trust.ts';
 import type { TableSource } from '../read/open.ts';
 import { assertCanCommit, storeAt } from '../store.ts';

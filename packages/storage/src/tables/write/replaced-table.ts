@@ -1,12 +1,12 @@
 // Describes a lake table to the rules of a load, which are the same for every kind of table.
-import { readStatistics } from '@lisping/formats/tables';
+import { readStatistics } from '@lisping/core/formats/tables';
 import {
   requestAll,
   runRangeReader,
   type FileSystem,
   type ReplacedTable,
   type StagedFile,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { DataFile, LakeTable, NewFile } from '../lake-table.ts';
 import { findFile } from '../metadata/files.ts';
 import type { Replacement } from './replacement.ts';

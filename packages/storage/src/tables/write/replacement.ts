@@ -7,9 +7,9 @@
 //   --overwrite-partitions day=1..2   removes the files of both days
 //   --overwrite-partitions all        removes all files
 //
-// The rules for these flags are in `@lisping/io`, since plain directories follow them too.
+// The rules for these flags are in `@lisping/storage/io`, since plain directories follow them too.
 import { assert } from '@lisping/core';
-import { DEFAULT_PARTITION } from '@lisping/formats/partitions';
+import { DEFAULT_PARTITION } from '@lisping/core/formats/partitions';
 import {
   assertMayChange,
   countChanges,
@@ -22,7 +22,7 @@ import {
   type Partitioning,
   type PartitionLevel,
   type WriteMode,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { canonicalText } from '../metadata/values.ts';
 import type {
   DataFile,

@@ -13,7 +13,7 @@ import {
   sampleFiles,
   type OutputLayout,
   type StagingArea,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { PartitionValues } from '../lake-table.ts';
 import type { CommitOptions } from './commit-options.ts';
 import { assertStillStaged } from './lost-files.ts';

@@ -2,7 +2,7 @@
 // lanes.
 import { expect } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
-import { webHdfs } from '../../src/client/webhdfs.ts';
+import { webHdfs } from '../../../src/hdfs/client/webhdfs.ts';
 import { runFaultedOperations, type Stats } from './faulted-operations.ts';
 import { withFixture } from './fixture.ts';
 

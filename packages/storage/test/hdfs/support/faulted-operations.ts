@@ -1,7 +1,7 @@
 // Runs seeded random operations with injected faults, and compares each reported result with what
 // HDFS really contains. An operation may fail, but it must never report a wrong result.
 import { errorCode } from '@lisping/core';
-import type { Hdfs } from '../../src/client/hdfs.ts';
+import type { Hdfs } from '../../../src/hdfs/client/hdfs.ts';
 import type { Fault, PlannedFault, Side } from './fault.ts';
 import { collect, pseudorandomBytes, type Fixture } from './fixture.ts';
 

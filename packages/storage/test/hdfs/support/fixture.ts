@@ -2,8 +2,8 @@
 // oracle that queries the NameNode without using the client under test.
 import { createHash } from 'node:crypto';
 import http from 'node:http';
-import type { Hdfs } from '../../src/client/hdfs.ts';
-import type { HdfsOptions, RetryConfig } from '../../src/client/options.ts';
+import type { Hdfs } from '../../../src/hdfs/client/hdfs.ts';
+import type { HdfsOptions, RetryConfig } from '../../../src/hdfs/client/options.ts';
 import type { Fault } from './fault.ts';
 import { startFaultProxy, type FaultProxy, type ProxyOptions } from './fault-proxy.ts';
 

@@ -1,7 +1,7 @@
 // What `OutputCommitter` promises, as tests for every file system.
 import { errorCode, LispingError } from '@lisping/core';
 import { expect, test } from 'vitest';
-import type { Processes } from '../../src/commit/lock.ts';
+import type { Processes } from '../../../src/io/commit/lock.ts';
 import {
   findFiles,
   OutputCommitter,
@@ -15,7 +15,7 @@ import {
   type OutputLayout,
   type PartitionSkipper,
   type RunInput,
-} from '../../src/index.ts';
+} from '../../../src/io/index.ts';
 import { contentOf, failing, hasCode, treeOf, type WithFileSystem } from './contract.ts';
 
 /** The text of each file, by its path. */

@@ -1,7 +1,7 @@
 // The contract of `FileSystem`, as tests for every implementation.
 import { compareStrings } from '@lisping/core';
 import { expect, test } from 'vitest';
-import { fileAt, readAll, type Content, type FileSystem } from '../../src/index.ts';
+import { fileAt, readAll, type Content, type FileSystem } from '../../../src/io/index.ts';
 
 /** Calls `use` with a file system and the location of an unused directory in it. */
 export type WithFileSystem = (

@@ -2,7 +2,7 @@
 // operations. The process can crash before or after any of them, and can lose any response.
 import { LispingError } from '@lisping/core';
 import type { Scheduler } from 'fast-check';
-import type { FileSystem } from '../../src/index.ts';
+import type { FileSystem } from '../../../src/io/index.ts';
 import { SteppedFileSystem, type Step, type Storage } from './stepped-file-system.ts';
 
 /** The numbers count the process's operations from 0. */

@@ -1,8 +1,8 @@
 // What a load into an existing table promises, as tests for every file system.
 import type { FileSchema } from '@lisping/core';
-import { csv, jsonLines } from '@lisping/formats';
+import { csv, jsonLines } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
-import { findFiles, toLocation, type OutputLayout } from '../../src/index.ts';
+import { findFiles, toLocation, type OutputLayout } from '../../../src/io/index.ts';
 import { commit, createTree, MODES, reading, stage, type Tree } from './committer-contract.ts';
 import { hasCode, treeOf, type WithFileSystem } from './contract.ts';
 

@@ -4,7 +4,7 @@
 import { isLispingError } from '@lisping/core';
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
-import type { Processes } from '../../src/commit/lock.ts';
+import type { Processes } from '../../../src/io/commit/lock.ts';
 import {
   findFiles,
   readAll,
@@ -12,8 +12,8 @@ import {
   toLocation,
   type FileRef,
   type FileSystem,
-} from '../../src/index.ts';
-import { MEMORY, MemoryFileSystem } from '../../src/memory.ts';
+} from '../../../src/io/index.ts';
+import { MEMORY, MemoryFileSystem } from '../../../src/io/memory.ts';
 import {
   commit,
   createTree,

@@ -10,8 +10,8 @@ import {
   type Content,
   type FileSystem,
   type StagingArea,
-} from '../../src/index.ts';
-import { MEMORY, type MemoryFileSystem } from '../../src/memory.ts';
+} from '../../../src/io/index.ts';
+import { MEMORY, type MemoryFileSystem } from '../../../src/io/memory.ts';
 
 /** One request to the storage. */
 export interface Step {

@@ -4,9 +4,9 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TableName } from '@lisping/io';
+import type { TableName } from '@lisping/storage/io';
 import { expect, onTestFinished } from 'vitest';
-import type { Environment } from '../../src/settings.ts';
+import type { Environment } from '../../../src/metastore/settings.ts';
 import {
   call,
   COLUMN,
@@ -20,7 +20,7 @@ import {
   textList,
   textMap,
   type Value,
-} from '../../src/testing.ts';
+} from '../../../src/metastore/testing.ts';
 import { openClient } from './fixture.ts';
 
 /**

@@ -5,11 +5,16 @@ import { createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { assert, onTestFinished } from 'vitest';
-import { findMetastore, type MetastoreClient } from '../../src/index.ts';
-import type { Environment } from '../../src/settings.ts';
-import { encodeMessage, MESSAGE, readMessage, type Message } from '../../src/thrift/binary.ts';
-import { framedTransport, socketTransport } from '../../src/thrift/transport.ts';
-import { i32, type Fields } from '../../src/thrift/values.ts';
+import { findMetastore, type MetastoreClient } from '../../../src/metastore/index.ts';
+import type { Environment } from '../../../src/metastore/settings.ts';
+import {
+  encodeMessage,
+  MESSAGE,
+  readMessage,
+  type Message,
+} from '../../../src/metastore/thrift/binary.ts';
+import { framedTransport, socketTransport } from '../../../src/metastore/thrift/transport.ts';
+import { i32, type Fields } from '../../../src/metastore/thrift/values.ts';
 
 export function openClient(environment: Environment): MetastoreClient {
   const client = findMetastore(environment);

@@ -5,8 +5,8 @@ import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { compareStrings, LispingError } from '@lisping/core';
 import { onTestFinished, vi } from 'vitest';
-import { Client, type Request } from '../../src/client.ts';
-import { s3Connector, type S3FileSystem } from '../../src/index.ts';
+import { Client, type Request } from '../../../src/s3/client.ts';
+import { s3Connector, type S3FileSystem } from '../../../src/s3/index.ts';
 
 export interface Reply {
   readonly status: number;

@@ -5,8 +5,8 @@ import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, vi } from 'vitest';
-import type { CommitRequest } from '../../src/catalog/catalog.ts';
-import { parseExactJson } from '../../src/metadata/json.ts';
+import type { CommitRequest } from '../../../src/tables/catalog/catalog.ts';
+import { parseExactJson } from '../../../src/tables/metadata/json.ts';
 import { MemoryCatalog } from './memory-catalog.ts';
 
 export interface ServedCatalog {

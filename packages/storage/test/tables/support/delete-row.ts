@@ -2,24 +2,24 @@
 // vector in Delta Lake, and with a position delete in Iceberg.
 import { randomUUID } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { contentOf, type FileSystem } from '@lisping/io';
+import { contentOf, type FileSystem } from '@lisping/storage/io';
 import { expect } from 'vitest';
-import type { CatalogTable } from '../../src/catalog/catalog.ts';
-import { prepareCommit, removeAction } from '../../src/delta/commit.ts';
-import { readVersion } from '../../src/delta/log.ts';
-import { identityOf } from '../../src/delta/table.ts';
-import { moveMainTo, requireUnchanged } from '../../src/iceberg/commit.ts';
+import type { CatalogTable } from '../../../src/tables/catalog/catalog.ts';
+import { prepareCommit, removeAction } from '../../../src/tables/delta/commit.ts';
+import { readVersion } from '../../../src/tables/delta/log.ts';
+import { identityOf } from '../../../src/tables/delta/table.ts';
+import { moveMainTo, requireUnchanged } from '../../../src/tables/iceberg/commit.ts';
 import {
   describeNewFile,
   encodeManifest,
   encodeManifestList,
   listManifest,
   type NewEntry,
-} from '../../src/iceberg/manifest-writer.ts';
-import { CONTENT } from '../../src/iceberg/manifests.ts';
-import { levelsOf, storedValues } from '../../src/iceberg/partitions.ts';
-import type { IcebergTable } from '../../src/iceberg/table.ts';
-import type { DataFile, LakeTable } from '../../src/lake-table.ts';
+} from '../../../src/tables/iceberg/manifest-writer.ts';
+import { CONTENT } from '../../../src/tables/iceberg/manifests.ts';
+import { levelsOf, storedValues } from '../../../src/tables/iceberg/partitions.ts';
+import type { IcebergTable } from '../../../src/tables/iceberg/table.ts';
+import type { DataFile, LakeTable } from '../../../src/tables/lake-table.ts';
 import { readRows } from './rows.ts';
 import { encodePositionDeletes } from './spark-tables.ts';
 

@@ -1,12 +1,18 @@
 // One Delta Lake or Iceberg table in memory.
-import { contentOf, listFiles, MemoryFileSystem, readAll, type FileSystem } from '@lisping/io';
-import type { CatalogTable } from '../../src/catalog/catalog.ts';
-import { deltaStore } from '../../src/delta/store.ts';
-import { parseMetadata } from '../../src/iceberg/metadata.ts';
-import { icebergStore } from '../../src/iceberg/store.ts';
-import { SnapshotReader } from '../../src/iceberg/table.ts';
-import type { LakeKind, LakeTable, TableStore } from '../../src/lake-table.ts';
-import { openTable } from '../../src/read/open.ts';
+import {
+  contentOf,
+  listFiles,
+  MemoryFileSystem,
+  readAll,
+  type FileSystem,
+} from '@lisping/storage/io';
+import type { CatalogTable } from '../../../src/tables/catalog/catalog.ts';
+import { deltaStore } from '../../../src/tables/delta/store.ts';
+import { parseMetadata } from '../../../src/tables/iceberg/metadata.ts';
+import { icebergStore } from '../../../src/tables/iceberg/store.ts';
+import { SnapshotReader } from '../../../src/tables/iceberg/table.ts';
+import type { LakeKind, LakeTable, TableStore } from '../../../src/tables/lake-table.ts';
+import { openTable } from '../../../src/tables/read/open.ts';
 import { MemoryCatalog } from './memory-catalog.ts';
 
 export const ROOT = '/lake/rows';

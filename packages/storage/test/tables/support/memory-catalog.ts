@@ -1,7 +1,7 @@
 // One table of an Iceberg catalog, in memory. It applies the updates that Lisping sends, if their
 // requirements hold.
-import type { CatalogTable, CommitRequest } from '../../src/catalog/catalog.ts';
-import { parseExactJson, stringifyExactJson } from '../../src/metadata/json.ts';
+import type { CatalogTable, CommitRequest } from '../../../src/tables/catalog/catalog.ts';
+import { parseExactJson, stringifyExactJson } from '../../../src/tables/metadata/json.ts';
 
 interface Snapshot {
   readonly 'snapshot-id': string;

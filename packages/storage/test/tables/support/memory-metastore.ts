@@ -1,5 +1,5 @@
 // A Hive metastore in memory, with one table, for the tests that need no Java.
-import { createPartitionNamer } from '@lisping/formats';
+import { createPartitionNamer } from '@lisping/core/formats';
 import type {
   LoadedPartition,
   Metastore,
@@ -9,7 +9,7 @@ import type {
   Properties,
   StorageDescriptor,
   TableName,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 
 const HIVE = 'org.apache.hadoop.hive';
 

@@ -1,7 +1,7 @@
 // Reads and writes the rows of small tables, as a run and its tasks do.
 import type { TableTarget } from '@lisping/core';
-import { parquet } from '@lisping/formats';
-import { firstRecords } from '@lisping/formats/first-records';
+import { parquet } from '@lisping/core/formats';
+import { firstRecords } from '@lisping/core/formats/first-records';
 import {
   contentOf,
   runRangeReader,
@@ -9,7 +9,7 @@ import {
   type FileRef,
   type FileSystem,
   type OutputLayout,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { expect } from 'vitest';
 import {
   compact,
@@ -17,10 +17,10 @@ import {
   type TableCommitter,
   type TableOutput,
   type TableSource,
-} from '../../src/index.ts';
-import type { LakeTable } from '../../src/lake-table.ts';
-import { scanTable } from '../../src/read/scan.ts';
-import type { KeptTable } from '../../src/upkeep/open.ts';
+} from '../../../src/tables/index.ts';
+import type { LakeTable } from '../../../src/tables/lake-table.ts';
+import { scanTable } from '../../../src/tables/read/scan.ts';
+import type { KeptTable } from '../../../src/tables/upkeep/open.ts';
 
 export interface Row {
   readonly day: string;

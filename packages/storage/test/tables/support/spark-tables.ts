@@ -3,18 +3,18 @@
 import { randomUUID } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { avro, parquet } from '@lisping/formats';
-import { localFileSystem as files } from '@lisping/io';
+import { avro, parquet } from '@lisping/core/formats';
+import { localFileSystem as files } from '@lisping/storage/io';
 import avsc from 'avsc';
 import { expect } from 'vitest';
-import { encodeAvroFile, type AvroType } from '../../src/iceberg/avro-writer.ts';
-import { MetadataBudget } from '../../src/metadata/budget.ts';
-import { readRecords } from '../../src/metadata/files.ts';
-import { parseExactJson } from '../../src/metadata/json.ts';
+import { encodeAvroFile, type AvroType } from '../../../src/tables/iceberg/avro-writer.ts';
+import { MetadataBudget } from '../../../src/tables/metadata/budget.ts';
+import { readRecords } from '../../../src/tables/metadata/files.ts';
+import { parseExactJson } from '../../../src/tables/metadata/json.ts';
 import type { ServedCatalog } from './catalog-server.ts';
 import { MemoryCatalog, type TableMetadata } from './memory-catalog.ts';
 
-const TESTDATA = fileURLToPath(new URL('../../testdata', import.meta.url));
+const TESTDATA = fileURLToPath(new URL('../../../testdata/tables', import.meta.url));
 const POSITION_DELETES = parquet({ schema: { file_path: 'string', pos: 'int' } });
 
 /** Returns the input that reads a table where it lies. */

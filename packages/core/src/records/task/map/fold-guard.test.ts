@@ -1,7 +1,7 @@
 // A fold whose accumulators share an object fails, whichever value modifies that object.
 import { describe, expect, test } from 'vitest';
-import { runMap } from '../../../test/support/run-records.ts';
-import { runBounded } from '../../../test/support/run-bounded.ts';
+import { runMap } from '../../../../test/records/support/run-records.ts';
+import { runBounded } from '../../../../test/records/support/run-bounded.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import type { Emit } from '../../job/functions.ts';
 import { job } from '../../job/job.ts';

@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { runMap, runRecords } from '../../../test/support/run-records.ts';
+import { runMap, runRecords } from '../../../../test/records/support/run-records.ts';
 import { bytesCodec } from '../../codec/bytes.ts';
 import type { Codec } from '../../codec/codec.ts';
 import { int } from '../../codec/int.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { taskConfigOf } from '../../../test/support/run-records.ts';
+import { taskConfigOf } from '../../../../test/records/support/run-records.ts';
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { encodeUtf8 } from '../../bytes/utf8-encode.ts';
 import { sum } from '../../fold/sum.ts';

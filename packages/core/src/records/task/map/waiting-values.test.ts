@@ -2,8 +2,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { boundedMap, inputOf, runBounded } from '../../../test/support/run-bounded.ts';
-import { taskConfigOf } from '../../../test/support/run-records.ts';
+import { boundedMap, inputOf, runBounded } from '../../../../test/records/support/run-bounded.ts';
+import { taskConfigOf } from '../../../../test/records/support/run-records.ts';
 import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { decimal } from '../../decimal/decimal.ts';
 import type { FoldDefinition } from '../../fold/fold.ts';

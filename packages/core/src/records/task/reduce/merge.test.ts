@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { runRecords } from '../../../test/support/run-records.ts';
+import { runRecords } from '../../../../test/records/support/run-records.ts';
 import { sortableInt } from '../../codec/sortable-int.ts';
 import { count } from '../../fold/count.ts';
 import type { Emit } from '../../job/functions.ts';

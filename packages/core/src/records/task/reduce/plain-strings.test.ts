@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { runMap, taskConfigOf } from '../../../test/support/run-records.ts';
+import { runMap, taskConfigOf } from '../../../../test/records/support/run-records.ts';
 import { decodeUtf8, type Decoder } from '../../bytes/utf8-decode.ts';
 import { json } from '../../codec/json.ts';
 import { text } from '../../codec/text.ts';

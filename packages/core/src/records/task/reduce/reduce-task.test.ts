@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runMap, runRecords, taskConfigOf } from '../../../test/support/run-records.ts';
+import { runMap, runRecords, taskConfigOf } from '../../../../test/records/support/run-records.ts';
 import { count } from '../../fold/count.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import type { EmitOutput } from '../../job/functions.ts';

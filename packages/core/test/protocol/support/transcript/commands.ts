@@ -11,8 +11,8 @@ import {
   type Message,
   type NodeId,
   type StoreOperation,
-} from '../../../src/index.ts';
-import { Replica } from '../../../src/replica/replica.ts';
+} from '../../../../src/protocol/index.ts';
+import { Replica } from '../../../../src/protocol/replica/replica.ts';
 import { release, send } from './deliver.ts';
 import { describeEntry, describeMessage, describeReplica } from './describe.ts';
 import type { PausePoint } from './process.ts';

@@ -1,7 +1,7 @@
 // Stand-ins for data. A segment or part is a short string, and its checksum is that string's index
 // in a table, so a transcript can print which map outputs went into a part.
 import { assert } from '@lisping/core';
-import type { ContentChecksum } from '../../../src/index.ts';
+import type { ContentChecksum } from '../../../../src/protocol/index.ts';
 
 /** A two-way table of strings and their checksums. */
 export class Contents {

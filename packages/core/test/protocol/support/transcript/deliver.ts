@@ -1,5 +1,5 @@
 // Delivers and logs messages. A message is logged when it arrives, or when it is held or dropped.
-import type { Message } from '../../../src/index.ts';
+import type { Message } from '../../../../src/protocol/index.ts';
 import { describeMessage, isRoutine } from './describe.ts';
 import type { Process } from './process.ts';
 import { CLIENT, isPrimaryNode } from './names.ts';

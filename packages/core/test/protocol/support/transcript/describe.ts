@@ -14,7 +14,7 @@ import {
   type ScoreboardEntry,
   type StoreOperation,
   type TaskCounters,
-} from '../../../src/index.ts';
+} from '../../../../src/protocol/index.ts';
 import { letterOf, type Contents } from './contents.ts';
 import { nodeName } from './names.ts';
 

@@ -7,7 +7,7 @@ import {
   type LocalMapOutput,
   type MapOutputLocation,
   type NodeId,
-} from '../../../src/index.ts';
+} from '../../../../src/protocol/index.ts';
 
 interface Stored {
   readonly output: LocalMapOutput;

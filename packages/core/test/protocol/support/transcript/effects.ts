@@ -1,6 +1,11 @@
 // Performs the state machines' effects. All delays are constant, so transcripts are predictable.
 import { assert, unreachable } from '@lisping/core';
-import { attemptName, type Effect, type JobPlan, type JobSpec } from '../../../src/index.ts';
+import {
+  attemptName,
+  type Effect,
+  type JobPlan,
+  type JobSpec,
+} from '../../../../src/protocol/index.ts';
 import { describeCompletion, describeOperation, describeStatus } from './describe.ts';
 import { send } from './deliver.ts';
 import { journalEffect } from './journal-effects.ts';

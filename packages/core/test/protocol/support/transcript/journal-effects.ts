@@ -1,6 +1,6 @@
 // Performs journal effects, and pauses the primary at a breakpoint around an append.
 import { unreachable } from '@lisping/core';
-import type { Effect } from '../../../src/index.ts';
+import type { Effect } from '../../../../src/protocol/index.ts';
 import { describeEntry } from './describe.ts';
 import type { Process, PausePoint } from './process.ts';
 import type { World } from './world.ts';

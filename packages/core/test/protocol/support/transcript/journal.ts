@@ -1,5 +1,5 @@
 // An in-memory journal with one file per epoch. Writes are atomic and durable.
-import type { Epoch, JournalEntry } from '../../../src/index.ts';
+import type { Epoch, JournalEntry } from '../../../../src/protocol/index.ts';
 
 export class Journal {
   /** The kinds of operation that fail the next time. */

@@ -1,6 +1,6 @@
 // Node names and time formats used in transcripts.
 import { assert } from '@lisping/core';
-import { nodeId, type Microseconds, type NodeId } from '../../../src/index.ts';
+import { nodeId, type Microseconds, type NodeId } from '../../../../src/protocol/index.ts';
 
 export const CLIENT: NodeId = nodeId(0);
 export const PRIMARY: NodeId = nodeId(1);

@@ -1,5 +1,5 @@
 // Network faults: rules that hold, drop or duplicate messages, and blocked fetches.
-import type { Message, NodeId } from '../../../src/index.ts';
+import type { Message, NodeId } from '../../../../src/protocol/index.ts';
 import { nodeName } from './names.ts';
 
 export interface Packet {

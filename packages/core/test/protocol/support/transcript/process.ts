@@ -1,5 +1,5 @@
 // A process: one incarnation of a node, with its state machine and its host-side state.
-import type { AttemptId, Machine, NodeId, TimerId } from '../../../src/index.ts';
+import type { AttemptId, Machine, NodeId, TimerId } from '../../../../src/protocol/index.ts';
 
 /** Where a primary can be paused: before an append, before its epoch check, or after that check. */
 export type PausePoint = 'before-append' | 'before-check' | 'after-check';

@@ -1,7 +1,7 @@
 // Replays a transcript: runs its commands on a new cluster and replaces the recorded output.
 import { assert } from '@lisping/core';
-import { DEFAULT_TIMING } from '../../../src/index.ts';
-import { Primary } from '../../../src/primary/primary.ts';
+import { DEFAULT_TIMING } from '../../../../src/protocol/index.ts';
+import { Primary } from '../../../../src/protocol/primary/primary.ts';
 import { assertJournalRoundTrip } from '../round-trips.ts';
 import { COMMANDS, parseArguments } from './commands.ts';
 import { perform } from './effects.ts';

@@ -7,7 +7,7 @@ import {
   type PartIdentity,
   type StoreOperation,
   type StoreStatus,
-} from '../../../src/index.ts';
+} from '../../../../src/protocol/index.ts';
 import type { Contents } from './contents.ts';
 
 interface Directory {

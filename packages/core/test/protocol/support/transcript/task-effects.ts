@@ -7,8 +7,8 @@ import {
   type EffectId,
   type EffectResult,
   type MapOutputLocation,
-} from '../../../src/index.ts';
-import { Replica } from '../../../src/replica/replica.ts';
+} from '../../../../src/protocol/index.ts';
+import { Replica } from '../../../../src/protocol/replica/replica.ts';
 import { letterOf, segmentText } from './contents.ts';
 import type { Process, Workspace } from './process.ts';
 import { nodeName } from './names.ts';

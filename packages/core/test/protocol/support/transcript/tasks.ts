@@ -1,7 +1,7 @@
 // Scripted user code. Rules set a task's duration, output and failure. A task without a rule runs
 // for the default duration and produces the output `A`.
 import type { ErrorCode } from '@lisping/core';
-import type { AttemptId, Microseconds, NodeId } from '../../../src/index.ts';
+import type { AttemptId, Microseconds, NodeId } from '../../../../src/protocol/index.ts';
 import { nodeName } from './names.ts';
 
 export interface TaskRule {

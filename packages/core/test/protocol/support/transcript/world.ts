@@ -1,7 +1,7 @@
 // A minimal host for the real state machines: a clock, an event queue and constant delays. Nothing
 // is random, and the only faults are those that a transcript injects.
 import { assert } from '@lisping/core';
-import { createClient, type Client } from '../../../src/client/client.ts';
+import { createClient, type Client } from '../../../../src/protocol/client/client.ts';
 import {
   incarnation,
   type Effect,
@@ -10,9 +10,9 @@ import {
   type Microseconds,
   type NodeId,
   type Timing,
-} from '../../../src/index.ts';
-import { createPrimary, type Primary } from '../../../src/primary/primary.ts';
-import { createReplica } from '../../../src/replica/replica.ts';
+} from '../../../../src/protocol/index.ts';
+import { createPrimary, type Primary } from '../../../../src/protocol/primary/primary.ts';
+import { createReplica } from '../../../../src/protocol/replica/replica.ts';
 import { Contents } from './contents.ts';
 import { Disks } from './disk.ts';
 import { Journal } from './journal.ts';

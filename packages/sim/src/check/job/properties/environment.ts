@@ -2,7 +2,7 @@
 // reads one, such as `STAGE`, it runs again with likely values, such as `STAGE=production`. A
 // changed output is a failure. Otherwise the variable may only control logging, and the result is a
 // warning.
-import { syncImports, watchReads } from '@lisping/host';
+import { syncImports, watchReads } from '@lisping/runtime/host';
 import type { Outcome, Subject } from '../../harness/harness.ts';
 import { probeValues, unpassedVariableWarning, userReads } from '../../properties/environment.ts';
 import { passed, property, type Finding, type Property } from '../../properties/invariance.ts';

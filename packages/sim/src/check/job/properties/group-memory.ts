@@ -3,7 +3,7 @@
 // values that `reduce` has read.
 import { getHeapStatistics } from 'node:v8';
 import type { AnyJob } from '@lisping/core';
-import { collectGarbage } from '@lisping/host';
+import { collectGarbage } from '@lisping/runtime/host';
 import { encodedText, type Subject } from '../../harness/harness.ts';
 import {
   passed,

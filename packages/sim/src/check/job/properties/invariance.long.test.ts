@@ -1,6 +1,6 @@
 // Tests which property is blamed for a bug, and how far its input is shrunk.
 import { count, exactSum, job, min, sum, type AnyJob, type Emit } from '@lisping/core';
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
 import { createSubject } from '../../harness/harness.ts';
 import { fold } from '../../properties/fold.ts';

@@ -6,7 +6,7 @@ import { get } from 'node:http';
 import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compileJobs, encodeUtf8, job, type AnyJob } from '@lisping/core';
-import { resolveSettings } from '@lisping/driver';
+import { resolveSettings } from '@lisping/runtime/driver';
 import { afterAll, expect, test } from 'vitest';
 import { checkProgram } from '../../check-program.ts';
 

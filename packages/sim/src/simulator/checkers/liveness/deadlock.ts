@@ -3,7 +3,13 @@
  * progress within the recovery delay: user code runs, an entry is journaled, or the store changes.
  */
 import { formatSeconds } from '@lisping/core';
-import type { Epoch, JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
+import type {
+  Epoch,
+  JobCompleted,
+  JournalEntry,
+  Microseconds,
+  NodeId,
+} from '@lisping/core/protocol';
 import { fetchRoundTripTime } from '../../cluster/deadline.ts';
 import { replicaNode } from '../../cluster/nodes.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';

@@ -2,7 +2,7 @@
  * L3: nothing leaks. After the jobs have finished, no running replica has an attempt, an attempt
  * directory or a map output, and the store has no temporary files.
  */
-import { attemptName, type Microseconds } from '@lisping/protocol';
+import { attemptName, type Microseconds } from '@lisping/core/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import type { WorldView } from '../../cluster/observer.ts';
 import { BaseChecker } from '../base-checker.ts';

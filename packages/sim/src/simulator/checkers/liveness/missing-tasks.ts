@@ -4,7 +4,12 @@
  * for map 3 (not stored or running anywhere)`.
  */
 import { formatSeconds } from '@lisping/core';
-import { attemptName, type AttemptId, type Microseconds, type NodeId } from '@lisping/protocol';
+import {
+  attemptName,
+  type AttemptId,
+  type Microseconds,
+  type NodeId,
+} from '@lisping/core/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import type { WorkView, WorldView } from '../../cluster/observer.ts';
 import type { CheckContext } from '../checker.ts';

@@ -15,7 +15,7 @@ import {
   type Microseconds,
   type NodeId,
   type TaskReport,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { Fate } from '../../kernel/observer.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

@@ -1,7 +1,7 @@
 // Tests when the bound P1 is enforced. The mutant `no-speculation` shows that it can fail.
 import { expect, test } from 'vitest';
 import { withStragglersFromStart } from '@lisping/test-support/clusters';
-import { clusterOptions } from '../../../test/support/run-schedule.ts';
+import { clusterOptions } from '../../../../test/simulator/support/run-schedule.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { SimulationOptions } from '../../run/options.ts';
 import { simulate } from '../../run/simulate.ts';

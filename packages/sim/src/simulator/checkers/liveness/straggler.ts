@@ -9,7 +9,7 @@
  * may get no speculative attempt. Its duration then raises the threshold for the next straggler.
  */
 import { formatSeconds } from '@lisping/core';
-import type { JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/protocol';
+import type { JobCompleted, JournalEntry, Microseconds, NodeId } from '@lisping/core/protocol';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { JournalReader, CommittedLog } from '../support/committed-log.ts';

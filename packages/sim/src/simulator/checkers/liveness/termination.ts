@@ -5,7 +5,7 @@
  * `cluster/deadline.ts` recognizes.
  */
 import { formatSeconds } from '@lisping/core';
-import type { JobCompleted, Microseconds, NodeId } from '@lisping/protocol';
+import type { JobCompleted, Microseconds, NodeId } from '@lisping/core/protocol';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { AttemptHistory } from '../support/attempt-history.ts';

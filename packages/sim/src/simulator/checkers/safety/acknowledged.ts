@@ -22,7 +22,7 @@ import {
   type NodeId,
   type TaskReport,
   type TaskReportAck,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { Adoption } from '../../cluster/observer.ts';
 import { nodeName, PRIMARY, SUCCESSOR } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';

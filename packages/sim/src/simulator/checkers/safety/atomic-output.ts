@@ -18,7 +18,7 @@ import {
   type NodeId,
   type StoreOperation,
   type StoreStatus,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

@@ -9,7 +9,7 @@ import {
   type JournalEntry,
   type MapCommitted,
   type Microseconds,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { AttemptHistory } from '../support/attempt-history.ts';

@@ -1,4 +1,4 @@
-import { epoch, incarnation, jobId, type JobProgress, type Message } from '@lisping/protocol';
+import { epoch, incarnation, jobId, type JobProgress, type Message } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import { CLIENT, PRIMARY } from '../../cluster/nodes.ts';
 import type { WorldView } from '../../cluster/observer.ts';

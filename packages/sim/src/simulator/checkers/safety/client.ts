@@ -11,7 +11,7 @@ import type {
   Message,
   Microseconds,
   NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { CLIENT, nodeName } from '../../cluster/nodes.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Interest } from '../../cluster/protocol.ts';

@@ -10,7 +10,7 @@ import {
   type PartIdentity,
   type StoreOperation,
   type StoreStatus,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { nodeName } from '../../cluster/nodes.ts';
 import type { OutputView, StoredPart } from '../../cluster/observer.ts';
 import { BaseChecker } from '../base-checker.ts';

@@ -15,7 +15,7 @@ import {
   type Microseconds,
   type NodeId,
   type RunReduce,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { replicaIndex } from '../../cluster/nodes.ts';
 import type { Execution } from '../../cluster/observer.ts';
 import type { Interest } from '../../cluster/protocol.ts';

@@ -1,5 +1,11 @@
 /** S7: a job's counters are the sums over its committed attempts. */
-import type { JobCompleted, Message, Microseconds, NodeId, TaskCounters } from '@lisping/protocol';
+import type {
+  JobCompleted,
+  Message,
+  Microseconds,
+  NodeId,
+  TaskCounters,
+} from '@lisping/core/protocol';
 import { CLIENT } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

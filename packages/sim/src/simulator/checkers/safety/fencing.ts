@@ -18,7 +18,7 @@ import {
   type Message,
   type Microseconds,
   type NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { CLIENT, isPrimary } from '../../cluster/nodes.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';

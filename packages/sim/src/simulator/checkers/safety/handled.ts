@@ -1,5 +1,5 @@
 /** S11: every (state, event) pair is handled, so no state machine throws. */
-import type { Microseconds, NodeId } from '@lisping/protocol';
+import type { Microseconds, NodeId } from '@lisping/core/protocol';
 import { nodeName } from '../../cluster/nodes.ts';
 import { BaseChecker } from '../base-checker.ts';
 

@@ -26,7 +26,7 @@ import {
   type PartCommitted,
   type ProcessLost,
   type StoreOperation,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { Adoption } from '../../cluster/observer.ts';
 import { isPrimary, nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';

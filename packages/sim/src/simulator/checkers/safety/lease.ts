@@ -17,7 +17,7 @@ import {
   type NodeId,
   type RegisterRequest,
   type TimerId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { nodeName, replicaIndex } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

@@ -7,7 +7,7 @@ import type {
   Microseconds,
   NodeId,
   TaskError,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { Execution, OutputView } from '../../cluster/observer.ts';
 import { faultsCausing } from '../fault-excuses.ts';
 import { BaseChecker } from '../base-checker.ts';

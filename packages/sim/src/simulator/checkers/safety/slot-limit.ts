@@ -9,7 +9,7 @@ import {
   type Message,
   type Microseconds,
   type NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { nodeName, replicaIndex } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';

@@ -6,7 +6,7 @@ import {
   type Message,
   type Microseconds,
   type NodeId,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { Execution } from '../../cluster/observer.ts';
 import type { Fate } from '../../kernel/observer.ts';
 import type { Interest, Observer } from '../../cluster/protocol.ts';

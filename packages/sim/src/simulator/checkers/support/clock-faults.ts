@@ -1,5 +1,5 @@
 /** Finds the clock faults of a schedule. A node with a faulty clock may miss its timeouts. */
-import type { NodeId } from '@lisping/protocol';
+import type { NodeId } from '@lisping/core/protocol';
 import { nodeName, PRIMARY, SUCCESSOR } from '../../cluster/nodes.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { CheckContext } from '../checker.ts';

@@ -22,7 +22,7 @@ import type {
   Microseconds,
   NodeId,
   PartCommitted,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { Adoption } from '../../cluster/observer.ts';
 import type { Observer } from '../../cluster/protocol.ts';
 

@@ -11,7 +11,7 @@ import {
   type Message,
   type NodeId,
   type StoreOperation,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { AttemptHistory } from './attempt-history.ts';
 import type { Committed, CommittedLog } from './committed-log.ts';
 

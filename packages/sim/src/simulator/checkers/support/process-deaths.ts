@@ -1,5 +1,5 @@
 /** Groups journaled process deaths by input record, to recognize a record that kills its task. */
-import type { Epoch, NodeId } from '@lisping/protocol';
+import type { Epoch, NodeId } from '@lisping/core/protocol';
 import type { CommittedLog } from './committed-log.ts';
 
 /** A record is at fault once it has killed a process on this many replicas. */

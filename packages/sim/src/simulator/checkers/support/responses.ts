@@ -1,5 +1,5 @@
 /** Finds a primary's response to a replica among the effects of one event. */
-import type { Effect, HeartbeatResponse } from '@lisping/protocol';
+import type { Effect, HeartbeatResponse } from '@lisping/core/protocol';
 
 export function heartbeatResponseIn(effects: readonly Effect[]): HeartbeatResponse | undefined {
   for (const effect of effects) {

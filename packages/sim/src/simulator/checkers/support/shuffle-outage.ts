@@ -3,7 +3,7 @@
  * the job rightly fails with `LISPING_E_SHUFFLE_STALLED`. The default timeout of the simulator is
  * longer than such faults, but the timeout of a live cluster (the knob `lease`) is not.
  */
-import { LIVE_SHUFFLE_TIMEOUT } from '@lisping/protocol';
+import { LIVE_SHUFFLE_TIMEOUT } from '@lisping/core/protocol';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { Knobs } from '../../cluster/knobs.ts';
 import { chooseMinority } from '../../cluster/liveness-mode.ts';

@@ -3,7 +3,7 @@
  * they affect processes, clocks, links and disks. The order of the draws determines which fault a
  * seed produces, so reordering them changes the trace hashes that the golden tests expect.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type {
   BaseFault,
   BaseFaultKind,

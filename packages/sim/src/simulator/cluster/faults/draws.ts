@@ -2,8 +2,8 @@
  * The random choices behind one fault of a cluster: its times, durations, nodes, links and tasks,
  * biased toward values at which the protocol tends to break.
  */
-import type { Draws } from '@lisping/host/instruments';
-import type { Microseconds, Timing } from '@lisping/protocol';
+import type { Draws } from '@lisping/runtime/host/instruments';
+import type { Microseconds, Timing } from '@lisping/core/protocol';
 import { Choices } from '../../faults/choices.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../config.ts';
 import { nodeName, replicaNode } from '../nodes.ts';

@@ -6,7 +6,7 @@
  * A journal fault targets `journal` to affect both primaries, or `primary` or `successor` to affect
  * one. Despite permanent crashes, healing restarts the client, one primary and one replica.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { LINK_FAULT_KINDS, type BaseFault, type IntervalFault } from '../../faults/fault.ts';
 
 /** A second primary starts, whether or not the first one is still running. */

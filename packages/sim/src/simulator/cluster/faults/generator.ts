@@ -1,5 +1,5 @@
 /** The interface of a fault generator: a function from a seed and a cluster to a fault schedule. */
-import type { Microseconds, Timing } from '@lisping/protocol';
+import type { Microseconds, Timing } from '@lisping/core/protocol';
 import type { Fault, FaultKind } from './fault.ts';
 import type { InjectionPoint } from './injection-point.ts';
 

@@ -3,7 +3,7 @@
  * aim a fault. Most of the windows around such events last milliseconds, so chance rarely hits
  * them.
  */
-import type { JournalEntry, Message, Microseconds, StoreOperation } from '@lisping/protocol';
+import type { JournalEntry, Message, Microseconds, StoreOperation } from '@lisping/core/protocol';
 
 export interface InjectionPoint {
   readonly at: Microseconds;

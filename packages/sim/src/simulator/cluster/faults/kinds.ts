@@ -1,5 +1,5 @@
 /** Generates a random fault of each kind for a cluster. */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { isBaseKind } from '../../faults/fault.ts';
 import { baseFaultOfKind } from './base-kinds.ts';
 import type { FaultDraws } from './draws.ts';

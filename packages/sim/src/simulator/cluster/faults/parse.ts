@@ -1,5 +1,5 @@
 /** Validates the fault schedules of a cluster: the fields of its own kinds, and all targets. */
-import type { NodeId } from '@lisping/protocol';
+import type { NodeId } from '@lisping/core/protocol';
 import {
   BASE_RULES,
   formatValue,

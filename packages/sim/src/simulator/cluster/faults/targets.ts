@@ -2,7 +2,7 @@
  * Applies faults to the hosts of a cluster: replicas, primaries and their journal, the output store
  * and the client. Faults that can overlap are recomputed from all active faults on every change.
  */
-import type { NodeId } from '@lisping/protocol';
+import type { NodeId } from '@lisping/core/protocol';
 import { CLIENT, nodeOfName, replicaIndex, SUCCESSOR } from '../nodes.ts';
 import type { OutputView } from '../observer.ts';
 import type { ClientHost } from '../client-host.ts';

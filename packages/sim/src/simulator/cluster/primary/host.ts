@@ -6,7 +6,7 @@
  * while its issuer is paused, and after a crash it still completes or is torn at a random entry.
  */
 import { assert } from '@lisping/core';
-import { hashText, mixKey } from '@lisping/host/instruments';
+import { hashText, mixKey } from '@lisping/runtime/host/instruments';
 import {
   createPrimary,
   type Effect,
@@ -17,7 +17,7 @@ import {
   type Microseconds,
   type NodeId,
   type Plan,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import {
   ClusterOperation,
   type ClusterProcess,

@@ -1,4 +1,4 @@
-import { epoch, nodeId, type JournalEntry } from '@lisping/protocol';
+import { epoch, nodeId, type JournalEntry } from '@lisping/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { Journal } from './journal.ts';
 

@@ -4,7 +4,7 @@
  * them. If the writer crashes during a write, any prefix of its entries may survive, and the file
  * accepts no further entries. A checkpoint replaces a file atomically.
  */
-import type { Epoch, JournalEntry, NodeId } from '@lisping/protocol';
+import type { Epoch, JournalEntry, NodeId } from '@lisping/core/protocol';
 import { PackedEntries } from './packed-entries.ts';
 import type { AdoptedPrefix } from '../observer.ts';
 

@@ -15,7 +15,7 @@ import type {
   MapCommitted,
   PartCommitted,
   TaskCounters,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 
 // The tag in the first word of each entry. A map commit adds 4 times its version.
 const UNPACKED = 0;

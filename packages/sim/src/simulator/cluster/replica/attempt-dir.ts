@@ -1,5 +1,5 @@
 /** The working directory of one attempt on a replica: its fetched segments and its part. */
-import { sameAttempt, type AttemptId } from '@lisping/protocol';
+import { sameAttempt, type AttemptId } from '@lisping/core/protocol';
 import type { StoredMapOutput } from './disk.ts';
 import type { PartContent } from '../task-result.ts';
 

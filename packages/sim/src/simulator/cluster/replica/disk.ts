@@ -10,7 +10,7 @@ import {
   type JobId,
   type LocalMapOutput,
   type TaskCounters,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { taskKey } from '../keys.ts';
 import type { MapResult } from '../task-result.ts';
 

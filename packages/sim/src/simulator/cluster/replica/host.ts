@@ -3,7 +3,7 @@
  * disk, uploads parts, and fetches and serves segments.
  */
 import { assert } from '@lisping/core';
-import { mixKey } from '@lisping/host/instruments';
+import { mixKey } from '@lisping/runtime/host/instruments';
 import {
   createReplica,
   incarnation,
@@ -17,7 +17,7 @@ import {
   type RunMap,
   type RunReduce,
   type Store,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { PRIMARY, SUCCESSOR } from '../nodes.ts';
 import { dataTransferTime } from '../config.ts';
 import { attemptKey } from '../keys.ts';

@@ -1,12 +1,12 @@
 /** Verifies the segments that a simulated reduce fetches, and finds those that it consumes. */
-import { mixKey } from '@lisping/host/instruments';
+import { mixKey } from '@lisping/runtime/host/instruments';
 import type {
   EffectResult,
   Fetch,
   FetchStatus,
   MapOutputLocation,
   RunReduce,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { attemptKey } from '../keys.ts';
 import type { StoredMapOutput } from './disk.ts';
 import type { ClusterOperation } from '../protocol.ts';

@@ -1,5 +1,5 @@
 /** The faults that are active on one replica, and the effect of a task fault on an attempt. */
-import type { AttemptId, Microseconds, TaskError } from '@lisping/protocol';
+import type { AttemptId, Microseconds, TaskError } from '@lisping/core/protocol';
 import type { TaskFault } from '../faults/fault.ts';
 import type { DiskSlowFault } from '../../faults/fault.ts';
 import type { CrashPoint } from '../../faults/crash-point.ts';

@@ -2,8 +2,8 @@
  * Sends requests to the output store, without retries. After a timeout the status is `unknown`: the
  * operation may have been applied, or may still be applied later, even if its issuer has crashed.
  */
-import { hashText, mixKey } from '@lisping/host/instruments';
-import type { Microseconds, Store, StoreOperation } from '@lisping/protocol';
+import { hashText, mixKey } from '@lisping/runtime/host/instruments';
+import type { Microseconds, Store, StoreOperation } from '@lisping/core/protocol';
 import { dataTransferTime } from '../config.ts';
 import { STORE } from '../nodes.ts';
 import { attemptKey } from '../keys.ts';

@@ -1,7 +1,7 @@
 /** Puts the output store on the simulated network. This host has no protocol state machine. */
 import { assert } from '@lisping/core';
-import { mixKey } from '@lisping/host/instruments';
-import type { Effect, Microseconds, Store, StoreStatus } from '@lisping/protocol';
+import { mixKey } from '@lisping/runtime/host/instruments';
+import type { Effect, Microseconds, Store, StoreStatus } from '@lisping/core/protocol';
 import { stepDuration, type HostContext } from '../context.ts';
 import { sizeOfPart } from '../task-result.ts';
 import { dataTransferTime } from '../config.ts';

@@ -5,7 +5,7 @@ import {
   type AttemptId,
   type PartIdentity,
   type StoreOperation,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { OutputStore } from './store.ts';
 import type { PartContent } from '../task-result.ts';

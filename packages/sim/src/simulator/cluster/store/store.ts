@@ -11,7 +11,7 @@ import {
   type PartIdentity,
   type StoreOperation,
   type StoreStatus,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import type { OutputView, StoredPart, StoreView } from '../observer.ts';
 import { sizeOfPart, type PartContent } from '../task-result.ts';
 

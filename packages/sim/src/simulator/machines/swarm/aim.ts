@@ -3,7 +3,7 @@
  * example, if `a` sent a vote to `b` at 2 s, the fault may cut `a->b` at that instant, or crash `a`
  * one microsecond later. A fault at a random time would rarely hit such a moment.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { BASE_FAULT_KINDS, type BaseFault, type BaseFaultKind } from '../../faults/fault.ts';
 import type { Choices } from '../../faults/choices.ts';
 import { kindOf } from '../protocol.ts';

@@ -6,7 +6,7 @@
  * strength. One storm may have only quick restarts and slow disks, and the next only partitions.
  * See A. Groce et al., "Swarm Testing", ISSTA 2012.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { Choices } from '../../faults/choices.ts';
 import type { BaseFault } from '../../faults/fault.ts';
 import { joinLink } from '../../faults/target.ts';

@@ -9,7 +9,7 @@
  * A storm finds bugs that need a long scenario, such as four leaders in a row. It has dozens of
  * faults at random times. A long search consists mostly of storms.
  */
-import { Draws } from '@lisping/host/instruments';
+import { Draws } from '@lisping/runtime/host/instruments';
 import { Choices } from '../../faults/choices.ts';
 import { sortByTime, type BaseFault } from '../../faults/fault.ts';
 import { scheduleSeed } from '../../kernel/random.ts';

@@ -2,7 +2,7 @@
  * What the swarm, the random fault generator, knows of a user's system from the options of
  * `simulateMachines`.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { Choices } from '../../faults/choices.ts';
 import { isLinkKind, type BaseFault, type BaseFaultKind } from '../../faults/fault.ts';
 import type { TriggerLog } from './triggers.ts';

@@ -1,5 +1,5 @@
 /** Learns from a run where faults can start: at its messages, writes, work and timers. */
-import type { Microseconds, NodeId } from '@lisping/protocol';
+import type { Microseconds, NodeId } from '@lisping/core/protocol';
 import type { Fate, WorldObserver } from '../../kernel/observer.ts';
 import type { Names, UserEffect, UserProtocol } from '../protocol.ts';
 

@@ -8,7 +8,7 @@
  * - the entries closest to the focus or to a fault, not counting repetitions such as heartbeats.
  */
 import { plural } from '@lisping/core';
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import { omittedLines, type TimelineLine } from '../../kernel/timeline.ts';
 import type { Violation } from '../run.ts';
 

@@ -5,7 +5,7 @@
  * Messages, effects and faults are immutable, so the recording keeps them as they are. It copies
  * only the arrays of effects, which are reused, and the disk of a node that restarts.
  */
-import type { Microseconds, NodeId } from '@lisping/protocol';
+import type { Microseconds, NodeId } from '@lisping/core/protocol';
 import type { BaseFault } from '../../faults/fault.ts';
 import type { Fate } from '../../kernel/observer.ts';
 import type { View } from '../checks.ts';

@@ -4,7 +4,7 @@
  * two runs.
  */
 import { assert, formatSeconds } from '@lisping/core';
-import type { Microseconds, NodeId } from '@lisping/protocol';
+import type { Microseconds, NodeId } from '@lisping/core/protocol';
 import { baseFaultEndText, faultLocation, baseFaultText } from '../../faults/describe.ts';
 import type { BaseFault, BaseFaultKind } from '../../faults/fault.ts';
 import type { Fate } from '../../kernel/observer.ts';

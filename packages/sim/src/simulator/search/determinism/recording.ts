@@ -2,7 +2,7 @@
  * Records every event of a run with its effects, for comparison with another run. The trace hash
  * only shows that two runs differ; a recording shows where.
  */
-import type { Effect } from '@lisping/protocol';
+import type { Effect } from '@lisping/core/protocol';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import { NO_KNOBS, type Knobs } from '../../cluster/knobs.ts';
 import type { Observer } from '../../cluster/protocol.ts';

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { job, type InputFormat } from '@lisping/core';
-import { avro, csv, json, lines, sequenceFile, wholeFiles } from '@lisping/formats';
+import { avro, csv, json, lines, sequenceFile, wholeFiles } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
 import { readRecords } from '../../oracle/read.ts';
 import { InputPieces } from './input-pieces.ts';
 
 const fixture = (name: string): Uint8Array =>
-  readFileSync(new URL(`../../../../formats/testdata/${name}`, import.meta.url));
+  readFileSync(new URL(`../../../../../core/testdata/formats/${name}`, import.meta.url));
 
 /** Numbers each line, so that a record changes if one before it is removed. */
 const numbered: InputFormat<unknown> = {

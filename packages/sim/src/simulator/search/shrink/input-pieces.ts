@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isLispingError, withInput, type AnyJob, type InputBytes } from '@lisping/core';
-import { inputFormatOf, layoutOf } from '@lisping/formats';
+import { inputFormatOf, layoutOf } from '@lisping/core/formats';
 import { readRecords } from '../../oracle/read.ts';
 
 /** A range of bytes. `start` is the offset of its first record, or 0 for a whole file. */

@@ -1,5 +1,5 @@
 /** Shrinking passes that search at random: they shift faults in time and try other seeds. */
-import { Draws, mixKey } from '@lisping/host/instruments';
+import { Draws, mixKey } from '@lisping/runtime/host/instruments';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import { derivedSeeds } from '../../faults/shrink/list-passes.ts';
 import { withoutFault, type ShrinkCase } from './shrink-case.ts';

@@ -3,7 +3,7 @@
  * budget.
  */
 import { isLispingError } from '@lisping/core';
-import { suppressSideEffects } from '@lisping/host/instruments';
+import { suppressSideEffects } from '@lisping/runtime/host/instruments';
 import { type KeyGroup, recordsByKey } from '../../oracle/oracle.ts';
 import { splitsOf } from '../../workload/job-workload.ts';
 import { Simulation } from '../../run/simulate.ts';

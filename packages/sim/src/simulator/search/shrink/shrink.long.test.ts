@@ -1,6 +1,6 @@
 // Shrinks the failures of user code to the smallest input, cluster and list of faults.
 import { encodeUtf8, job, sum, type AnyJob, type MapContext } from '@lisping/core';
-import { csv } from '@lisping/formats';
+import { csv } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
 import type { SimulationOptions } from '../../run/options.ts';
 import { simulate } from '../../run/simulate.ts';

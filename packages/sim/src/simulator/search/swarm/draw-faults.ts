@@ -2,7 +2,7 @@
  * Generates a random fault schedule by swarm testing: each schedule enables only a random subset of
  * the fault kinds. See A. Groce et al., "Swarm Testing", ISSTA 2012.
  */
-import { mixKey, type Draws } from '@lisping/host/instruments';
+import { mixKey, type Draws } from '@lisping/runtime/host/instruments';
 import type { FaultDraws } from '../../cluster/faults/draws.ts';
 import type { Fault, FaultKind } from '../../cluster/faults/fault.ts';
 import { FAULT_WEIGHTS, faultOfKind } from '../../cluster/faults/kinds.ts';

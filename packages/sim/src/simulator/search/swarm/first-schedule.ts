@@ -7,8 +7,8 @@
  * just as that has finished a task, so that the task's code must run again. It may do the same to
  * the second attempt.
  */
-import { Draws } from '@lisping/host/instruments';
-import type { Microseconds } from '@lisping/protocol';
+import { Draws } from '@lisping/runtime/host/instruments';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { Fault, FaultKind } from '../../cluster/faults/fault.ts';
 import type { FaultGenerator, FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
 import { taskKindOf, type InjectionPoint } from '../../cluster/faults/injection-point.ts';

@@ -1,7 +1,7 @@
 // Races between task reports must be common in the swarm, and not merely possible.
 import { Marks, noMarks, type MarkCounts } from '@lisping/test-support/marks';
 import { expect, test } from 'vitest';
-import { clusterOptions } from '../../../test/support/run-schedule.ts';
+import { clusterOptions } from '../../../../test/simulator/support/run-schedule.ts';
 import { simulate } from '../../run/simulate.ts';
 import { swarmKnobs } from './swarm-knobs.ts';
 import { swarmFaults } from './swarm.ts';

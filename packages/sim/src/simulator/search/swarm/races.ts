@@ -5,7 +5,7 @@
  * A race has two steps. One replica falls behind, so that the primary runs its tasks a second time.
  * Then the network holds the reports until both attempts have ended, and releases them together.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { FaultDraws, SwarmOptions } from '../../cluster/faults/draws.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import { taskKindOf, type InjectionPoint } from '../../cluster/faults/injection-point.ts';

@@ -4,8 +4,8 @@
  * reaches a state that its author has thought of. A storm reaches others, because each fault occurs
  * during the recovery from earlier ones.
  */
-import { Draws, mixKey } from '@lisping/host/instruments';
-import type { Microseconds } from '@lisping/protocol';
+import { Draws, mixKey } from '@lisping/runtime/host/instruments';
+import type { Microseconds } from '@lisping/core/protocol';
 import { FaultDraws, type SwarmOptions, type Theme } from '../../cluster/faults/draws.ts';
 import { FAULT_KINDS, type Fault, type FaultKind } from '../../cluster/faults/fault.ts';
 import type { InjectionPoint } from '../../cluster/faults/injection-point.ts';

@@ -3,7 +3,7 @@
  * workload. Knobs reach code that faults alone do not: paging, scarce slots, overlapping jobs, long
  * transfers. Each knob has its own random key, so adding one leaves the others unchanged.
  */
-import { Draws, mixKey } from '@lisping/host/instruments';
+import { Draws, mixKey } from '@lisping/runtime/host/instruments';
 import { NO_KNOBS, type KnobContext, type Knobs } from '../../cluster/knobs.ts';
 import { drawStormKnobs, isStorm } from './storm.ts';
 

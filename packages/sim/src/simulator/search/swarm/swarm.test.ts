@@ -2,7 +2,7 @@
 // trial run.
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
-import { clusterOptions } from '../../../test/support/run-schedule.ts';
+import { clusterOptions } from '../../../../test/simulator/support/run-schedule.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
 import { parseFaults } from '../../cluster/faults/parse.ts';

@@ -6,8 +6,8 @@
  * A schedule is one simulated run. A scenario is a template for faults that matter only together,
  * such as a pause of the primary and the start of its successor.
  */
-import { Draws } from '@lisping/host/instruments';
-import { DEFAULT_TIMING } from '@lisping/protocol';
+import { Draws } from '@lisping/runtime/host/instruments';
+import { DEFAULT_TIMING } from '@lisping/core/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import { FaultDraws, type SwarmOptions, type Theme } from '../../cluster/faults/draws.ts';
 import { FAULT_KINDS, type Fault } from '../../cluster/faults/fault.ts';

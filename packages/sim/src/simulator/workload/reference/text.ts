@@ -3,7 +3,7 @@
  * fixed seed. The bytes are the same on every machine and Node version.
  */
 import { encodeUtf8 } from '@lisping/core';
-import { Draws } from '@lisping/host/instruments';
+import { Draws } from '@lisping/runtime/host/instruments';
 import { VERBS, ADJECTIVES, ADVERBS, PEOPLE, PLACES, SAYINGS, THINGS, TIMES } from './words.ts';
 
 const LINE_WIDTH = 78;

@@ -2,9 +2,9 @@
  * Workload models: jobs described by task durations and byte counts instead of user code and
  * records. They run on the real protocol.
  */
-import { jobId, type JobSpec, type Microseconds } from '@lisping/protocol';
-import { transferTime } from '../../../src/kernel/network.ts';
-import { DEFAULT_CLUSTER_CONFIG } from '../../../src/cluster/config.ts';
+import { jobId, type JobSpec, type Microseconds } from '@lisping/core/protocol';
+import { transferTime } from '../../../../src/simulator/kernel/network.ts';
+import { DEFAULT_CLUSTER_CONFIG } from '../../../../src/simulator/cluster/config.ts';
 
 /** The map tasks or the reduce tasks of one job. */
 export interface ModelTasks {

@@ -5,27 +5,27 @@ import {
   type JobCompleted,
   type Microseconds,
   type Timing,
-} from '@lisping/protocol';
-import type { FaultGenerator } from '../../../src/cluster/faults/generator.ts';
-import { isCausedByFault } from '../../../src/checkers/fault-excuses.ts';
-import { faultsAtRate } from '../../../src/run/fail-rate.ts';
-import { recordInjectionPoints } from '../../../src/trace/injection-points.ts';
-import type { Fault } from '../../../src/cluster/faults/fault.ts';
-import { Schedule, type ScheduleOutcome } from '../../../src/cluster/cluster.ts';
-import { DEFAULT_CLUSTER_CONFIG } from '../../../src/cluster/config.ts';
-import type { Observer } from '../../../src/cluster/protocol.ts';
-import { NO_KNOBS } from '../../../src/cluster/knobs.ts';
-import { summarizeOutput, type SimulationResult } from '../../../src/run/result.ts';
-import { runSchedules } from '../../../src/run/run-schedules.ts';
-import { Memo } from '../../../src/workload/memo.ts';
-import { MAKESPAN_SEED } from '../../../src/run/makespan.ts';
-import { scheduleSeed } from '../../../src/kernel/random.ts';
-import { eventLimit } from '../../../src/run/schedule-factory.ts';
-import type { Check } from '../../../src/checkers/index.ts';
-import { Timeline } from '../../../src/trace/timeline.ts';
-import type { TimelineLine } from '../../../src/kernel/timeline.ts';
-import { combinedHash } from '../../../src/kernel/trace-hash.ts';
-import { Arena } from '../../../src/cluster/arena.ts';
+} from '@lisping/core/protocol';
+import type { FaultGenerator } from '../../../../src/simulator/cluster/faults/generator.ts';
+import { isCausedByFault } from '../../../../src/simulator/checkers/fault-excuses.ts';
+import { faultsAtRate } from '../../../../src/simulator/run/fail-rate.ts';
+import { recordInjectionPoints } from '../../../../src/simulator/trace/injection-points.ts';
+import type { Fault } from '../../../../src/simulator/cluster/faults/fault.ts';
+import { Schedule, type ScheduleOutcome } from '../../../../src/simulator/cluster/cluster.ts';
+import { DEFAULT_CLUSTER_CONFIG } from '../../../../src/simulator/cluster/config.ts';
+import type { Observer } from '../../../../src/simulator/cluster/protocol.ts';
+import { NO_KNOBS } from '../../../../src/simulator/cluster/knobs.ts';
+import { summarizeOutput, type SimulationResult } from '../../../../src/simulator/run/result.ts';
+import { runSchedules } from '../../../../src/simulator/run/run-schedules.ts';
+import { Memo } from '../../../../src/simulator/workload/memo.ts';
+import { MAKESPAN_SEED } from '../../../../src/simulator/run/makespan.ts';
+import { scheduleSeed } from '../../../../src/simulator/kernel/random.ts';
+import { eventLimit } from '../../../../src/simulator/run/schedule-factory.ts';
+import type { Check } from '../../../../src/simulator/checkers/index.ts';
+import { Timeline } from '../../../../src/simulator/trace/timeline.ts';
+import type { TimelineLine } from '../../../../src/simulator/kernel/timeline.ts';
+import { combinedHash } from '../../../../src/simulator/kernel/trace-hash.ts';
+import { Arena } from '../../../../src/simulator/cluster/arena.ts';
 import { createModelCheckers } from './checkers/index.ts';
 import { ModelWorkloadPort } from './workload-port.ts';
 import { jobSlotTime, type ModelWorkload } from './model.ts';

@@ -1,6 +1,6 @@
 /** Summarizes a model run: job counts, slot utilization and latency percentiles. */
-import { jobId, type Microseconds } from '@lisping/protocol';
-import type { ScheduleOutcome } from '../../../src/cluster/cluster.ts';
+import { jobId, type Microseconds } from '@lisping/core/protocol';
+import type { ScheduleOutcome } from '../../../../src/simulator/cluster/cluster.ts';
 import type { ModelWorkload } from './model.ts';
 
 /** Statistics of one schedule. Times are in simulated microseconds. */

@@ -4,7 +4,7 @@
  * same ones.
  */
 import { assert, type LispingError } from '@lisping/core';
-import { mixKey } from '@lisping/host/instruments';
+import { mixKey } from '@lisping/runtime/host/instruments';
 import {
   jobHash,
   type AttemptId,
@@ -16,13 +16,13 @@ import {
   type PlannedSplit,
   type TaskCounters,
   type TaskError,
-} from '@lisping/protocol';
-import type { RemainingWork } from '../../../src/cluster/deadline.ts';
+} from '@lisping/core/protocol';
+import type { RemainingWork } from '../../../../src/simulator/cluster/deadline.ts';
 import type {
   ClusterSnapshot,
   SubmittedJob,
   WorkloadPort,
-} from '../../../src/cluster/workload-port.ts';
+} from '../../../../src/simulator/cluster/workload-port.ts';
 import {
   jobSlotTime,
   jobSpec,
@@ -31,7 +31,7 @@ import {
   type ModelJob,
   type ModelWorkload,
 } from './model.ts';
-import type { MapResult, ReduceResult } from '../../../src/cluster/task-result.ts';
+import type { MapResult, ReduceResult } from '../../../../src/simulator/cluster/task-result.ts';
 
 const NO_BYTES = new Uint8Array(0);
 /** Modeled tasks have no counters and never throw. */

@@ -1,7 +1,7 @@
 // Reads the body of a response, as chunks or as text. A body that stalls or ends before its
 // Content-Length is an error, never a short result.
 import { errorCode } from '@lisping/core';
-import { HttpError, readAtMost } from '@lisping/http';
+import { HttpError, readAtMost } from '@lisping/storage/http';
 import type { HttpResponse } from './exchange.ts';
 import { HdfsFailure, invalidResponse } from '../failure.ts';
 

@@ -4,7 +4,7 @@ import {
   TLS_HINT,
   type HttpError,
   type HttpResponse as AnyResponse,
-} from '@lisping/http';
+} from '@lisping/storage/http';
 import { HdfsFailure, invalidResponse } from '../failure.ts';
 
 export interface HttpResponse extends AnyResponse {

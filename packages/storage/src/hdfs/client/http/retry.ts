@@ -4,7 +4,7 @@
 // For example, with two NameNodes that refuse connections, the default waits are 0, 100, 0, 200, 0,
 // 400 ms and so on: the other server is tried at once, and the backoff doubles after each round.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { growBackoff, withJitter } from '@lisping/http';
+import { growBackoff, withJitter } from '@lisping/storage/http';
 import type { HdfsFailure } from '../failure.ts';
 import type { RetryConfig } from '../options.ts';
 

@@ -1,7 +1,7 @@
 // Validates and converts the JSON responses of WebHDFS and HttpFS. Unknown fields are ignored,
 // because every Hadoop version adds some.
 import { parseJson } from '@lisping/core';
-import type { Checksum } from '@lisping/io';
+import type { Checksum } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { excerpt, type TextResponse } from './body.ts';
 import { invalidResponse } from '../failure.ts';

@@ -1,6 +1,6 @@
 // Sends the requests of WebHDFS, with the headers that Hadoop's servers require.
 import { checkServerIdentity, type ConnectionOptions } from 'node:tls';
-import { HttpClient, HttpError } from '@lisping/http';
+import { HttpClient, HttpError } from '@lisping/storage/http';
 import { connectionFailure, type HttpResponse } from './exchange.ts';
 import type { ByteSource } from '../hdfs.ts';
 import type { RetryConfig, TlsOptions } from '../options.ts';

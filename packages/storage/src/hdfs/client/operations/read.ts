@@ -2,7 +2,7 @@
 // NameNode decides whether a read is complete. An interrupted read resumes at the same offset,
 // provided that the file has not changed.
 import { shellCommand } from '@lisping/core';
-import type { Checksum, Speculation } from '@lisping/io';
+import type { Checksum, Speculation } from '@lisping/storage/io';
 import { readChunks } from '../http/body.ts';
 import {
   readFailure,

@@ -13,7 +13,7 @@ import {
   type PartNaming,
   type Registration,
   type StagingArea,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { OpenTable } from './open.ts';
 import type { LoadedPartitions } from './partitions.ts';
 import { createPendingRecord, deletePendingRecord } from './pending.ts';

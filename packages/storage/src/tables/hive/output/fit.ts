@@ -8,8 +8,8 @@ import {
   type TableColumn,
   type TableTarget,
 } from '@lisping/core';
-import { findByName, findLimit, toTableColumn } from '@lisping/formats/tables';
-import type { OutputLayout } from '@lisping/io';
+import { findByName, findLimit, toTableColumn } from '@lisping/core/formats/tables';
+import type { OutputLayout } from '@lisping/storage/io';
 import type { HiveTable } from '../table.ts';
 
 /** How a program's output is arranged in a table. */

@@ -1,7 +1,7 @@
 // Finds the Hive table that a run loads, and refuses the kinds whose readers would not get the
 // right rows from plain Parquet files in `column=value` directories.
 import { LispingError, type TableColumn } from '@lisping/core';
-import type { FileSystem, Metastore } from '@lisping/io';
+import type { FileSystem, Metastore } from '@lisping/storage/io';
 import { identifyFormat } from '../storage.ts';
 import { createRefuse, lookUpTable, type HiveTable } from '../table.ts';
 

@@ -18,7 +18,7 @@ import {
   type OutputLayout,
   type TableCommits,
   type WriteMode,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { HiveCommitter } from './committer.ts';
 import { fitOutput, type FittedOutput } from './fit.ts';
 import { openToLoad, type OpenTable } from './open.ts';

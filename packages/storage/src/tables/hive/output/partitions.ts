@@ -5,8 +5,8 @@
 // `--overwrite-partitions year=2026` writes the months 2 and 3. It registers `month=02` again, adds
 // `month=3`, and drops `month=01`.
 import { compareStrings, InvalidValueError, isLispingError, LispingError } from '@lisping/core';
-import { DEFAULT_PARTITION, parsePartitionName } from '@lisping/formats/partitions';
-import { createLengthEnforcer, findLimit } from '@lisping/formats/tables';
+import { DEFAULT_PARTITION, parsePartitionName } from '@lisping/core/formats/partitions';
+import { createLengthEnforcer, findLimit } from '@lisping/core/formats/tables';
 import {
   childOf,
   createRelativizer,
@@ -19,7 +19,7 @@ import {
   type OutputLayout,
   type WriteMode,
   type Registration,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { resolveUrl } from '../../metadata/files.ts';
 import { parsePartitionValues } from '../partition-names.ts';
 import type { OpenTable } from './open.ts';

@@ -14,7 +14,7 @@ import {
   type OutputFile,
   type PartitionDirectory,
   type Registration,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import type { OpenTable } from './open.ts';
 import { registerEarlier } from './registration.ts';
 

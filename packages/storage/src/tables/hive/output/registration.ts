@@ -7,7 +7,7 @@ import {
   type MetastoreChanges,
   type PartitionDirectory,
   type Registration,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { parsePartitionValues } from '../partition-names.ts';
 import { findLocation } from '../spark.ts';
 import type { OpenTable } from './open.ts';

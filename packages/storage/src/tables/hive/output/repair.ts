@@ -10,7 +10,7 @@ import {
   type MetastoreChanges,
   type RepairOptions,
   type RepairResult,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { openToLoad } from './open.ts';
 import { completePending, deletePendingRecord, listPending } from './pending.ts';
 import { registerEarlier } from './registration.ts';

@@ -1,14 +1,14 @@
 // Checks the `timeZone` of a load against the files that stay in a Hive table, since the metastore
 // records no zone.
 import { compareStrings } from '@lisping/core';
-import { compareZone } from '@lisping/formats/fit';
+import { compareZone } from '@lisping/core/formats/fit';
 import {
   holdsData,
   listFiles,
   runRangeReader,
   unlessReplaced,
   type OutputLayout,
-} from '@lisping/io';
+} from '@lisping/storage/io';
 import { mismatchError } from './fit.ts';
 import type { OpenTable } from './open.ts';
 

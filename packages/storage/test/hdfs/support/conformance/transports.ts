@@ -6,7 +6,7 @@ import {
   STARTING_MS,
   type HadoopGateway,
 } from '@lisping/test-support/hadoop';
-import { webHdfs } from '../../../src/client/webhdfs.ts';
+import { webHdfs } from '../../../../src/hdfs/client/webhdfs.ts';
 import { selfSigned } from '../certificate.ts';
 import { withFixture, type Fixture } from '../fixture.ts';
 import type { ConformanceCase } from './case.ts';

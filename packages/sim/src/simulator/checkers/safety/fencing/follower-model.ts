@@ -3,7 +3,7 @@
 // Fencing keeps a replaced primary from having any effect. Each new primary has a higher epoch. For
 // example, a replica that has seen epoch 2 must not run an assignment from epoch 1, and must reply
 // with a notice of the newer epoch.
-import type { Effect, Message, Microseconds, NodeId } from '@lisping/protocol';
+import type { Effect, Message, Microseconds, NodeId } from '@lisping/core/protocol';
 import { NodeModel } from './node-model.ts';
 
 /** The client needs no more than this. `ReplicaModel` adds the rules for a replica. */

@@ -3,7 +3,7 @@
 // Fencing means that a stale message has no effect. A message is stale if it belongs to an older
 // epoch (the term of one primary) or an older incarnation (one life of a process). The only reply
 // allowed is a notice of the current epoch.
-import type { Effect, JobId, Message, Microseconds, NodeId } from '@lisping/protocol';
+import type { Effect, JobId, Message, Microseconds, NodeId } from '@lisping/core/protocol';
 import { nodeName } from '../../../cluster/nodes.ts';
 import type { FirstViolation } from '../../base-checker.ts';
 import type { AttemptHistory } from '../../support/attempt-history.ts';

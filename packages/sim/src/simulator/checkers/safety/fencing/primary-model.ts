@@ -10,7 +10,7 @@ import type {
   Microseconds,
   NodeId,
   RegisterRequest,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { nodeName } from '../../../cluster/nodes.ts';
 import { heartbeatResponseIn, wasAccepted } from '../../support/responses.ts';
 import { NodeModel } from './node-model.ts';

@@ -13,7 +13,7 @@ import {
   type NodeId,
   type RegisterRequest,
   type RegisterResponse,
-} from '@lisping/protocol';
+} from '@lisping/core/protocol';
 import { nodeName } from '../../../cluster/nodes.ts';
 import { FollowerModel } from './follower-model.ts';
 import type { SharedState } from './node-model.ts';

@@ -4,7 +4,7 @@
  * An injection point is an event of a preliminary run, such as a journal write, by which a fault
  * can be timed.
  */
-import type { Microseconds } from '@lisping/protocol';
+import type { Microseconds } from '@lisping/core/protocol';
 import type { Fault } from '../../../cluster/faults/fault.ts';
 import type { FaultDraws, SwarmOptions } from '../../../cluster/faults/draws.ts';
 import type { InjectionPoint } from '../../../cluster/faults/injection-point.ts';

@@ -9,10 +9,10 @@ import {
   type NodeId,
   type StoreOperation,
   type StoreStatus,
-} from '@lisping/protocol';
-import { nodeName } from '../../../../src/cluster/nodes.ts';
-import { BaseChecker } from '../../../../src/checkers/base-checker.ts';
-import type { CheckContext } from '../../../../src/checkers/checker.ts';
+} from '@lisping/core/protocol';
+import { nodeName } from '../../../../../src/simulator/cluster/nodes.ts';
+import { BaseChecker } from '../../../../../src/simulator/checkers/base-checker.ts';
+import type { CheckContext } from '../../../../../src/simulator/checkers/checker.ts';
 import {
   attemptCode,
   statusCode,

@@ -12,9 +12,9 @@ import {
   type JournalEntry,
   type Microseconds,
   type NodeId,
-} from '@lisping/protocol';
-import type { Adoption } from '../../../../src/cluster/observer.ts';
-import type { Observer } from '../../../../src/cluster/protocol.ts';
+} from '@lisping/core/protocol';
+import type { Adoption } from '../../../../../src/simulator/cluster/observer.ts';
+import type { Observer } from '../../../../../src/simulator/cluster/protocol.ts';
 import type { ModelJob, ModelWorkload } from '../model.ts';
 
 /** A journal entry reduced to the index of its task or job and one number. */

@@ -2,18 +2,22 @@
  * The checkers of a model run: the general checkers that do not depend on a job's output, and three
  * that track many jobs at once.
  */
-import { jobId, type Timing } from '@lisping/protocol';
-import { recoveryDelay, maxLatency, speculationDelay } from '../../../../src/cluster/deadline.ts';
-import type { CheckContext, Checker } from '../../../../src/checkers/checker.ts';
-import { combineChecks, type Checks } from '../../../../src/checkers/index.ts';
-import { FencingChecker } from '../../../../src/checkers/safety/fencing.ts';
-import { HandledChecker } from '../../../../src/checkers/safety/handled.ts';
-import { AttemptHistory } from '../../../../src/checkers/support/attempt-history.ts';
-import { LeaseChecker } from '../../../../src/checkers/safety/lease.ts';
-import { LeakChecker } from '../../../../src/checkers/liveness/leaks.ts';
-import { SlotLimitChecker } from '../../../../src/checkers/safety/slot-limit.ts';
-import type { Fault } from '../../../../src/cluster/faults/fault.ts';
-import { DEFAULT_CLUSTER_CONFIG } from '../../../../src/cluster/config.ts';
+import { jobId, type Timing } from '@lisping/core/protocol';
+import {
+  recoveryDelay,
+  maxLatency,
+  speculationDelay,
+} from '../../../../../src/simulator/cluster/deadline.ts';
+import type { CheckContext, Checker } from '../../../../../src/simulator/checkers/checker.ts';
+import { combineChecks, type Checks } from '../../../../../src/simulator/checkers/index.ts';
+import { FencingChecker } from '../../../../../src/simulator/checkers/safety/fencing.ts';
+import { HandledChecker } from '../../../../../src/simulator/checkers/safety/handled.ts';
+import { AttemptHistory } from '../../../../../src/simulator/checkers/support/attempt-history.ts';
+import { LeaseChecker } from '../../../../../src/simulator/checkers/safety/lease.ts';
+import { LeakChecker } from '../../../../../src/simulator/checkers/liveness/leaks.ts';
+import { SlotLimitChecker } from '../../../../../src/simulator/checkers/safety/slot-limit.ts';
+import type { Fault } from '../../../../../src/simulator/cluster/faults/fault.ts';
+import { DEFAULT_CLUSTER_CONFIG } from '../../../../../src/simulator/cluster/config.ts';
 import type { ModelWorkload } from '../model.ts';
 import { ModelFinalStatusChecker } from './final-status.ts';
 import { ModelTerminationChecker } from './termination.ts';

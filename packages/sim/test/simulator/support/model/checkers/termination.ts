@@ -8,11 +8,11 @@ import {
   type JobId,
   type Microseconds,
   type NodeId,
-} from '@lisping/protocol';
-import { BaseChecker } from '../../../../src/checkers/base-checker.ts';
-import type { CheckContext } from '../../../../src/checkers/checker.ts';
-import { MissingTasks } from '../../../../src/checkers/liveness/missing-tasks.ts';
-import type { WorldView } from '../../../../src/cluster/observer.ts';
+} from '@lisping/core/protocol';
+import { BaseChecker } from '../../../../../src/simulator/checkers/base-checker.ts';
+import type { CheckContext } from '../../../../../src/simulator/checkers/checker.ts';
+import { MissingTasks } from '../../../../../src/simulator/checkers/liveness/missing-tasks.ts';
+import type { WorldView } from '../../../../../src/simulator/cluster/observer.ts';
 import type { ModelJob } from '../model.ts';
 import type { CommitTable } from './commit-table.ts';
 
