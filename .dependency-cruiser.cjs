@@ -11,7 +11,7 @@ const node = builtins(
 );
 
 /** Matches the files of a folder in a package. */
-const inPackage = (name, path) => `${path}${path}`;
+const inPackage = (name, path) => `^packages/${name}/src/${path}`;
 const records = inPackage('core', 'records/');
 const formats = inPackage('core', 'formats/');
 const dataset = inPackage('core', 'dataset/');
@@ -170,7 +170,6 @@ const entryPointRules = [...FOLDERS.map(([path]) => path), cli, '^(examples|benc
       path: '^packages/[^/]+/src/',
       pathNot: path,
       dependencyTypes: ['local'],
-      dependencyTypesNot: ['aliased'],
     },
   }),
 );

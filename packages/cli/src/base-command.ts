@@ -2,7 +2,6 @@
 // errors, and runs the command under the output and signal handling of lifecycle.ts.
 import { LispingError, usageError } from '@lisping/core';
 import { Command, Flags } from '@oclif/core';
-import { GLOBAL } from './flags/groups.ts';
 import { toUsageError, type CommandSyntax } from './flags/parse-errors.ts';
 import { beforeDoubleDash, runToExit, type CommandIO } from './lifecycle.ts';
 import type { Outcome } from './outcome.ts';
@@ -11,9 +10,9 @@ export abstract class BaseCommand extends Command {
   static override baseFlags = {
     json: Flags.boolean({
       summary: 'Print one JSON object on stdout, even on failure',
-      ...GLOBAL,
+      helpGroup: 'GLOBAL',
     }),
-    quiet: Flags.boolean({ summary: 'Do not print progress on stderr', ...GLOBAL }),
+    quiet: Flags.boolean({ summary: 'Do not print progress on stderr', helpGroup: 'GLOBAL' }),
   };
 
   /**

@@ -1,8 +1,9 @@
 // `lisping check`: tests the properties that a job needs to give one result on any cluster.
 import { BaseCommand } from '../base-command.ts';
-import { checkFlags } from '../flags/check.ts';
 import { programArg } from '../flags/common.ts';
+import { declareFlags, readOptions } from '../flags/from-table.ts';
 import type { CommandIO } from '../lifecycle.ts';
+import { CHECK_COMMAND } from '../options/testing.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class CheckCommand extends BaseCommand {
@@ -36,11 +37,11 @@ Exit codes: 0 passed, 1 failed or inconclusive, 2 invalid usage, program or path
 
   static override args = { program: programArg };
 
-  static override flags = checkFlags;
+  static override flags = declareFlags(CHECK_COMMAND);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(CheckCommand);
     const { runCheck } = await import('../handlers/check/check.ts');
-    return await runCheck(args.program, flags, this.argv, io);
+    return await runCheck(args.program, readOptions(CHECK_COMMAND, flags), this.argv, io);
   }
 }

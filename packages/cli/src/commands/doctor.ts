@@ -1,12 +1,28 @@
 // `lisping doctor`: checks that a Hadoop cluster can run a job.
-import { Flags } from '@oclif/core';
 import { BaseCommand } from '../base-command.ts';
-import { clusterFlags, inputFlag, PROGRAM_DESCRIPTION, toClusterOptions } from '../flags/common.ts';
-import { OUTPUT } from '../flags/groups.ts';
-import { settingFlags, toSettingOptions } from '../flags/settings.ts';
-import { nonEmptyFlag, stringArg } from '../flags/types.ts';
+import { PROGRAM_DESCRIPTION } from '../flags/common.ts';
+import { declareFlags, readOptions } from '../flags/from-table.ts';
+import { stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
+import { inputFlag } from '../options/input.ts';
+import { boolean, NON_EMPTY, once } from '../options/kinds.ts';
+import type { OptionTable } from '../options/option.ts';
+import { HADOOP, SETTINGS } from '../options/shared.ts';
 import type { Outcome } from '../outcome.ts';
+
+const OPTIONS = {
+  input: inputFlag('Check that this input exists in HDFS'),
+  recursive: SETTINGS.recursive,
+  output: {
+    ...once(NON_EMPTY, 'PATH'),
+    group: 'OUTPUT',
+    summary: 'Check that this output directory can be created in HDFS',
+  },
+  parameters: SETTINGS.parameters,
+  env: SETTINGS.env,
+  trial: { ...boolean, isNegated: true, summary: 'Do not submit the trial job' },
+  ...HADOOP,
+} satisfies OptionTable;
 
 export class DoctorCommand extends BaseCommand {
   static override summary = "Check a Hadoop cluster's prerequisites";
@@ -30,31 +46,15 @@ The first failed check sets the exit code: 0 none failed, 1 the trial job failed
 
   static override args = { program: stringArg({ description: PROGRAM_DESCRIPTION }) };
 
-  static override flags = {
-    input: inputFlag('Check that this input exists in HDFS'),
-    recursive: settingFlags.recursive,
-    output: nonEmptyFlag({
-      ...OUTPUT,
-      helpValue: 'PATH',
-      summary: 'Check that this output directory can be created in HDFS',
-    }),
-    param: settingFlags.param,
-    env: settingFlags.env,
-    'no-trial': Flags.boolean({ summary: 'Do not submit the trial job' }),
-    ...clusterFlags,
-  };
+  static override flags = declareFlags(OPTIONS);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(DoctorCommand);
     const { clusterOptions } = await import('../api/submit/prepare.ts');
     const { runDoctor } = await import('../handlers/doctor.ts');
-    const options = {
-      ...clusterOptions(toClusterOptions(flags)),
-      inputs: flags.input ?? [],
-      recursive: flags.recursive,
-      output: flags.output ?? null,
-      trial: !flags['no-trial'],
-    };
-    return await runDoctor(args.program, toSettingOptions(flags), options, io);
+    const given = readOptions(OPTIONS, flags);
+    const { input: inputs = [], recursive = false, output = null, trial = true } = given;
+    const options = { ...clusterOptions(given), inputs, recursive, output, trial };
+    return await runDoctor(args.program, given, options, io);
   }
 }

@@ -1,10 +1,23 @@
 // `lisping explain`: prints the passes of a program without running them.
 import { BaseCommand } from '../base-command.ts';
-import { checkFlags } from '../flags/check.ts';
 import { programArg } from '../flags/common.ts';
-import { settingFlags, toSettingOptions } from '../flags/settings.ts';
+import { declareFlags, readOptions } from '../flags/from-table.ts';
 import type { CommandIO } from '../lifecycle.ts';
+import type { OptionTable } from '../options/option.ts';
+import { nameNode, SETTINGS } from '../options/shared.ts';
+import { CHECK } from '../options/testing.ts';
 import type { Outcome } from '../outcome.ts';
+
+const OPTIONS = {
+  input: CHECK.input,
+  nameNode,
+  recursive: SETTINGS.recursive,
+  reduces: SETTINGS.reduces,
+  parts: SETTINGS.parts,
+  parameters: SETTINGS.parameters,
+  env: SETTINGS.env,
+  optimize: SETTINGS.optimize,
+} satisfies OptionTable;
 
 export class ExplainCommand extends BaseCommand {
   static override summary = 'Show the passes that a program compiles to';
@@ -23,21 +36,11 @@ Exit codes: 0 success, 2 invalid usage, program or path.`;
 
   static override args = { program: programArg };
 
-  static override flags = {
-    input: checkFlags.input,
-    namenode: checkFlags.namenode,
-    recursive: settingFlags.recursive,
-    reduces: settingFlags.reduces,
-    parts: settingFlags.parts,
-    param: settingFlags.param,
-    env: settingFlags.env,
-    'no-optimize': settingFlags['no-optimize'],
-  };
+  static override flags = declareFlags(OPTIONS);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(ExplainCommand);
     const { explainJob } = await import('../handlers/explain.ts');
-    const { input = [], namenode: nameNode } = flags;
-    return await explainJob(args.program, { input, nameNode, ...toSettingOptions(flags) }, io);
+    return await explainJob(args.program, { input: [], ...readOptions(OPTIONS, flags) }, io);
   }
 }

@@ -1,12 +1,33 @@
 // `lisping head`: shows the first rows of a data file and the call that reads it, or the first rows
 // of a program.
 import { BaseCommand } from '../base-command.ts';
-import { inputFlag, namenodeFlag } from '../flags/common.ts';
-import { PROGRAM } from '../flags/groups.ts';
-import { settingFlags, toSettingOptions } from '../flags/settings.ts';
-import { integerFlag, nonEmptyFlag, stringArg } from '../flags/types.ts';
+import { declareFlags, readOptions } from '../flags/from-table.ts';
+import { stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
+import { inputFlag } from '../options/input.ts';
+import { integerSyntax, NON_EMPTY, once } from '../options/kinds.ts';
+import type { OptionTable } from '../options/option.ts';
+import { nameNode, SETTINGS } from '../options/shared.ts';
 import type { Outcome } from '../outcome.ts';
+
+const OPTIONS = {
+  rows: {
+    ...once(integerSyntax(0, 100_000), 'N'),
+    char: 'n',
+    summary: 'Number of rows to show [default: 10]',
+  },
+  nameNode,
+  recursive: SETTINGS.recursive,
+  input: inputFlag('Input of the program, as for "lisping run"'),
+  export: {
+    ...once(NON_EMPTY, 'NAME'),
+    group: 'PROGRAM',
+    summary: 'Named export, or member of outputs(), to show [default: the default export]',
+  },
+  parameters: SETTINGS.parameters,
+  files: SETTINGS.files,
+  env: SETTINGS.env,
+} satisfies OptionTable;
 
 export class HeadCommand extends BaseCommand {
   static override summary = 'Show the first rows of a data file or of a program';
@@ -39,39 +60,19 @@ Exit codes: 0 success, 1 a value cannot be read or the program failed, 2 invalid
     }),
   };
 
-  static override flags = {
-    rows: integerFlag({
-      char: 'n',
-      min: 0,
-      max: 100_000,
-      helpValue: 'N',
-      summary: 'Number of rows to show [default: 10]',
-    }),
-    namenode: namenodeFlag,
-    recursive: settingFlags.recursive,
-    input: inputFlag('Input of the program, as for "lisping run"'),
-    export: nonEmptyFlag({
-      ...PROGRAM,
-      helpValue: 'NAME',
-      summary: 'Named export, or member of outputs(), to show [default: the default export]',
-    }),
-    param: settingFlags.param,
-    file: settingFlags.file,
-    env: settingFlags.env,
-  };
+  static override flags = declareFlags(OPTIONS);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(HeadCommand);
-    const { rows = 10, namenode: nameNode, recursive } = flags;
+    const { rows = 10, export: exportName, ...options } = readOptions(OPTIONS, flags);
     const { hasJobExtension } = await import('@lisping/runtime/bundle/evaluate');
-    const programFlags = [flags.input, flags.export, flags.param, flags.file, flags.env];
-    if (hasJobExtension(args.path) || programFlags.some((flag) => flag !== undefined)) {
+    const forProgram = [options.input, exportName, options.parameters, options.files, options.env];
+    if (hasJobExtension(args.path) || forProgram.some((option) => option !== undefined)) {
       const { headProgram } = await import('../handlers/head-program.ts');
-      const request = { exportName: flags.export ?? 'default', limit: rows };
-      const options = { input: flags.input, nameNode, ...toSettingOptions(flags) };
+      const request = { exportName: exportName ?? 'default', limit: rows };
       return await headProgram(args.path, request, options, io);
     }
     const { head } = await import('../handlers/head.ts');
-    return await head(args.path, { rows, nameNode, recursive }, io);
+    return await head(args.path, { ...options, rows }, io);
   }
 }

@@ -1,9 +1,25 @@
 // `lisping repair`: completes or undoes an interrupted commit.
 import { BaseCommand } from '../base-command.ts';
-import { namenodeFlag } from '../flags/common.ts';
-import { nonEmptyFlag, REPEATABLE, stringArg } from '../flags/types.ts';
+import { declareFlags, readOptions } from '../flags/from-table.ts';
+import { stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
+import { NON_EMPTY, repeated } from '../options/kinds.ts';
+import type { OptionTable } from '../options/option.ts';
+import { nameNode } from '../options/shared.ts';
 import type { Outcome } from '../outcome.ts';
+
+const OPTIONS = {
+  takeOver: {
+    ...repeated(NON_EMPTY, 'ID'),
+    summary: 'Break the lock with this id. Its owner must have ended',
+  },
+  deleteWorkspaces: {
+    ...repeated(NON_EMPTY, 'ID'),
+    flag: 'delete-workspace',
+    summary: 'Delete the workspace with this id. Its run must have ended',
+  },
+  nameNode,
+} satisfies OptionTable;
 
 export class RepairCommand extends BaseCommand {
   static override summary = 'Complete or undo an interrupted commit to a table';
@@ -25,28 +41,11 @@ Exit codes: 0 success, 2 invalid usage or path, 4 the table is locked, or a file
     }),
   };
 
-  static override flags = {
-    'take-over': nonEmptyFlag({
-      ...REPEATABLE,
-      helpValue: 'ID',
-      summary: 'Break the lock with this id. Its owner must have ended',
-    }),
-    'delete-workspace': nonEmptyFlag({
-      ...REPEATABLE,
-      helpValue: 'ID',
-      summary: 'Delete the workspace with this id. Its run must have ended',
-    }),
-    namenode: namenodeFlag,
-  };
+  static override flags = declareFlags(OPTIONS);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(RepairCommand);
     const { repair } = await import('../handlers/repair.ts');
-    const options = {
-      takeOver: flags['take-over'],
-      deleteWorkspaces: flags['delete-workspace'],
-      nameNode: flags.namenode,
-    };
-    return await repair(args.table, options, io);
+    return await repair(args.table, readOptions(OPTIONS, flags), io);
   }
 }

@@ -1,8 +1,9 @@
 // `lisping replay`: reproduces one simulated schedule from its ID.
 import { BaseCommand } from '../base-command.ts';
-import { replayFlags } from '../flags/sim.ts';
+import { declareFlags, readOptions } from '../flags/from-table.ts';
 import { stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
+import { REPLAY_COMMAND } from '../options/testing.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class ReplayCommand extends BaseCommand {
@@ -36,12 +37,13 @@ The exit codes are those of "lisping sim".`;
     }),
   };
 
-  static override flags = replayFlags;
+  static override flags = declareFlags(REPLAY_COMMAND);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(ReplayCommand);
     const { replayCall } = await import('../handlers/sim/arguments.ts');
     const { runSimulation } = await import('../handlers/sim/run-simulation.ts');
-    return await runSimulation(replayCall(args.id, args.program, flags), io);
+    const options = readOptions(REPLAY_COMMAND, flags);
+    return await runSimulation(replayCall(args.id, args.program, options), io);
   }
 }

@@ -1,10 +1,10 @@
 // `lisping sim`: runs a job on a simulated cluster with injected faults.
-import { usageError } from '@lisping/core';
 import { BaseCommand } from '../base-command.ts';
 import { PROGRAM_DESCRIPTION } from '../flags/common.ts';
-import { simFlags, type SimFlags } from '../flags/sim.ts';
+import { declareFlags, readOptions } from '../flags/from-table.ts';
 import { stringArg } from '../flags/types.ts';
 import type { CommandIO } from '../lifecycle.ts';
+import { SIM_COMMAND } from '../options/testing.ts';
 import type { Outcome } from '../outcome.ts';
 
 export class SimCommand extends BaseCommand {
@@ -41,35 +41,12 @@ Exit codes: 0 passed, 1 the program failed, an invariant was violated or the res
     }),
   };
 
-  static override flags = simFlags;
+  static override flags = declareFlags(SIM_COMMAND);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
-    const { args, flags, raw } = await this.parse(SimCommand);
-    const passed = raw.flatMap((token) => (token.type === 'flag' ? [`--${token.flag}`] : []));
-    rejectConflicts(args.program === undefined ? passed : ['PROGRAM', ...passed], flags);
+    const { args, flags } = await this.parse(SimCommand);
     const { simCall } = await import('../handlers/sim/arguments.ts');
     const { runSimulation } = await import('../handlers/sim/run-simulation.ts');
-    return await runSimulation(simCall(args.program, flags), io);
-  }
-}
-
-/** Rejects arguments that would be silently ignored. `passed` lists those on the command line. */
-function rejectConflicts(passed: readonly string[], flags: Omit<SimFlags, 'json'>): void {
-  const reject = (flag: string, other: string | undefined, hint: string): void => {
-    if (other !== undefined) throw usageError(`${other} cannot be used with ${flag}`, hint);
-  };
-  if (flags.faults !== undefined && flags.faults !== 'none') {
-    reject(
-      '--faults',
-      passed.find((name) => name === '--fail-rate'),
-      'Both choose the faults to inject. Remove one of the two.',
-    );
-  }
-  if (flags.faults === 'swarm') {
-    reject(
-      '--faults swarm',
-      passed.find((name) => name === '--latency'),
-      'The swarm draws its own latency for each schedule. Remove --latency, or replace --faults swarm by --fail-rate 0.1.',
-    );
+    return await runSimulation(simCall(args.program, readOptions(SIM_COMMAND, flags)), io);
   }
 }

@@ -41,7 +41,7 @@ import { enterTimeZone } from './time-zone.ts';
 
 interface ExplainOptions extends SettingOptions {
   readonly input: readonly string[];
-  readonly nameNode: string | undefined;
+  readonly nameNode?: string | undefined;
 }
 
 type Explain = WithSettings<ExplainOptions>;

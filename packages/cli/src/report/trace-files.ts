@@ -15,9 +15,9 @@ const SIGNATURES = { trace: ['{"at":', '{"traceEvents":['], report: [REPORT_SIGN
  * @throws LISPING_E_USAGE if one is `-`, or both are the same.
  */
 export function validateTraceFiles(flags: {
-  readonly trace: string | undefined;
-  readonly report: string | undefined;
-  readonly input: readonly string[] | undefined;
+  readonly trace?: string;
+  readonly report?: string;
+  readonly input?: readonly string[];
 }): { trace: string | null; report: string | null } {
   const { trace = null, report = null, input = [] } = flags;
   if (trace !== null) assertReplaceable('trace', trace, input);

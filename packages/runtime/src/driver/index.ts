@@ -9,9 +9,7 @@ export {
   resolveSettings,
   restartWith,
   type RunSettings,
-  type SettingFlag,
   type SettingOptions,
-  settingsAsFlags,
   withRestarts,
   withSettings,
   type WithSettings,
@@ -68,19 +66,8 @@ export { asOutputFile, listEmptyFiles, type EmptyFile } from './output/empty-fil
 export { commitJob, type CommitResult, commitPart, type TemporaryParts } from './output/commit.ts';
 export { commitOutputs, PartStager } from './output/part-stager.ts';
 export { loadLayouts, outputLayouts } from './output-layouts.ts';
-export {
-  inputsOf,
-  isFileList,
-  isInMemoryFile,
-  isInputStream,
-  separateStreams,
-  testInputsOf,
-  type FileList,
-  type InMemoryFile,
-  type Input,
-  type InputStream,
-  type RunInput,
-} from './inputs/memory-input.ts';
+export type { FileList, InMemoryFile, Input, InputStream, RunInput } from './inputs/input-forms.ts';
+export { inputsOf, separateStreams, testInputsOf } from './inputs/memory-input.ts';
 export { DISCARDED, isDiscardable, tentativeInputsOf } from './planning/tentative.ts';
 export type { InputProgram } from './inputs/inputs.ts';
 export { hasSkipped } from './inputs/inputs.ts';

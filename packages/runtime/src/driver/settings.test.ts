@@ -3,7 +3,6 @@ import {
   changedSettings,
   identityOfSettings,
   resolveSettings,
-  settingsAsFlags,
   type SettingOptions,
 } from './settings.ts';
 
@@ -25,25 +24,6 @@ test('the changed settings are the options that were given, without defaults', (
   expect(
     changedSettings(resolveSettings({ env: { TZ: 'UTC' }, optimize: true, allow: [] })),
   ).toEqual({});
-});
-
-test('every setting is printed as a flag', () => {
-  expect(
-    settingsAsFlags(resolveSettings(ALL)).map((flag) => Object.values(flag).join(' ')),
-  ).toEqual([
-    'recursive',
-    'reduces 0',
-    'parts 2',
-    'split-bytes 3',
-    'param b ',
-    'param a 1',
-    'file names names.json',
-    'env TZ Asia/Tokyo',
-    'no-optimize',
-    'strict',
-    'allow LISPING_W_EMPTY_OUTPUT',
-    'allow LISPING_W_BLANK_ROW',
-  ]);
 });
 
 test('every setting that can change the output changes the identity of a run', () => {

@@ -1,6 +1,6 @@
 // The settings that every command gives to the driver. They are resolved once, and then passed
-// around as one object. The identity of a run, its replay record and the printed commands are all
-// derived from the `SETTINGS` table.
+// around as one object. The identity of a run and its replay record are derived
+// from the `SETTINGS` table.
 import {
   compareStrings,
   isReservedName,
@@ -98,17 +98,11 @@ export interface RunSettings {
 type SettingName = keyof SettingOptions;
 
 interface Setting<Value> {
-  /**
-   * The flag without its leading dashes. The flag of a boolean setting selects the opposite of the
-   * default.
-   */
+  /** The name in a run's identity, which is stored. It is spelled like the setting's flag. */
   readonly flag: string;
   readonly default: Value;
 }
 
-/**
- * The flag and the default of each setting, in the order in which printed commands list the flags.
- */
 const SETTINGS: { readonly [Name in SettingName]: Setting<RunSettings[Name]> } = {
   recursive: { flag: 'recursive', default: false },
   reduces: { flag: 'reduces', default: null },
@@ -253,27 +247,6 @@ export function identityOfSettings(settings: RunSettings): Record<string, unknow
     return keys.map((key) => [`${flag} ${key}`, value[key]]);
   });
   return Object.fromEntries(entries);
-}
-
-/** One flag of a command line: `--flag`, `--flag value` or `--flag name=value`. */
-export interface SettingFlag {
-  readonly flag: string;
-  readonly name?: string;
-  readonly value?: string;
-}
-
-/** Returns the flags that give these settings. */
-export function settingsAsFlags(settings: RunSettings): SettingFlag[] {
-  const changed = changedSettings(settings);
-  return NAMES.flatMap((setting): SettingFlag[] => {
-    const { flag } = SETTINGS[setting];
-    const given = changed[setting];
-    if (given === undefined) return [];
-    if (isList(given)) return given.map((value) => ({ flag, value }));
-    if (isNamed(given))
-      return Object.entries(given).map(([name, value]) => ({ flag, name, value }));
-    return [typeof given === 'boolean' ? { flag } : { flag, value: String(given) }];
-  });
 }
 
 function isList(value: unknown): value is readonly string[] {

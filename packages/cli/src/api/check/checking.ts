@@ -17,7 +17,7 @@ import { testInputsOf, withSettings, type WithSettings } from '@lisping/runtime/
 import { processWarnings } from '@lisping/runtime/local';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
-import { validateCheck } from '../options/validate.ts';
+import { validateCheck } from '../validate.ts';
 import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import { TIME_LIMIT_DEFAULT, type CheckOptions } from './options.ts';
 

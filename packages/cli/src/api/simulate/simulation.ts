@@ -30,7 +30,7 @@ import {
 } from '@lisping/sim/engine';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
-import { validateSimulate } from '../options/validate.ts';
+import { validateSimulate } from '../validate.ts';
 import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
 import { findTypeError, rejectTypeMistakes } from '../type-mistakes.ts';
 import type { BuiltInJob, SimulateOptions, SimulateResult } from './options.ts';

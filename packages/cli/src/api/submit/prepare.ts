@@ -12,7 +12,7 @@ import {
   type JobEvaluator,
   type JobEvaluatorOptions,
 } from '@lisping/runtime/local';
-import { parseServerUrls } from '../options/server-url.ts';
+import { parseServerUrls } from '../../options/server-url.ts';
 import { RUNNING_COPY, UNBUNDLED_JOB_API } from '../../running-copy.ts';
 import type { ClusterOptions, SubmitOptions } from './options.ts';
 

@@ -14,12 +14,12 @@ import {
   type VacuumResult,
 } from '@lisping/storage/tables';
 import { connector, fileSystemSettings, inSession } from '../file-systems.ts';
-import { COMPACT, RESTORE, TABLE, VACUUM } from '../options/schema.ts';
-import { validateOptions } from '../options/validate.ts';
+import { COMPACT, HISTORY, RESTORE, VACUUM } from '../../options/upkeep.ts';
+import { validateOptions } from '../validate.ts';
 import type { CompactOptions, RestoreOptions, TableOptions, VacuumOptions } from './options.ts';
 
 export function readHistory(table: string, options: TableOptions): Promise<TableVersion[]> {
-  validateOptions('tableHistory', options, TABLE);
+  validateOptions('tableHistory', options, HISTORY);
   return withFiles(table, options, (files, location) => listVersions(files, location));
 }
 

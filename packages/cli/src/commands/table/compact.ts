@@ -1,9 +1,9 @@
 // `lisping table compact`: merges small files.
-import { Flags } from '@oclif/core';
 import { BaseCommand } from '../../base-command.ts';
-import { localResourceFlags, namenodeFlag, tableArg } from '../../flags/common.ts';
-import { sizeFlag } from '../../flags/types.ts';
+import { tableArg } from '../../flags/common.ts';
+import { declareFlags, readOptions } from '../../flags/from-table.ts';
 import type { CommandIO } from '../../lifecycle.ts';
+import { COMPACT } from '../../options/upkeep.ts';
 import type { Outcome } from '../../outcome.ts';
 
 export class CompactCommand extends BaseCommand {
@@ -22,28 +22,11 @@ Exit codes: 0 success, 1 a value cannot be copied or another commit conflicts, 2
 
   static override args = { table: tableArg };
 
-  static override flags = {
-    'target-bytes': sizeFlag({
-      summary: 'Merge this much into one file; a file below half of it is small [default: 128 MiB]',
-    }),
-    'dry-run': Flags.boolean({ summary: 'List the files to merge, and change nothing' }),
-    ...localResourceFlags,
-    namenode: namenodeFlag,
-  };
+  static override flags = declareFlags(COMPACT);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(CompactCommand);
     const { compact } = await import('../../handlers/compact.ts');
-    return await compact(
-      args.table,
-      {
-        targetBytes: flags['target-bytes'],
-        dryRun: flags['dry-run'],
-        workers: flags.workers,
-        maxMemory: flags['max-memory'],
-        nameNode: flags.namenode,
-      },
-      io,
-    );
+    return await compact(args.table, readOptions(COMPACT, flags), io);
   }
 }

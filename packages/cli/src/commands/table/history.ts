@@ -1,7 +1,9 @@
 // `lisping table history`: lists the versions of a table.
 import { BaseCommand } from '../../base-command.ts';
-import { namenodeFlag, tableArg } from '../../flags/common.ts';
+import { tableArg } from '../../flags/common.ts';
+import { declareFlags, readOptions } from '../../flags/from-table.ts';
 import type { CommandIO } from '../../lifecycle.ts';
+import { HISTORY } from '../../options/upkeep.ts';
 import type { Outcome } from '../../outcome.ts';
 
 export class HistoryCommand extends BaseCommand {
@@ -18,11 +20,11 @@ Exit codes: 0 success, 2 invalid usage or table, 4 a file system or catalog erro
 
   static override args = { table: tableArg };
 
-  static override flags = { namenode: namenodeFlag };
+  static override flags = declareFlags(HISTORY);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(HistoryCommand);
     const { history } = await import('../../handlers/table.ts');
-    return await history(args.table, { nameNode: flags.namenode }, io);
+    return await history(args.table, readOptions(HISTORY, flags), io);
   }
 }

@@ -1,9 +1,10 @@
 // `lisping table restore`: makes an old version of a table current again.
-import { Flags } from '@oclif/core';
 import { BaseCommand } from '../../base-command.ts';
-import { namenodeFlag, tableArg } from '../../flags/common.ts';
+import { tableArg } from '../../flags/common.ts';
+import { declareFlags, readOptions } from '../../flags/from-table.ts';
 import { stringArg } from '../../flags/types.ts';
 import type { CommandIO } from '../../lifecycle.ts';
+import { RESTORE } from '../../options/upkeep.ts';
 import type { Outcome } from '../../outcome.ts';
 
 export class RestoreCommand extends BaseCommand {
@@ -26,21 +27,11 @@ Exit codes: 0 success, 2 invalid usage or table, 4 a file system or catalog erro
     }),
   };
 
-  static override flags = {
-    force: Flags.boolean({
-      summary: 'Allow a version from before the retention. No vacuum may be running',
-    }),
-    namenode: namenodeFlag,
-  };
+  static override flags = declareFlags(RESTORE);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(RestoreCommand);
     const { restore } = await import('../../handlers/table.ts');
-    return await restore(
-      args.table,
-      args.version,
-      { force: flags.force, nameNode: flags.namenode },
-      io,
-    );
+    return await restore(args.table, args.version, readOptions(RESTORE, flags), io);
   }
 }

@@ -1,9 +1,9 @@
 // `lisping table vacuum`: deletes the files of old versions.
-import { Flags } from '@oclif/core';
 import { BaseCommand } from '../../base-command.ts';
-import { namenodeFlag, tableArg } from '../../flags/common.ts';
-import { nonEmptyFlag } from '../../flags/types.ts';
+import { tableArg } from '../../flags/common.ts';
+import { declareFlags, readOptions } from '../../flags/from-table.ts';
 import type { CommandIO } from '../../lifecycle.ts';
+import { VACUUM } from '../../options/upkeep.ts';
 import type { Outcome } from '../../outcome.ts';
 
 export class VacuumCommand extends BaseCommand {
@@ -22,29 +22,11 @@ Exit codes: 0 success, 2 invalid usage or table, 4 a file system or catalog erro
 
   static override args = { table: tableArg };
 
-  static override flags = {
-    retain: nonEmptyFlag({
-      helpValue: 'DURATION',
-      summary:
-        "Keep the versions of this time, in s, m, h or d [default: the table's setting, or 7d]",
-    }),
-    force: Flags.boolean({ summary: 'Allow a --retain below its default' }),
-    'dry-run': Flags.boolean({ summary: 'List the files to delete, and change nothing' }),
-    namenode: namenodeFlag,
-  };
+  static override flags = declareFlags(VACUUM);
 
   protected async execute(io: CommandIO): Promise<Outcome> {
     const { args, flags } = await this.parse(VacuumCommand);
     const { vacuum } = await import('../../handlers/table.ts');
-    return await vacuum(
-      args.table,
-      {
-        retain: flags.retain,
-        force: flags.force,
-        dryRun: flags['dry-run'],
-        nameNode: flags.namenode,
-      },
-      io,
-    );
+    return await vacuum(args.table, readOptions(VACUUM, flags), io);
   }
 }

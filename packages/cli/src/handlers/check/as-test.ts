@@ -14,7 +14,7 @@ import { resolveSettings } from '@lisping/runtime/driver';
 export async function checkTest(
   job: string,
   result: CheckResult,
-  options: CheckOptions & { readonly input: readonly string[] | undefined },
+  options: CheckOptions & { readonly input?: readonly string[] },
 ): Promise<JobTest> {
   const { input = [], seed } = options;
   const settings = resolveSettings(options);

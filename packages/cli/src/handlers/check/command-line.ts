@@ -1,6 +1,6 @@
 // Builds the command that repeats a `lisping check`.
 import { shellQuote } from '@lisping/core';
-import { envArgument } from '@lisping/sim/engine';
+import { quoteForRerun } from '../rerun.ts';
 
 /**
  * Returns the command with the arguments `argv`, without `--as-test` and the values of `--env`.
@@ -13,15 +13,10 @@ export function checkCommandLine(argv: readonly string[], chosenSeed: string | n
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   if (chosenSeed !== null) words.splice(end, 0, '--seed', chosenSeed);
   const quoted = words.map((word, at) => {
-    if (words[at - 1] === '--env') return formatVariable(word);
-    if (word.startsWith('--env=')) return `--env ${formatVariable(word.slice('--env='.length))}`;
+    if (words[at - 1] === '--env') return quoteForRerun('env', word);
+    if (word.startsWith('--env='))
+      return `--env ${quoteForRerun('env', word.slice('--env='.length))}`;
     return shellQuote(word);
   });
   return ['lisping check', ...quoted].join(' ');
-}
-
-/** `assignment` has the form `NAME=VALUE`. */
-function formatVariable(assignment: string): string {
-  const [name = '', ...value] = assignment.split('=');
-  return envArgument(name, value.join('='));
 }

@@ -1,15 +1,9 @@
 // Converts the command lines of `lisping sim` and `lisping replay` to the options of a simulation.
 import { LispingError, shellQuote, usageError } from '@lisping/core';
-import {
-  resolveSettings,
-  settingsAsFlags,
-  type RunSettings,
-  type SettingFlag,
-} from '@lisping/runtime/driver';
+import { changedSettings, resolveSettings } from '@lisping/runtime/driver';
 import {
   assertTestFileIsNew,
   decodeReplayId,
-  envArgument,
   pathArgument,
   replayVariables,
   type SimProgram,
@@ -17,11 +11,16 @@ import {
 } from '@lisping/sim/engine';
 import type { SubjectOptions } from '../../api/simulate/simulation.ts';
 import { defaultSeed } from '../../api/test-options.ts';
-import { checkFlags } from '../../flags/check.ts';
-import { toSettingOptions } from '../../flags/settings.ts';
-import type { ReplayFlags, SimFlags } from '../../flags/sim.ts';
+import type { FlagOptions } from '../../flags/from-table.ts';
+import type { OptionTable } from '../../options/option.ts';
+import { formatFlags } from '../../options/print.ts';
+import { SETTINGS } from '../../options/shared.ts';
+import { CHECK, REPLAY_COMMAND, SIM_COMMAND } from '../../options/testing.ts';
 import type { Invocation } from '../../render/sim/invocation.ts';
 import { validateTraceFiles } from '../../report/trace-files.ts';
+import { quoteForRerun } from '../rerun.ts';
+
+type SimFlags = FlagOptions<typeof SIM_COMMAND>;
 
 /** A parsed command line, whose paths to write are valid. */
 export interface SimCall {
@@ -31,48 +30,60 @@ export interface SimCall {
   readonly report: string | null;
 }
 
-export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>): SimCall {
-  if (flags.compress !== undefined && flags.output === undefined) {
-    throw usageError('--compress requires an output directory', 'Pass `--output DIR`.');
-  }
-  const { faults = 'none', schedules, seed = defaultSeed() } = flags;
-  const subject = programAt(job);
-  const settings = resolveSettings(toSettingOptions(flags));
+export function simCall(job: string | undefined, flags: SimFlags): SimCall {
+  rejectConflicts(flags);
+  const { checks: allChecks = false, report: _, faults = 'none', ...others } = flags;
+  const { replicas = 50, schedules = 1, seed = defaultSeed() } = flags;
+  const settings = resolveSettings(flags);
   const { trace, report } = validateTraceFiles(flags);
-  const rerunCommand = simCommandLine(job, { ...flags, seed }, settings);
-  const checkCommand = checkCommandLine(job, { ...flags, seed }, settings);
+  // A printed command ends with the settings, the sample and the seed.
+  const { sample, seed: __, ...own } = withoutSettings(flags);
+  const ending = [changedSettings(settings), { sample }, { seed }];
+  const { input, nameNode } = flags;
   return {
     invocation: {
-      subject,
+      subject: programAt(job),
       settings,
       schedules,
-      allChecks: flags.checks,
-      rerunCommand,
-      checkCommand,
+      allChecks,
+      rerunCommand: formatCommand('sim', job, SIM_COMMAND, [{ ...own, replicas }, ...ending]),
+      checkCommand: formatCommand('check', job, CHECK, [
+        { input, nameNode, types: false },
+        ...ending,
+      ]),
     },
     options: {
-      input: flags.input,
-      settings,
-      replicas: flags.replicas,
-      failRate: flags['fail-rate'],
-      latency: flags.latency,
+      ...others,
       ...(faults !== 'none' && (faults === 'swarm' ? { faults } : { faultsFile: faults })),
+      settings,
+      replicas,
       seed,
-      schedules,
-      workers: flags.workers,
-      sample: flags.sample,
-      keepGoing: flags['keep-going'],
-      types: !flags['no-types'],
-      memo: !flags['no-memo'],
-      shrink: !flags['no-shrink'],
-      checkDeterminism: flags['check-determinism'],
       trace: trace ?? undefined,
-      output: flags.output,
-      nameNode: flags.namenode,
-      compress: flags.compress,
     },
     report,
   };
+}
+
+/** Rejects flags that would be silently ignored. */
+function rejectConflicts({ faults = 'none', failRate, latency, compress, output }: SimFlags): void {
+  if (faults !== 'none' && failRate !== undefined) {
+    throw usageError(
+      '--fail-rate cannot be used with --faults',
+      'Both choose the faults to inject. Remove one of the two.',
+    );
+  }
+  if (faults === 'swarm' && latency !== undefined) {
+    throw usageError(
+      '--latency cannot be used with --faults swarm',
+      'The swarm draws its own latency for each schedule. Remove --latency, or replace --faults swarm by --fail-rate 0.1.',
+    );
+  }
+  if (compress !== undefined && output === undefined)
+    throw usageError('--compress requires an output directory', 'Pass `--output DIR`.');
+}
+
+function withoutSettings(flags: SimFlags): Omit<SimFlags, keyof typeof SETTINGS> {
+  return Object.fromEntries(Object.entries(flags).filter(([name]) => !(name in SETTINGS)));
 }
 
 /**
@@ -83,43 +94,57 @@ export function simCall(job: string | undefined, flags: Omit<SimFlags, 'json'>):
 export function replayCall(
   id: string,
   file: string | undefined,
-  flags: Omit<ReplayFlags, 'json'>,
+  flags: FlagOptions<typeof REPLAY_COMMAND>,
 ): SimCall {
   const record = decodeReplayId(id);
   const recorded = record.job;
+  const {
+    anyway = false,
+    asTest,
+    checks: allChecks = false,
+    env = {},
+    files = {},
+    recursive = false,
+  } = flags;
+  const formatReplay = (path: string | undefined): string =>
+    formatCommand(`replay ${shellQuote(id)}`, path, REPLAY_COMMAND, [
+      { ...flags, env: undefined, ...changedSettings(resolveSettings(flags)) },
+    ]);
   if (file === undefined && recorded !== null) {
     // The hint asks the user to check the recorded path. One with invisible characters could
     // deceive, so it is omitted.
     const path = /^\P{C}+$/u.test(recorded.path) ? recorded.path : 'PROGRAM';
-    let command = replayCommandLine(id, path, flags);
-    for (const flag of ['as-test', 'trace', 'report'] as const)
-      if (flags[flag] !== undefined) command += ` --${flag} ${shellQuote(flags[flag])}`;
+    let command = formatReplay(path);
+    for (const [flag, value] of Object.entries({
+      'as-test': asTest,
+      trace: flags.trace,
+      report: flags.report,
+    }))
+      if (value !== undefined) command += ` --${flag} ${shellQuote(value)}`;
     throw new LispingError('LISPING_E_NO_JOB', 'This replay id needs its job file', {
       hint: `The path below comes from the id, which can name any file. If it is your job, run:\n${command}`,
     });
   }
-  const { anyway, 'as-test': asTest } = flags;
   if (asTest !== undefined) assertTestFileIsNew(asTest);
-  const { env = {}, files = {}, recursive } = toSettingOptions(flags);
   const program = programAt(file);
   const subject: SimSubject = { kind: 'replay', program, record, anyway, files, asTest };
   const { trace, report } = validateTraceFiles(flags);
-  const rerunCommand = replayCommandLine(id, file, flags);
+  const rerunCommand = formatReplay(file);
   const { generator, replicas, latency, seed, memo, sample, pass } = record;
   const recordedFiles = Object.entries(record.files ?? {}).map(
     ([name, { path }]) => [name, path] as const,
   );
   const settings = resolveSettings({
     ...record,
-    recursive: recursive ?? false,
+    recursive,
     files: { ...Object.fromEntries(recordedFiles), ...files },
     env: replayVariables(record.env ?? {}, env),
   });
   return {
-    invocation: { subject, settings, schedules: 1, allChecks: flags.checks, rerunCommand },
+    invocation: { subject, settings, schedules: 1, allChecks, rerunCommand },
     options: {
       input: flags.input,
-      nameNode: flags.namenode,
+      nameNode: flags.nameNode,
       settings,
       replicas,
       failRate: generator.kind === 'fail-rate' ? generator.rate : 0,
@@ -140,79 +165,14 @@ function programAt(path: string | undefined): SimProgram {
   return { kind: 'job', path };
 }
 
-/**
- * Returns the `lisping replay` command line with these arguments, without the flags that write
- * files.
- */
-function replayCommandLine(
-  id: string,
-  file: string | undefined,
-  flags: Omit<ReplayFlags, 'json'>,
-): string {
-  const words = ['lisping', 'replay', shellQuote(id)];
-  if (file !== undefined) words.push(shellQuote(pathArgument(file)));
-  for (const input of flags.input ?? []) words.push(...flagWords('input', input));
-  words.push(...settingsAsFlags(resolveSettings(toSettingOptions(flags))).flatMap(settingWords));
-  words.push(...flagWords('namenode', flags.namenode));
-  if (flags.anyway) words.push('--anyway');
-  return words.join(' ');
-}
-
-/** Returns the `lisping sim` command line with the flags that determine the verdict. */
-function simCommandLine(
+/** Returns a command line with the flags of each group of options, one group after the other. */
+function formatCommand(
+  command: string,
   job: string | undefined,
-  flags: Omit<SimFlags, 'json'>,
-  settings: RunSettings,
+  table: OptionTable,
+  groups: readonly object[],
 ): string {
-  const { replicas, faults, schedules } = flags;
-  return commandLine('sim', job, flags, [
-    ...flagWords('replicas', replicas),
-    ...flagWords('fail-rate', flags['fail-rate'] === 0 ? undefined : flags['fail-rate']),
-    ...flagWords('latency', flags.latency),
-    ...flagWords('faults', faults === 'none' ? undefined : faults),
-    ...flagWords('schedules', schedules === 1 ? undefined : schedules),
-    ...(['no-types', 'no-memo', 'check-determinism'] as const).flatMap((flag) =>
-      flagWords(flag, flags[flag]),
-    ),
-    ...settingsAsFlags(settings).flatMap(settingWords),
-  ]);
-}
-
-/** Returns the `lisping check` command line that repeats the tests of the job's properties. */
-function checkCommandLine(
-  job: string | undefined,
-  flags: Omit<SimFlags, 'json'>,
-  settings: RunSettings,
-): string {
-  const accepted = settingsAsFlags(settings).filter(({ flag }) => flag in checkFlags);
-  return commandLine('check', job, flags, ['--no-types', ...accepted.flatMap(settingWords)]);
-}
-
-/**
- * Returns a command line with the flags that `sim` and `check` share, and the command's `own`
- * words, which are quoted already.
- */
-function commandLine(
-  command: 'sim' | 'check',
-  job: string | undefined,
-  flags: Omit<SimFlags, 'json'>,
-  own: readonly string[],
-): string {
-  const words = ['lisping', command];
-  if (job !== undefined) words.push(shellQuote(pathArgument(job)));
-  for (const input of flags.input ?? []) words.push(...flagWords('input', input));
-  words.push(...flagWords('namenode', flags.namenode), ...own);
-  for (const flag of ['sample', 'seed'] as const) words.push(...flagWords(flag, flags[flag]));
-  return words.join(' ');
-}
-
-function settingWords({ flag, name, value }: SettingFlag): string[] {
-  if (flag === 'env' && name !== undefined) return ['--env', envArgument(name, value ?? '')];
-  return flagWords(flag, name === undefined ? (value ?? true) : `${name}=${value}`);
-}
-
-/** Returns a flag and its value, quoted for a shell. */
-function flagWords(flag: string, value: string | number | boolean | undefined): string[] {
-  if (value === undefined || value === false) return [];
-  return value === true ? [`--${flag}`] : [`--${flag}`, shellQuote(String(value))];
+  const program = job === undefined ? [] : [shellQuote(pathArgument(job))];
+  const flags = groups.flatMap((options) => formatFlags(table, options, quoteForRerun));
+  return ['lisping', command, ...program, ...flags].join(' ');
 }

@@ -38,7 +38,7 @@ export async function withReport<Result extends Finished>(
       const files = all.filter((file) => !isSource(file));
       // A glob may match the report of an earlier run.
       const input = files.map((file) => file.path);
-      if (logs.length === 0) validateTraceFiles({ trace: undefined, report: path, input });
+      if (logs.length === 0) validateTraceFiles({ report: path, input });
       recording.job = program.facts.name;
       recording.outlines = program.passes;
       for (const file of files)

@@ -16,7 +16,7 @@ export function validateReportTarget(report: string, options: ResolvedRunOptions
   const inputs = pathsOf(options.input).flatMap((list) =>
     existsSync(list) ? [list] : splitPathList(list),
   );
-  validateTraceFiles({ trace: undefined, report, input: [...inputs, ...Object.values(files)] });
+  validateTraceFiles({ report, input: [...inputs, ...Object.values(files)] });
   const refuse = (problem: string, hint: string): never => {
     throw new LispingError('LISPING_E_FILE', `--report ${report} ${problem}`, { hint });
   };

@@ -1,14 +1,15 @@
 // Checks the arguments of the public functions, since JavaScript callers can pass anything: first
-// each option against its schema, then the options that depend on each other.
+// each option against its row, then the options that depend on each other.
 import { inspect } from 'node:util';
 import { assertKnownOptions, isProgram, LispingError, shorten, usageError } from '@lisping/core';
 import { memoryLimit } from '@lisping/runtime/host';
 import type { RunOptions } from '@lisping/runtime/local';
-import * as v from 'valibot';
-import type { CheckOptions } from '../check/options.ts';
-import type { SimulateOptions } from '../simulate/options.ts';
-import type { SubmitOptions } from '../submit/options.ts';
-import { CHECK, RUN, SIMULATE, SUBMIT, type Option } from './schema.ts';
+import { nameFlag, type Rule } from '../options/option.ts';
+import { RUN, SUBMIT } from '../options/run.ts';
+import { CHECK, SIMULATE } from '../options/testing.ts';
+import type { CheckOptions } from './check/options.ts';
+import type { SimulateOptions } from './simulate/options.ts';
+import type { SubmitOptions } from './submit/options.ts';
 
 /** The options that apply only to the local engine, and what to do instead. */
 const LOCAL_ONLY = {
@@ -34,7 +35,7 @@ export function validateRun(job: unknown, options: RunOptions): void {
   for (const name of ['secretFile', 'attach', 'reconnectTimeout'] as const) {
     if (options[name] === undefined) continue;
     throw usageError(
-      `${flagOf(name)} requires --on`,
+      `--${nameFlag(name, RUN[name])} requires --on`,
       "Pass the primary's address with `--on HOST:PORT`, or remove it to run locally.",
     );
   }
@@ -64,7 +65,7 @@ function validateClusterRun(job: unknown, options: RunOptions): void {
   }
   for (const name of ['workers', 'maxMemory'] as const) {
     if (options[name] === undefined) continue;
-    throw usageError(`Cannot use ${flagOf(name)} with --on`, LOCAL_ONLY[name]);
+    throw usageError(`Cannot use --${nameFlag(name, RUN[name])} with --on`, LOCAL_ONLY[name]);
   }
 }
 
@@ -126,14 +127,14 @@ function validateLatency({ faults, knobs }: SimulateOptions): void {
 }
 
 /**
- * Checks the kind of job, and each option against its schema. `owner` is the public function's
+ * Checks the kind of job, and each option against its row. `owner` is the public function's
  * name, for errors.
  */
 function validateCall(
   owner: string,
   job: unknown,
   options: Pick<RunOptions, 'env'>,
-  schemas: Readonly<Record<string, Option>>,
+  table: Readonly<Record<string, Rule<unknown>>>,
 ): void {
   if (typeof job !== 'string' && typeof job !== 'function' && !isProgram(job)) {
     const message = `${owner}() expects a job, a pipeline, a dataset or a path`;
@@ -141,7 +142,7 @@ function validateCall(
       hint: 'Pass the result of job() or pipeline(), a dataset, or the path of a job file, as the first argument.',
     });
   }
-  validateOptions(owner, options, schemas);
+  validateOptions(owner, options, table);
   if (typeof job !== 'string' && Object.keys(options.env ?? {}).some((name) => name !== 'TZ')) {
     throw usageError(
       `The ${owner}() option "env" requires a job file`,
@@ -153,12 +154,12 @@ function validateCall(
 export function validateOptions(
   owner: string,
   options: object,
-  schemas: Readonly<Record<string, Option>>,
+  table: Readonly<Record<string, Rule<unknown>>>,
 ): void {
-  assertKnownOptions(owner, options, { code: 'LISPING_E_USAGE', names: Object.keys(schemas) });
-  for (const [name, { schema, expected, example }] of Object.entries(schemas)) {
+  assertKnownOptions(owner, options, { code: 'LISPING_E_USAGE', names: Object.keys(table) });
+  for (const [name, { accepts, expected, example }] of Object.entries(table)) {
     const value: unknown = Reflect.get(options, name);
-    if (value === undefined || v.is(schema, value)) continue;
+    if (value === undefined || accepts(value)) continue;
     throw usageError(
       `The ${owner}() option "${name}" must be ${expected}${describeGiven(value)}`,
       `Pass it as in \`{ ${name}: ${example} }\`.`,
@@ -172,8 +173,4 @@ export function validateOptions(
  */
 function describeGiven(value: unknown): string {
   return typeof value === 'object' && value !== null ? '' : `, got ${shorten(inspect(value), 60)}`;
-}
-
-function flagOf(option: keyof RunOptions): string {
-  return `--${option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
