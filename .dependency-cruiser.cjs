@@ -155,7 +155,7 @@ const folderRules = FOLDERS.map(([path, reason, allowed]) => ({
   comment: reason,
   severity: 'error',
   from: { path, pathNot: test },
-  to: { pathNot: [path, ...allowed] },
+  to: { pathNot: [path, allowed].flat() },
 }));
 
 /** A package's `exports` name the entry points of its folders. */
@@ -170,6 +170,7 @@ const entryPointRules = [...FOLDERS.map(([path]) => path), cli, '^(examples|benc
       path: '^packages/[^/]+/src/',
       pathNot: path,
       dependencyTypes: ['local'],
+      dependencyTypesNot: ['aliased-workspace'],
     },
   }),
 );

@@ -3,8 +3,7 @@
 // a cliff that users would not expect. Each cell has its own process, since V8 optimizes shared
 // code for the types that it has seen.
 import { execFileSync } from 'node:child_process';
-import type { InputFormat, OutputFormat } from '@lisping/core';
-import { createDecoder } from '@lisping/core/formats';
+import { decodeUtf8, type InputFormat, type OutputFormat } from '@lisping/core';
 import {
   avro,
   csv,
@@ -71,7 +70,7 @@ function write(format: OutputFormat<never>, rows: readonly object[]): Buffer {
 
 function read(format: InputFormat<unknown>, file: Buffer): void {
   const split = { file: 'column', fileSize: file.length, start: 0, length: file.length };
-  const context = { decode: createDecoder(), warn() {}, count() {} };
+  const context = { decode: decodeUtf8, warn() {}, count() {} };
   let rows = 0;
   const parser = format.open(split, () => rows++, context);
   if (parser.nextRange === undefined)

@@ -1,5 +1,6 @@
 // Variations of how `lisping sim` minimizes a failure and explains a divergence.
-// shrinking.long.test.ts has the main case, and the tests of packages/sim/src/simulator have the algorithms.
+// shrinking.long.test.ts has the main case, and the tests of packages/sim/src/simulator have the
+// algorithms.
 import { createHash } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';

@@ -31,7 +31,10 @@ const MAPRED = 'org.apache.hadoop.mapred';
 const IO = 'org.apache.hadoop.hive.ql.io';
 const SERDES = 'org.apache.hadoop.hive.serde2';
 
-/** The classes that `STORED AS` selects, by the extension of the files in core/testdata/formats/hive. */
+/**
+ * The classes that `STORED AS` selects, by the extension of the files in
+ * core/testdata/formats/hive.
+ */
 const FORMATS = {
   txt: {
     serde: `${SERDES}.lazy.LazySimpleSerDe`,

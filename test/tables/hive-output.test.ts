@@ -1,4 +1,5 @@
-// Loads Hive tables by name. storage/test/tables/hive-commits.test.ts has the faults of such a load.
+// Loads Hive tables by name. storage/test/tables/hive-commits.test.ts has the faults of such a
+// load.
 import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { job } from '@lisping/core';
 import { outputs, read } from '@lisping/core/dataset';

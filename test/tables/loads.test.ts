@@ -1,4 +1,5 @@
-// Loads that read the table that they replace, through `run()`. @lisping/storage/io tests the rules.
+// Loads that read the table that they replace, through `run()`. @lisping/storage/io tests the
+// rules.
 import { csv, fromRows, lines, parquet, read, run } from 'lisping';
 import { expect, test } from 'vitest';
 import { useSandbox } from '../support/lisping.ts';

@@ -1,5 +1,5 @@
-// Reads the tables in `storage/testdata/tables` with filters, in old versions, and after files of the log
-// are lost.
+// Reads the tables in `storage/testdata/tables` with filters, in old versions, and after files of
+// the log are lost.
 import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parquet, read, run, type Dataset } from 'lisping';
 import { describe, expect, test } from 'vitest';

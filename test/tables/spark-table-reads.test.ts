@@ -1,5 +1,5 @@
-// Lisping reads the same rows as Spark from the tables in `storage/testdata/tables`, or names the feature
-// that it lacks.
+// Lisping reads the same rows as Spark from the tables in `storage/testdata/tables`, or names the
+// feature that it lacks.
 import type { Dataset } from 'lisping';
 import { expect, test } from 'vitest';
 import {

@@ -83,8 +83,8 @@ function adapt({ path }) {
 }
 
 /**
- * Converts a chunk to the function that cli/src/loader.ts calls. Imports from other chunks are copied
- * into constants, because esbuild's conversion would call a getter on every use.
+ * Converts a chunk to the function that cli/src/loader.ts calls. Imports from other chunks are
+ * copied into constants, because esbuild's conversion would call a getter on every use.
  */
 async function toScript(chunk) {
   await init();

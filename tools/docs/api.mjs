@@ -1,5 +1,5 @@
 // Generates the API reference with TypeDoc: one page for each entry point of the `lisping` package.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -35,15 +35,36 @@ const BASE_TYPES = new Set(['JobProperties', 'ReduceProperties']);
 
 const NOT_EXPORTED = 'Types that are not exported';
 
+/**
+ * Maps the entry points of the other packages to their built declarations. From a source, TypeDoc
+ * would also show initializers, and would take a parameter with a default for a required one.
+ */
+function mapDeclarations() {
+  const manifests = globSync('dist/node_modules/@lisping/*/package.json', { cwd: CLI });
+  const entries = manifests.flatMap((path) => {
+    const { name, exports } = JSON.parse(readFileSync(join(CLI, path), 'utf8'));
+    return Object.entries(exports).map(([subpath, module]) => [
+      name + subpath.slice(1),
+      [join(CLI, path, '..', module.replace(/js$/, 'd.ts'))],
+    ]);
+  });
+  return Object.fromEntries(entries);
+}
+
 const OPTIONS = {
   plugin: ['typedoc-plugin-markdown', 'typedoc-plugin-missing-exports'],
   entryPoints: ENTRY_POINTS.map((name) => join(CLI, `src/${name}.ts`)),
   tsconfig: fileURLToPath(new URL('tsconfig.api.json', import.meta.url)),
+  // vitest.ts imports `lisping/testing`, whose built declarations would be documented a second time.
+  compilerOptions: {
+    paths: { 'lisping/testing': [join(CLI, 'src/testing.ts')], ...mapDeclarations() },
+  },
   skipErrorChecking: true,
   logLevel: 'Warn',
   readme: 'none',
   disableSources: true,
   excludeExternals: true,
+  externalPattern: ['**/node_modules/!(@lisping)/**'],
   excludeInternal: true,
   placeInternalsInOwningModule: true,
   sort: ['source-order'],

@@ -1,5 +1,5 @@
-// Builds Lisping, and starts the program behind `npm run bench` or `npm run soak`. The first argument
-// selects the program, and the others are passed to it.
+// Builds Lisping, and starts the program behind `npm run bench` or `npm run soak`. The first
+// argument selects the program, and the others are passed to it.
 import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 

@@ -15,8 +15,8 @@ interface Requirement {
 export const IS_WINDOWS: boolean = process.platform === 'win32';
 
 /**
- * The folders of `core` whose tests run on Windows. They need no shell, signals, file modes or symbolic
- * links.
+ * The folders of `core` whose tests run on Windows. They need no shell, signals, file modes or
+ * symbolic links.
  */
 export const PORTABLE_FOLDERS: readonly string[] = ['records', 'dataset', 'protocol'];
 

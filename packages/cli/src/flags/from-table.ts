@@ -47,7 +47,7 @@ function toFlag(option: Option): Interfaces.FlagInput[string] {
   const flag = Flags.custom<unknown>({
     ...help,
     helpValue,
-    ...('parse' in syntax ? { parse: parser(syntax) } : { options: [...syntax] }),
+    ...('parse' in syntax ? { parse: parser(syntax), ...syntax.range } : { options: [...syntax] }),
   });
   // A greedy flag would consume the arguments that follow it.
   if (option.isRepeatable === true) return flag({ multiple: true, multipleNonGreedy: true });

@@ -72,15 +72,13 @@ async function checkJob(path: string | undefined, options: JobEvaluatorOptions):
   const name = 'job';
   if (path === undefined) return { name, state: 'skipped', message: 'No PROGRAM argument given' };
   enterTimeZone(options.settings.env);
-  const evaluator = new JobEvaluator();
+  await using evaluator = new JobEvaluator();
   try {
     const { outline, bundle } = await prepareJob(evaluator, path, options);
     const names = outline.passes.map((pass) => pass.name).join(' + ');
     return { name, state: 'ok', message: `${names} (${formatBytes(bundle.code.length)} bundled)` };
   } catch (error) {
     return toFailedCheck(name, error);
-  } finally {
-    await evaluator.close();
   }
 }
 

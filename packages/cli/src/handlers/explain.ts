@@ -211,19 +211,15 @@ async function evaluateOutline(
   options: Explain,
   io: CommandIO,
 ): Promise<EvaluatedJob & { readonly inputs: ResolvedInputs | null }> {
-  const evaluator = new JobEvaluator();
-  try {
-    const job = await evaluator.evaluate(path, RUNNING_COPY, {
-      ...options,
-      jobOutput: io.jobOutput,
-    });
-    return {
-      ...job,
-      inputs: options.input.length === 0 ? null : await findInputs(job, options, io),
-    };
-  } finally {
-    await evaluator.close();
-  }
+  await using evaluator = new JobEvaluator();
+  const job = await evaluator.evaluate(path, RUNNING_COPY, {
+    ...options,
+    jobOutput: io.jobOutput,
+  });
+  return {
+    ...job,
+    inputs: options.input.length === 0 ? null : await findInputs(job, options, io),
+  };
 }
 
 /**

@@ -17,15 +17,9 @@ export async function repair(path: string, flags: RepairOptions, io: CommandIO):
   const location = toLocation(path);
   const onNotice = io.progress.note;
   const options = { ...flags, output: location };
-  const files = new FileSystems(connector(fileSystemSettings(options), onNotice));
-  try {
-    const result = await inSession(options, () =>
-      repairAt(files, location, { ...flags, onNotice }),
-    );
-    return success({ ...result }, formatRepair(result));
-  } finally {
-    await files.close();
-  }
+  await using files = new FileSystems(connector(fileSystemSettings(options), onNotice));
+  const result = await inSession(options, () => repairAt(files, location, { ...flags, onNotice }));
+  return success({ ...result }, formatRepair(result));
 }
 
 async function repairAt(

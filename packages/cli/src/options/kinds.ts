@@ -45,10 +45,11 @@ export function integerSyntax(min: number, max: number): Syntax<number> {
     parse: (text) =>
       /^\d+$/.test(text) && isBetween(Number(text), min, max) ? Number(text) : undefined,
     expected: `an integer from ${min} to ${max}`,
+    range: { min, max },
   };
 }
 
-export const SIZE: Syntax<number> = {
+const SIZE: Syntax<number> = {
   parse: parseSize,
   expected: 'a positive size such as 4096, 64KB or 128MB',
 };

@@ -25,6 +25,8 @@ export interface Syntax<Value> {
   readonly parse: (text: string) => Value | undefined;
   /** Completes "expected" in the error for invalid text. */
   readonly expected: string;
+  /** The bounds of an integer, which the reference states. */
+  readonly range?: { readonly min: number; readonly max: number };
   /** Invalid text may be a URL with a password, which the error must not repeat. */
   readonly isUrl?: boolean;
 }
@@ -50,7 +52,9 @@ export interface FlagForm<Value> {
   readonly toValue: (parsed: never, flag: string) => Value;
 }
 
-/** A kind of value, such as an integer in a range. `Given` is the part of it that a flag can give. */
+/**
+ * A kind of value, such as an integer in a range. `Given` is the part of it that a flag can give.
+ */
 export interface Kind<Value, Given = Value> extends Rule<Value>, FlagForm<Given> {}
 
 /** A row of a table. It has a flag if it has a `summary`. */

@@ -489,8 +489,7 @@ class Linker {
   }
 
   #describe(node: Node, side: Pass | null): OperatorRef {
-    const operator = this.#described.get(node) ?? describeOperator(node);
-    this.#described.set(node, operator);
+    const operator = this.#described.getOrInsertComputed(node, () => describeOperator(node));
     return side ? { ...operator, side: this.#indexOf(side) } : operator;
   }
 

@@ -6,7 +6,6 @@ export { createToObject, compile, escapeAll, forgetCompiledCode, specialize } fr
 export { createSpillCodec } from './compression/spill-codec.ts';
 export { csv, isCsvWithoutColumns } from './csv/csv.ts';
 export type { CsvDialect, CsvOptions, CsvTableOptions } from './csv/options.ts';
-export { createDecoder, NATIVE_TEXT } from './decoder.ts';
 export { inputFormatOf } from './input-format-of.ts';
 export { json } from './json/json.ts';
 export { jsonLines } from './json/json-lines.ts';

@@ -1,7 +1,8 @@
 // The libraries that only some jobs need, which are loaded on first use (ADR 50). Tasks are
 // synchronous, so they cannot use `import()`. A portable bundle is a job packed with its
-// dependencies, to run on machines without node_modules. For such a bundle, @lisping/runtime/bundle removes
-// the definition of `require`, and esbuild then includes the libraries of the functions in use.
+// dependencies, to run on machines without node_modules. For such a bundle, @lisping/runtime/bundle
+// removes the definition of `require`, and esbuild then includes the libraries of the functions in
+// use.
 // oxlint-disable typescript/consistent-type-imports
 import { createRequire } from 'node:module';
 

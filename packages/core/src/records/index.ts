@@ -221,8 +221,9 @@ export { InvalidValueError } from './errors/invalid-value.ts';
 export { checksum, hashBytes, hashText, mix32, type Checksum } from './bytes/checksum.ts';
 export { copyOf } from './bytes/copy-of.ts';
 export { hashKey } from './bytes/hash.ts';
-export { type Decoder, decodeUtf8, firstInvalidByte, isValidUtf8 } from './bytes/utf8-decode.ts';
-export { type Encoder, encodeUtf8, utf8Length, writeUtf8 } from './bytes/utf8-encode.ts';
+export { type Decoder, decodeLatin1, decodeUtf8, putUtf8 } from './bytes/native-text.ts';
+export { firstInvalidByte, isValidUtf8 } from './bytes/utf8-validate.ts';
+export { encodeUtf8, utf8Length, writeUtf8 } from './bytes/utf8-encode.ts';
 export {
   compareStrings,
   formatCount,

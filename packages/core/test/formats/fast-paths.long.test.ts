@@ -4,13 +4,14 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 
 describe('in a process of its own', () => {
-  /** Runs `body` with the built package. It can call `read(format, text, onRecord)`. */
+  /** Runs `body` with the formats. It can call `read(format, text, onRecord)`. */
   function run(flag: string, body: string): string {
     const script = `
-      import { createDecoder, csv, jsonLines } from '${new URL('../../src/formats/index.ts', import.meta.url).href}';
+      import { decodeUtf8 } from '${new URL('../../src/records/index.ts', import.meta.url).href}';
+      import { csv, jsonLines } from '${new URL('../../src/formats/index.ts', import.meta.url).href}';
       function read(format, text, onRecord) {
         const split = { file: 'f', fileSize: Infinity, start: 0, length: Infinity };
-        const parser = format.open(split, onRecord, { decode: createDecoder() });
+        const parser = format.open(split, onRecord, { decode: decodeUtf8 });
         parser.write(Buffer.from(text));
         parser.end();
       }

@@ -1,13 +1,13 @@
 // The fast paths must be invisible. The CSV scanner is compared with csv-parse alone, and compiled
 // JSON shapes with JSON.parse alone. FC_RUNS sets the number of cases.
-import { type FormatContext, type InputFormat, LispingError } from '@lisping/core';
+import { decodeUtf8, LispingError, type FormatContext, type InputFormat } from '@lisping/core';
 import { Parser } from 'csv-parse';
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { utf8Csv } from '../../src/formats/csv/csv.ts';
 import { checkCsvOptions, type CsvOptions } from '../../src/formats/csv/options.ts';
-import { createDecoder, csv, jsonLines, type Schema } from '../../src/formats/index.ts';
+import { csv, jsonLines, type Schema } from '../../src/formats/index.ts';
 import { createColumnMatcher } from '../../src/formats/schema/column-matcher.ts';
 import { textFormat } from '../../src/formats/text/text-format.ts';
 import { readSplits } from './support/read-splits.ts';
@@ -51,7 +51,7 @@ function read(format: InputFormat<unknown>, file: Buffer | string, sizes = [65_5
   const records: string[] = [];
   const notices: string[] = [];
   const context: FormatContext = {
-    decode: createDecoder(),
+    decode: decodeUtf8,
     warn: (code, describe) => notices.push(`${code}: ${describe().message}`),
     count: (counter, n) => notices.push(`${counter} + ${n}`),
   };
@@ -274,7 +274,7 @@ describe('CSV', () => {
   });
 
   test('a field that is not read is not decoded, and neither is a number or a date', () => {
-    const decode = vi.fn(createDecoder());
+    const decode = vi.fn(decodeUtf8);
     for (const quotedNewlines of [true, false]) {
       const format = csv({ schema: { n: 'number', day: 'date' }, header: true, quotedNewlines });
       const file = Buffer.from(`n,day,note\n${'1.5,2026-03-02,"a, b"\n'.repeat(1000)}`);
@@ -463,7 +463,7 @@ describe('JSON Lines', () => {
     for (const n of [250, 20_000]) {
       const file = `${'0\n'.repeat(SAMPLED_LINE - 1)}${lineOf(n)}\n${lineOf(n)}\n`;
       let count = 0;
-      const context = { decode: createDecoder(), warn() {}, count() {} };
+      const context = { decode: decodeUtf8, warn() {}, count() {} };
       const split = { file: 'f', fileSize: Infinity, start: 0, length: Infinity };
       jsonLines()
         .open(split, () => count++, context)

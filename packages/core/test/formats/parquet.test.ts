@@ -1,7 +1,7 @@
 // Parquet against DuckDB, which writes the input and reads the output.
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { job, pipeline, type InputFormat } from '@lisping/core';
+import { decodeUtf8, job, pipeline, type InputFormat } from '@lisping/core';
 import { withSettings } from '@lisping/runtime/driver';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -10,7 +10,7 @@ import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import { fromRows, read } from '../../src/dataset/index.ts';
 import { run } from '../../../runtime/src/local/index.ts';
-import { createDecoder, mapOf, nullable, parquet, type Schema } from '../../src/formats/index.ts';
+import { mapOf, nullable, parquet, type Schema } from '../../src/formats/index.ts';
 import { createSource, previewSources } from './support/preview.ts';
 import { orNull } from '../../src/formats/types/declaration.ts';
 import { complete } from './support/complete.ts';
@@ -55,7 +55,7 @@ function parse(
     const parser = format.open(
       { file, fileSize: bytes.length, ...split },
       (row, offset) => void (seen.rows.push(row), seen.offsets.push(offset)),
-      { decode: createDecoder(), count() {}, warn: (code) => void seen.warnings.push(code) },
+      { decode: decodeUtf8, count() {}, warn: (code) => void seen.warnings.push(code) },
     );
     for (let range; (range = parser.nextRange!()); seen.fetched += range.length)
       parser.write(bytes.subarray(range.start, range.start + range.length));

@@ -12,7 +12,6 @@ import {
   type RecordRef,
   type TaskConfig,
 } from '@lisping/core';
-import { NATIVE_TEXT } from '@lisping/core/formats';
 import { THREAD_HEAP } from '@lisping/runtime/host';
 import { taskEnvironment, type TaskEnvironment } from './environment.ts';
 import type { ReadSplit } from './hdfs-access.ts';
@@ -61,7 +60,6 @@ export function runTask(options: Task): ChildResult {
     ),
     scratchDirectory: process.cwd(),
     heap: THREAD_HEAP,
-    ...NATIVE_TEXT,
     onStatus: options.onStatus,
     onLate: options.onLate,
     ...(options.onResult && { onResult: options.onResult }),

@@ -44,12 +44,9 @@ export function lazyS3(
     (await import('@lisping/storage/s3')).s3Connector({ environment, onWait, signal });
   let connector: ReturnType<typeof load> | undefined;
   return (origin) => {
-    if (!buckets.has(origin))
-      buckets.set(
-        origin,
-        (connector ??= load()).then((connect) => connect(origin, null)),
-      );
-    return buckets.get(origin)!;
+    return buckets.getOrInsertComputed(origin, () =>
+      (connector ??= load()).then((connect) => connect(origin, null)),
+    );
   };
 }
 
@@ -65,14 +62,12 @@ export async function keysForPass(
 ): Promise<string | null> {
   if (locations.length === 0) return null;
   const { s3Connector } = await import('@lisping/storage/s3');
-  const fresh = new FileSystems(s3Connector({ environment, onWait() {} }));
+  await using fresh = new FileSystems(s3Connector({ environment, onWait() {} }));
   try {
     return await fresh.delegate(locations);
   } catch (error) {
     if (!isLispingError(error)) throw error;
     // The source of the keys may be down for a moment, and the client's keys may well last.
     return await client.delegate(locations);
-  } finally {
-    await fresh.close();
   }
 }

@@ -1,5 +1,5 @@
-// The exports of @lisping/runtime/host: what runs beside a user's code on every host. It ships with the
-// job.
+// The exports of @lisping/runtime/host: what runs beside a user's code on every host. It ships with
+// the job.
 export {
   compileExport,
   compileExportedPass,

@@ -1,4 +1,5 @@
-// The exports of @lisping/runtime/host/instruments, with which `sim` and `check` control a job's code.
+// The exports of @lisping/runtime/host/instruments, with which `sim` and `check` control a job's
+// code.
 export { replaceClock, replaceTimeOrigin } from './clock.ts';
 export { replaceDefaultLocale } from './default-locale.ts';
 export { Draws, hashText, mixKey, unboxed } from './random.ts';

@@ -174,7 +174,5 @@ function countRecords(
   file: InputBytes,
   parameters: SimulationOptions['parameters'],
 ): number {
-  const count = recordCounts.get(file) ?? readRecords(job, [file], parameters).length;
-  recordCounts.set(file, count);
-  return count;
+  return recordCounts.getOrInsertComputed(file, () => readRecords(job, [file], parameters).length);
 }

@@ -1,5 +1,5 @@
-// The exports of @lisping/storage/hdfs: the file system, the client below it, and what the clients of YARN
-// and the metastore share with that: the configuration and Kerberos.
+// The exports of @lisping/storage/hdfs: the file system, the client below it, and what the clients
+// of YARN and the metastore share with that: the configuration and Kerberos.
 export { hdfsConnector } from './connector.ts';
 export { hdfsFileSystem } from './file-system.ts';
 

@@ -1,5 +1,6 @@
-// The exports of @lisping/storage/hdfs/task, which a Hadoop task uses. It is a separate entry point because
-// portable bundles include it, and they need no configuration files and no optional packages.
+// The exports of @lisping/storage/hdfs/task, which a Hadoop task uses. It is a separate entry point
+// because portable bundles include it, and they need no configuration files and no optional
+// packages.
 export type { Hdfs } from './client/hdfs.ts';
 export type { HdfsOptions } from './client/options.ts';
 export { webHdfs } from './client/webhdfs.ts';

@@ -173,6 +173,10 @@ export class FileSystems implements Required<FileSystem> {
     await Promise.all(closing);
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   #withoutConnecting(location: string): FileSystem | null {
     const [origin] = splitOrigin(location);
     if (origin === '' || origin === MEMORY) return origin === '' ? localFileSystem : this.memory;
@@ -184,9 +188,9 @@ export class FileSystems implements Required<FileSystem> {
     const known = this.#withoutConnecting(location);
     if (known !== null || typeof connect !== 'function') return known!;
     const [origin] = splitOrigin(location);
-    const connection =
-      this.#connections.get(origin) ?? connect(origin, credentialsFor(this.#credentials, origin));
-    this.#connections.set(origin, connection);
+    const connection = this.#connections.getOrInsertComputed(origin, () =>
+      connect(origin, credentialsFor(this.#credentials, origin)),
+    );
     return await connection;
   }
 }

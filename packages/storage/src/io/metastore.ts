@@ -1,7 +1,7 @@
 // The interface to a Hive metastore: the service that knows a warehouse's tables, their columns,
-// and the directories of their partitions. @lisping/storage/metastore implements it, and @lisping/storage/tables
-// gives its answers their meaning. All values are plain data, so that they can pass between
-// threads.
+// and the directories of their partitions. @lisping/storage/metastore implements it, and
+// @lisping/storage/tables gives its answers their meaning. All values are plain data, so that they
+// can pass between threads.
 
 /** Both parts are in lower case, as the metastore keeps them. */
 export interface TableName {

@@ -27,9 +27,7 @@ export class StoredNames {
   }
 
   #list(directory: string): ReadonlySet<string> {
-    const listed = this.#listings.get(directory) ?? new Set(namesIn(directory));
-    this.#listings.set(directory, listed);
-    return listed;
+    return this.#listings.getOrInsertComputed(directory, () => new Set(namesIn(directory)));
   }
 }
 

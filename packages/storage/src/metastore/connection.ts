@@ -89,13 +89,9 @@ export class Connection {
   }
 
   async #limitTime<T>(limitMs: number, step: Promise<T>): Promise<T> {
-    const timer = setTimeout(() => {
+    using _timer = setTimeout(() => {
       this.#socket.destroy(new Error(`timed out after ${limitMs / 1000} s`));
     }, limitMs);
-    try {
-      return await step;
-    } finally {
-      clearTimeout(timer);
-    }
+    return await step;
   }
 }

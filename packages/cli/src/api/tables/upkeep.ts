@@ -75,10 +75,6 @@ async function withFiles<T>(
       'Pass its directory, or table://NAMESPACE.NAME.',
     );
   const paths = { output: table, nameNode };
-  const files = new FileSystems(connector(fileSystemSettings(paths), onNotice));
-  try {
-    return await inSession(paths, () => use(files, toLocation(table)));
-  } finally {
-    await files.close();
-  }
+  await using files = new FileSystems(connector(fileSystemSettings(paths), onNotice));
+  return await inSession(paths, () => use(files, toLocation(table)));
 }

@@ -151,8 +151,9 @@ async function withHdfs(
   const resolve: Resolve = (pathOrUri) => {
     const { options, path } = locate(pathOrUri);
     const key = options.nameNodes.join();
-    const hdfs = clients.get(key) ?? connect({ ...options, onWait: io.progress.note });
-    clients.set(key, hdfs);
+    const hdfs = clients.getOrInsertComputed(key, () =>
+      connect({ ...options, onWait: io.progress.note }),
+    );
     return { hdfs, path };
   };
 

@@ -80,8 +80,7 @@ export class ColumnTypes {
   }
 
   *#ofPath(node: Node, path: readonly string[]): Recursion<Found> {
-    const known = this.#known.get(node) ?? new Map<string, Found>();
-    this.#known.set(node, known);
+    const known = this.#known.getOrInsertComputed(node, () => new Map<string, Found>());
     const key = JSON.stringify(path);
     if (known.has(key)) return known.get(key);
     // In `{ ...sale, ...offer }`, an offer that lacks the column has no say in its type.

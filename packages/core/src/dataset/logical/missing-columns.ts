@@ -92,8 +92,7 @@ const ownShapes = new WeakMap<Node, Shape>();
  * name.
  */
 export function lacksColumn(node: Node, name: string): boolean {
-  const owner = ownShapes.get(node) ?? shapeOf(node, [UNKNOWN]);
-  ownShapes.set(node, owner);
+  const owner = ownShapes.getOrInsertComputed(node, () => shapeOf(node, [UNKNOWN]));
   return isMissing({ owner, name });
 }
 

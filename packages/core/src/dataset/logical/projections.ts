@@ -101,8 +101,10 @@ export class Projections {
   }
 
   *#causeOfWhole(node: Node, path: Path): Recursion<Node | undefined> {
-    const causes = this.#causes.get(node) ?? new Map<string, Node | undefined>();
-    this.#causes.set(node, causes);
+    const causes = this.#causes.getOrInsertComputed(
+      node,
+      () => new Map<string, Node | undefined>(),
+    );
     const key = path.join();
     if (causes.has(key)) return causes.get(key);
     this.#consumers ??= listConsumers(this.#plan);

@@ -16,9 +16,11 @@ export interface RejectionUse {
 export function listRejectionUses(plan: Plan): Map<MethodCall, RejectionUse> {
   const uses = new Map<MethodCall, RejectionUse>();
   const useOf = (call: MethodCall): RejectionUse => {
-    const use = uses.get(call) ?? { usesRows: false, usesRejected: false, limit: undefined };
-    uses.set(call, use);
-    return use;
+    return uses.getOrInsertComputed(call, () => ({
+      usesRows: false,
+      usesRejected: false,
+      limit: undefined,
+    }));
   };
   for (const node of nodesOf(plan)) {
     const keeps = 'keeps' in node ? node.keeps : undefined;

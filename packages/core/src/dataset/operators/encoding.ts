@@ -2,13 +2,13 @@
 import {
   appendEncoded,
   ByteWriter,
+  decodeUtf8,
   detach,
   hashBytes,
   KEY_TAGS,
   writeKey,
   type Encoded,
 } from '@lisping/core';
-import { NATIVE_TEXT } from '@lisping/core/formats';
 
 /**
  * Separates the fields of a shuffled value. It occurs in no encoded key or row, and sorts before
@@ -39,7 +39,7 @@ export class KeyBuffer {
     const out = this.#out;
     out.length = 0;
     if (prefix !== '') out.writeAscii(prefix);
-    writeKey(out, key, NATIVE_TEXT.encode);
+    writeKey(out, key);
     return out;
   }
 
@@ -58,7 +58,7 @@ export class KeyBuffer {
 
 /** Returns a copy of encoded bytes as a string, to keep them or to look them up in a Map. */
 export function textOf(encoded: Encoded): string {
-  if (encoded instanceof ByteWriter) return NATIVE_TEXT.decode(encoded.bytes, 0, encoded.length);
+  if (encoded instanceof ByteWriter) return decodeUtf8(encoded.bytes, 0, encoded.length);
   return String(encoded);
 }
 

@@ -27,7 +27,7 @@ import {
   type Span,
   type TotalsSink,
 } from '@lisping/core';
-import { createToObject, NATIVE_TEXT } from '@lisping/core/formats';
+import { createToObject } from '@lisping/core/formats';
 import type { Aggregation } from '../logical/expressions.ts';
 import type { Totals } from './aggregate.ts';
 import { createAggregate } from './aggregators.ts';
@@ -270,14 +270,7 @@ class BlockMerger {
       let stop = at + 1;
       while (stop < end && bytes[stop] !== SEPARATOR_BYTE) stop++;
       this.place = bytes[at]! - DIGIT_ZERO;
-      const totals = this.#wire.read(
-        bytes,
-        at + 1,
-        stop,
-        'value',
-        NATIVE_TEXT.decode,
-        buffer,
-      ) as Totals;
+      const totals = this.#wire.read(bytes, at + 1, stop, 'value', buffer) as Totals;
       const before = byPlace[this.place];
       byPlace[this.place] = before === undefined ? totals : this.#fold.merge(before, totals);
       at = stop + 1;

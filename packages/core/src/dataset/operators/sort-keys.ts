@@ -15,7 +15,6 @@ import {
   type RowWriter,
   type Span,
 } from '@lisping/core';
-import { NATIVE_TEXT } from '@lisping/core/formats';
 import { isDescending, type SortColumn } from '../logical/expressions.ts';
 import { SEPARATOR, SEPARATOR_BYTE } from './encoding.ts';
 import { assertOrdered, getterOf } from './keys.ts';
@@ -68,7 +67,7 @@ export function writeAscending(out: ByteWriter, value: unknown, depth = 0): void
     writeDescending(out, value.descending, depth);
   } else {
     assertOrdered(value);
-    writeKeyPart(out, value, NATIVE_TEXT.encode);
+    writeKeyPart(out, value);
   }
 }
 

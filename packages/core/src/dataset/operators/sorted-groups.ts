@@ -7,19 +7,20 @@
 import {
   assert,
   ByteWriter,
+  decodeLatin1,
+  decodeUtf8,
   deepEqual,
-  isPlainObject,
-  type ColumnSet,
   encodeUtf8,
+  isPlainObject,
   isStruct,
   recordText,
   rejectArrayUse,
   Span,
   writeUtf8,
+  type ColumnSet,
   type RowCodec,
   type SpillFile,
 } from '@lisping/core';
-import { NATIVE_TEXT } from '@lisping/core/formats';
 import type { RowContext } from '../api/context-types.ts';
 import type { GroupBody, GroupFunction } from '../logical/expressions.ts';
 import { hasColumn } from '../logical/merge-changes.ts';
@@ -173,7 +174,7 @@ function* sortedRowsOf({ keyString, codec, head, rest }: Group): Generator<Sorte
   for (let value: Span | undefined = head; value !== undefined; value = rest.next().value) {
     const { block, start } = value;
     const end = endOfSortKey(value);
-    const sortKey = NATIVE_TEXT.decodeLatin1(block.bytes, start, end);
+    const sortKey = decodeLatin1(block.bytes, start, end);
     yield { row: codec.read(block, end + 1, keyString), sortKey };
   }
 }
@@ -181,7 +182,7 @@ function* sortedRowsOf({ keyString, codec, head, rest }: Group): Generator<Sorte
 /** Returns the form of the key, which is the last field of a shuffled value. */
 function formIn({ block: { bytes }, end }: Span): string {
   if (bytes[end - 1] === SEPARATOR_BYTE) return '';
-  return NATIVE_TEXT.decode(bytes, bytes.lastIndexOf(SEPARATOR_BYTE, end - 1) + 1, end);
+  return decodeUtf8(bytes, bytes.lastIndexOf(SEPARATOR_BYTE, end - 1) + 1, end);
 }
 
 function* spansOf(values: Iterable<string>): Generator<Span, undefined> {

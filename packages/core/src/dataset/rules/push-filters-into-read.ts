@@ -17,9 +17,7 @@ export function pushFiltersIntoRead(plan: Plan, { analyzer }: RuleContext): Plan
   const consumers = listConsumers(plan);
   const steps = new Map<Node, LeadingStep | null>();
   const stepOf = (node: Node): LeadingStep | null => {
-    const step = steps.get(node) ?? asLeadingStep(node, analyzer);
-    steps.set(node, step);
-    return step;
+    return steps.getOrInsertComputed(node, () => asLeadingStep(node, analyzer));
   };
   const lastUnions = findLastUnions(plan, consumers);
   const usesOf = (read: Node): LeadingStep[][] => {

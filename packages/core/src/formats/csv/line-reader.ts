@@ -5,14 +5,13 @@
 // that handles every case. csv-parse may emit a row only after later input, so the lines fed to it
 // wait in a queue. If the oldest is invalid, such as `1,"open`, it is reported. If it is then
 // skipped, the lines behind it are read again.
-import { detach, encodeUtf8, type FormatContext } from '@lisping/core';
+import { detach, encodeUtf8, putUtf8, type FormatContext } from '@lisping/core';
 import { isRecord } from './non-rows.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { createCsvRows, csvProblem } from './parser.ts';
 import type { CsvRow, CsvRows } from './rows.ts';
 import type { RecordBuilder } from './record.ts';
 import { createScanner, FALLBACK_BYTES_MIN, type ScannedRecord } from './scanner.ts';
-import { NATIVE_TEXT } from '../decoder.ts';
 
 /** The result of `scanLine` for a line that must be passed to `line` instead. */
 export const DECLINED = -1;
@@ -170,7 +169,7 @@ function createTextScanner(
   return (line) => {
     current = line;
     const bytes = line.length <= SHORT_LINE_MAX ? reused : Buffer.from(line);
-    const length = bytes === reused ? NATIVE_TEXT.encode(line, reused, 0) : bytes.length;
+    const length = bytes === reused ? putUtf8(line, reused, 0) : bytes.length;
     return scanner.scan(bytes, 0, length) === length && !scanner.isUnusual() ? scanner : null;
   };
 }

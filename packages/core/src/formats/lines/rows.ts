@@ -1,13 +1,12 @@
 // The input format for the rows that an earlier pass has written, one per line.
 import { blockOf, RowCodec, type InputFormat } from '@lisping/core';
 import { createToObject } from '../compile.ts';
-import { NATIVE_TEXT } from '../decoder.ts';
 import { createLineSplitter } from './line-splitter.ts';
 import { createNumberedTextLines } from './numbered-lines.ts';
 
 /** Creates a `RowCodec` that uses the native functions of Node. */
 export function createRowCodec(columns: readonly string[] = []): RowCodec {
-  return new RowCodec(columns, { ...NATIVE_TEXT, createToObject });
+  return new RowCodec(columns, createToObject);
 }
 
 /** Reads the rows of a codec with these column names. */

@@ -1,7 +1,6 @@
 // Writes values in Parquet's PLAIN encoding. See Encodings.md in apache/parquet-format.
-import type { ByteWriter } from '@lisping/core';
+import { putUtf8, type ByteWriter } from '@lisping/core';
 import type { ParquetType, SchemaElement } from 'hyparquet';
-import { NATIVE_TEXT } from '../decoder.ts';
 import type { PhysicalValue } from '../types/column-type.ts';
 
 /** A BYTE_ARRAY starts with its length. */
@@ -109,7 +108,7 @@ export function writeText(out: ByteWriter, text: string): void {
   out.reserve(LENGTH_BYTES + 3 * text.length);
   const start = out.length + LENGTH_BYTES;
   const isCopied = text.length < NATIVE_LENGTH_MIN && copyAscii(text, out.bytes, start);
-  const length = isCopied ? text.length : NATIVE_TEXT.encode(text, out.bytes, start);
+  const length = isCopied ? text.length : putUtf8(text, out.bytes, start);
   out.view.setInt32(out.length, length, true);
   out.length = start + length;
 }

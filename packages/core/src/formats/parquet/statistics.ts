@@ -1,9 +1,8 @@
 // Finds the minimum and maximum of a column chunk, with which other programs skip row groups. The
 // rules are those of `ColumnOrder` in parquet.thrift of apache/parquet-format.
-import { compareRanges } from '@lisping/core';
+import { compareRanges, decodeLatin1 } from '@lisping/core';
 import type { SchemaElement, Statistics } from 'hyparquet';
 import { bigintOf } from '../binary/exact-values.ts';
-import { NATIVE_TEXT } from '../decoder.ts';
 import { LENGTH_BYTES, type PlainValues } from './plain.ts';
 
 /** The footer truncates longer strings, and rounds a truncated maximum up. */
@@ -131,5 +130,5 @@ function bytesAt({ layout, bytes, starts }: PlainValues, at: number): Uint8Array
 function copyBound(value: Uint8Array): string {
   const canRoundUp = (value[0] ?? 0) < LAST_LEAD_BYTE;
   const length = canRoundUp ? Math.min(BOUND_BYTES_MAX + 1, value.length) : value.length;
-  return NATIVE_TEXT.decodeLatin1(value, 0, length);
+  return decodeLatin1(value, 0, length);
 }

@@ -2,12 +2,12 @@
 // of one read.
 import {
   compressionOf,
+  decodeUtf8,
   type FormatContext,
   type InputFile,
   type InputFormat,
   type RangeReader,
 } from '@lisping/core';
-import { createDecoder } from '../decoder.ts';
 import { visitRecords } from './first-records.ts';
 
 const LF = 0x0a;
@@ -110,7 +110,7 @@ export function visitExcerpt<R>(
   const rejected: Rejected[] = [];
   const split = { file: file.path, fileSize: Infinity, start: 0, length: Infinity };
   const parser = format.open(split, emit, {
-    decode: createDecoder(),
+    decode: decodeUtf8,
     base: file.base,
     count() {},
     warn,

@@ -2,6 +2,7 @@
 // They keep their offsets.
 import {
   compressionOf,
+  decodeUtf8,
   type InputFile,
   type InputFormat,
   type OnRecord,
@@ -13,7 +14,6 @@ import {
   expansionError,
   FILE_BYTES_MAX,
 } from '../compression/decompress.ts';
-import { createDecoder } from '../decoder.ts';
 import { detectFileFormat } from '../hive/file-format.ts';
 import { COMMA, isWhiteSpace, OPEN_LIST } from '../json/characters.ts';
 import { isLimitError, limitError, MIB, withFileName } from '../limit-error.ts';
@@ -202,7 +202,7 @@ function openTrial(
   onRecord: OnRecord<unknown>,
 ): { readonly write: (bytes: Uint8Array) => boolean } {
   const split = { file: path, fileSize: Infinity, start: 0, length: Infinity };
-  const context = { decode: createDecoder(), base, count() {}, warn() {} };
+  const context = { decode: decodeUtf8, base, count() {}, warn() {} };
   let parser: RecordParser | undefined;
   const write = (bytes: Uint8Array): boolean => {
     try {

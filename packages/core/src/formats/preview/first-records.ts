@@ -1,6 +1,7 @@
 // Reads the first records of a file, and no more of it than they need.
 import {
   compressionOf,
+  decodeUtf8,
   LispingError,
   type ByteRange,
   type FormatContext,
@@ -9,7 +10,6 @@ import {
   type RangeReader,
 } from '@lisping/core';
 import { createDecompressingParser } from '../compression/decompress.ts';
-import { createDecoder } from '../decoder.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 /**
@@ -82,7 +82,7 @@ export function* visitRecords<R>(
     (record) => {
       if (!visitor.onRecord(record)) throw ENOUGH;
     },
-    { decode: createDecoder(), base, count() {}, warn, onSimilarFields, sideFile },
+    { decode: decodeUtf8, base, count() {}, warn, onSimilarFields, sideFile },
   );
   const parser = compression === null ? inner : createDecompressingParser(path, compression, inner);
   try {

@@ -23,8 +23,8 @@ export interface Encoding {
 
 /**
  * The multi-byte encodings, with their labels in lower case and without punctuation. As in
- * browsers, a label stands for the superset that Windows writes. @lisping/runtime/bundle chooses the tables
- * of a bundle by these names.
+ * browsers, a label stands for the superset that Windows writes. @lisping/runtime/bundle chooses
+ * the tables of a bundle by these names.
  */
 const MULTI_BYTE_LABELS = {
   big5: ['big5', 'big5hkscs'],

@@ -1,6 +1,5 @@
 // Turns a parser of UTF-8 into a text format, which reads other encodings and refuses binary files.
-import { adaptParsers, type Decoder, type InputFormat } from '@lisping/core';
-import { NATIVE_TEXT } from '../decoder.ts';
+import { adaptParsers, decodeLatin1, type Decoder, type InputFormat } from '@lisping/core';
 import { iconv } from '../libraries.ts';
 import { type Encoding, findEncoding, isMultiByte, type TextOptions } from './encodings.ts';
 import { withHeadCheck } from './head-check.ts';
@@ -41,7 +40,7 @@ function createSingleByteDecoder(name: string): Decoder {
   const decoder = iconv().getDecoder(name); // it keeps no state between calls
   return (bytes, start, end) => {
     // ASCII is the same in all these encodings, and Node decodes it several times as fast.
-    const text = NATIVE_TEXT.decodeLatin1(bytes, start, end);
+    const text = decodeLatin1(bytes, start, end);
     if (!/[\x80-\xff]/.test(text)) return text;
     return decoder.write(Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start));
   };

@@ -2,6 +2,7 @@
 // it throws on a lone surrogate instead of silently replacing it.
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { ByteWriter } from './byte-writer.ts';
+import { putUtf8 } from './native-text.ts';
 
 const NATIVE_MIN = 24; // for shorter strings, a call into native code costs more than it saves
 const LONE_SURROGATE = /\p{Surrogate}/u;
@@ -23,12 +24,6 @@ const SPECIAL_IN_TEXT: SpecialCharacters = { below: 0x0e, other: BACKSLASH };
 const SPECIAL_IN_JSON: SpecialCharacters = { below: 0x20, other: QUOTE };
 
 /**
- * Writes a string as UTF-8 at `at`, where three bytes per code unit are free, and returns the
- * number of bytes. A lone surrogate becomes U+FFFD.
- */
-export type Encoder = (text: string, bytes: Uint8Array, at: number) => number;
-
-/**
  * Encodes a string as UTF-8.
  *
  * @throws `LISPING_E_VALUE` if the string contains a lone surrogate.
@@ -41,13 +36,13 @@ export function encodeUtf8(text: string): Uint8Array {
   return out.take();
 }
 
-/** Appends a string as UTF-8. `encode` only makes that faster. */
-export function writeUtf8(out: ByteWriter, text: string, encode?: Encoder): void {
+/** Appends a string as UTF-8. */
+export function writeUtf8(out: ByteWriter, text: string): void {
   out.reserve(text.length * 3);
   const { bytes } = out;
-  if (encode !== undefined && text.length >= NATIVE_MIN) {
-    const length = encode(text, bytes, out.length);
-    // `encode` would replace a lone surrogate, which the loop below reports. ASCII has none.
+  if (text.length >= NATIVE_MIN) {
+    const length = putUtf8(text, bytes, out.length);
+    // `putUtf8` would replace a lone surrogate, which the loop below reports. ASCII has none.
     if (length === text.length || !LONE_SURROGATE.test(text)) {
       out.length += length;
       return;
@@ -70,14 +65,8 @@ export function writeUtf8(out: ByteWriter, text: string, encode?: Encoder): void
  * Like `writeUtf8`, but writes ASCII `c` as a backslash and `escapes[c]` if that is not 0. Returns
  * whether it escaped anything. Only TAB, LF, CR and the backslash may have an entry in `escapes`.
  */
-export function writeEscapedUtf8(
-  out: ByteWriter,
-  text: string,
-  escapes: Uint8Array,
-  encode?: Encoder,
-): boolean {
-  if (text.length >= NATIVE_MIN && writeUnlessSpecial(out, text, SPECIAL_IN_TEXT, encode))
-    return false;
+export function writeEscapedUtf8(out: ByteWriter, text: string, escapes: Uint8Array): boolean {
+  if (text.length >= NATIVE_MIN && writeUnlessSpecial(out, text, SPECIAL_IN_TEXT)) return false;
   out.reserve(text.length * 3);
   const { bytes } = out;
   let at = out.length;
@@ -106,21 +95,16 @@ export function writeEscapedUtf8(
  * Appends a string that every codec writes unchanged: ASCII without a control character, quote or
  * backslash. For any other string, it appends nothing and returns false.
  */
-export function writePlain(out: ByteWriter, text: string, encode?: Encoder): boolean {
-  return writeUnlessSpecial(out, text, SPECIAL_IN_JSON, encode);
+export function writePlain(out: ByteWriter, text: string): boolean {
+  return writeUnlessSpecial(out, text, SPECIAL_IN_JSON);
 }
 
-function writeUnlessSpecial(
-  out: ByteWriter,
-  text: string,
-  special: SpecialCharacters,
-  encode: Encoder | undefined,
-): boolean {
+function writeUnlessSpecial(out: ByteWriter, text: string, special: SpecialCharacters): boolean {
   const { length } = text;
   out.reserve(length * 3);
   const { bytes, length: start } = out;
-  if (encode !== undefined && length >= NATIVE_MIN) {
-    if (encode(text, bytes, start) !== length) return false;
+  if (length >= NATIVE_MIN) {
+    if (putUtf8(text, bytes, start) !== length) return false;
     if (hasSpecialByte(out.view, start, start + length, special)) return false;
   } else {
     const { below, other } = special;

@@ -5,14 +5,9 @@ import { caseCount } from '@lisping/test-support/cases';
 import { ESCAPES } from '../codec/escape.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { ByteWriter } from './byte-writer.ts';
-import { decodeUtf8, isValidUtf8 } from './utf8-decode.ts';
-import {
-  encodeUtf8,
-  writeEscapedUtf8,
-  writePlain,
-  writeUtf8,
-  type Encoder,
-} from './utf8-encode.ts';
+import { decodeUtf8 } from './native-text.ts';
+import { isValidUtf8 } from './utf8-validate.ts';
+import { encodeUtf8, writeEscapedUtf8, writePlain, writeUtf8 } from './utf8-encode.ts';
 
 const reference = new TextDecoder('utf-8', { ignoreBOM: true });
 const strict = new TextDecoder('utf-8', { ignoreBOM: true, fatal: true });
@@ -74,27 +69,23 @@ test('encodes well-formed text like TextEncoder, and rejects a lone surrogate', 
 });
 
 test('finds each special character at each position of a string that it encodes natively', () => {
-  const encode: Encoder = (text, target, at) =>
-    new TextEncoder().encodeInto(text, target.subarray(at)).written;
   for (let code = 0; code <= 0x80; code++) {
     for (let at = 0; at < 27; at++) {
       const char = String.fromCharCode(code);
       const text = char.padStart(at + 1, 'a').padEnd(27, 'a');
       const escaped = '\t\n\r\\'.includes(char) ? JSON.stringify(text).slice(1, -1) : text;
       const out = new ByteWriter();
-      writeEscapedUtf8(out, text, ESCAPES, encode);
+      writeEscapedUtf8(out, text, ESCAPES);
       expect(decodeUtf8(out.take())).toBe(escaped);
-      expect(writePlain(out, text, encode)).toBe(code < 0x80 && JSON.stringify(char).length === 3);
+      expect(writePlain(out, text)).toBe(code < 0x80 && JSON.stringify(char).length === 3);
     }
   }
 });
 
-test('a native encoder changes neither the bytes nor the error for a lone surrogate', () => {
-  const encode: Encoder = (text, target, at) =>
-    new TextEncoder().encodeInto(text, target.subarray(at)).written;
+test('a long string, which is encoded natively, has the same error for a lone surrogate', () => {
   const text = 'é😀'.repeat(20);
   const out = new ByteWriter();
-  writeUtf8(out, text, encode);
-  expect(out.take()).toEqual(encodeUtf8(text));
-  expect(() => writeUtf8(out, `${text}\ud800`, encode)).toThrow(/lone surrogate/);
+  writeUtf8(out, text);
+  expect(out.take()).toEqual(new TextEncoder().encode(text));
+  expect(() => writeUtf8(out, `${text}\ud800`)).toThrow(/lone surrogate/);
 });

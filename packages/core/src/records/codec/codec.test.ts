@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { bytesCodec } from './bytes.ts';
 import type { Codec, Role } from './codec.ts';
 import { int } from './int.ts';
@@ -24,8 +24,8 @@ function encoded(codec: Codec<unknown>, value: unknown, role: Role = 'value'): U
 function roundTrip(codec: Codec<unknown>, value: unknown, role: Role = 'value'): unknown {
   const bytes = encoded(codec, value, role);
   const wire = wireOf(codec);
-  if (role === 'key') return wire.read(bytes, 0, bytes.length, role, decodeUtf8);
-  return readValue(wire, bytes, 0, bytes.length, decodeUtf8);
+  if (role === 'key') return wire.read(bytes, 0, bytes.length, role);
+  return readValue(wire, bytes, 0, bytes.length);
 }
 
 const anything = fc.anything({

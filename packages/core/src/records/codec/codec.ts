@@ -3,8 +3,6 @@
 // An encoded key or value contains no LF or CR, and a key contains no TAB, so a pair passes through
 // Hadoop Streaming unchanged as `key TAB value LF`. Every host hashes and sorts this encoded form.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
-import type { Decoder } from '../bytes/utf8-decode.ts';
-import type { Encoder } from '../bytes/utf8-encode.ts';
 
 /** A buffer that holds many encoded values. */
 export interface Block {
@@ -62,21 +60,14 @@ export interface Wire {
   /** For a tuple: the codecs of its elements. */
   readonly elements?: readonly Codec<unknown>[];
   /** Appends the encoded form. May leave partial output if it throws an `InvalidValueError`. */
-  write(out: ByteWriter, value: unknown, role: Role, encode?: Encoder): void;
+  write(out: ByteWriter, value: unknown, role: Role): void;
   /**
    * Present if keys are raw bytes. Copies a key into `target`, which must have room for it, and
    * throws the same errors as `write`.
    */
   readonly putKeyRange?: PutRange;
   /** `block` holds `bytes`, if the caller has one. */
-  read(
-    bytes: Uint8Array,
-    start: number,
-    end: number,
-    role: Role,
-    decode: Decoder,
-    block?: Block,
-  ): unknown;
+  read(bytes: Uint8Array, start: number, end: number, role: Role, block?: Block): unknown;
   /** Returns false if `codec` is a copy of this built-in codec with an overridden method. */
   readonly isOf?: (codec: Codec<unknown>) => boolean;
 }

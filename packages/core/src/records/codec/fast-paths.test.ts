@@ -3,19 +3,17 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
-import { encodeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
+import { encodeUtf8 } from '../bytes/utf8-encode.ts';
 import type { Codec } from './codec.ts';
 import { json } from './json.ts';
 import { text } from './text.ts';
 import { wireOf } from './wire.ts';
 
-const native: Encoder = (string, bytes, at) => Buffer.from(bytes.buffer).write(string, at);
-
-function written(codec: Codec<unknown>, value: unknown, encode?: Encoder): string {
+function written(codec: Codec<unknown>, value: unknown): string {
   const out = new ByteWriter();
   out.writeByte(0x3e);
-  wireOf(codec).write(out, value, 'value', encode);
+  wireOf(codec).write(out, value, 'value');
   return decodeUtf8(out.bytes, 1, out.length);
 }
 
@@ -34,17 +32,17 @@ test.each(['', '"', '\\', '\t', '\n', '\r', '\0', '\x1f', '\x7f', 'é', '\u0122'
   (special) => {
     for (const value of around(special)) {
       expect(written(json(), value)).toBe(JSON.stringify(value));
-      expect(written(json(), value, native)).toBe(JSON.stringify(value));
       expect(json().decode(encodeUtf8(JSON.stringify(value)))).toBe(value);
-      expect(written(text(), value, native)).toBe(written(text(), value));
+      const escaped = value.replace(/[\\\t\n\r]/, (char) => JSON.stringify(char).slice(1, -1));
+      expect(written(text(), value)).toBe(escaped);
     }
   },
 );
 
-test('does not let a native encoder replace a lone surrogate', () => {
+test('does not let the native encoder replace a lone surrogate', () => {
   for (const value of around('\ud800')) {
-    expect(written(json(), value, native)).toBe(JSON.stringify(value));
-    expect(() => written(text(), value, native)).toThrow('lone surrogate');
+    expect(written(json(), value)).toBe(JSON.stringify(value));
+    expect(() => written(text(), value)).toThrow('lone surrogate');
   }
 });
 

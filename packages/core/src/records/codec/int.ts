@@ -1,5 +1,5 @@
 // The codec for integers as decimal text.
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { rejectCodecOptions } from '../errors/surplus-arguments.ts';

@@ -1,7 +1,7 @@
 // The lossless JSON codec, which is the default for values.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
-import { decodeUtf8, type Decoder } from '../bytes/utf8-decode.ts';
-import { writePlain, writeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
+import { writePlain, writeUtf8 } from '../bytes/utf8-encode.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { rejectCodecOptions } from '../errors/surplus-arguments.ts';
 import { builtIn, type BuiltInCodec, type Wire } from './codec.ts';
@@ -33,14 +33,14 @@ export function encodeJsonKey(key: unknown): string {
 /**
  * Appends a value as JSON. Integers and plain strings, the most common values, skip `stringify`.
  */
-export function writeJson(out: ByteWriter, value: unknown, encode?: Encoder): void {
+export function writeJson(out: ByteWriter, value: unknown): void {
   if (typeof value === 'number' && Number.isSafeInteger(value)) {
     out.writeInteger(value);
     return;
   }
   if (typeof value === 'string') {
     out.writeByte(QUOTE);
-    if (writePlain(out, value, encode)) {
+    if (writePlain(out, value)) {
       out.writeByte(QUOTE);
       return;
     }
@@ -60,7 +60,7 @@ function isPlainString(bytes: Uint8Array, start: number, end: number): boolean {
 }
 
 /** Parses JSON. Integers and plain strings skip `JSON.parse`. */
-function decodeJson(bytes: Uint8Array, start: number, end: number, decode: Decoder): unknown {
+function decodeJson(bytes: Uint8Array, start: number, end: number): unknown {
   if (end > start && end - start <= DIGITS_MAX) {
     const isNegative = end - start > 1 && bytes[start] === MINUS && bytes[start + 1] !== ZERO;
     let value = 0;
@@ -73,8 +73,8 @@ function decodeJson(bytes: Uint8Array, start: number, end: number, decode: Decod
     }
     if (at === end) return isNegative ? -value : value;
   }
-  if (isPlainString(bytes, start, end)) return decode(bytes, start + 1, end - 1);
-  return parseJson(decode(bytes, start, end));
+  if (isPlainString(bytes, start, end)) return decodeUtf8(bytes, start + 1, end - 1);
+  return parseJson(decodeUtf8(bytes, start, end));
 }
 
 /** Like `JSON.parse`, but throws the error of a codec. */
@@ -94,17 +94,17 @@ export function parseJson(text: string): unknown {
 const wire: Wire = {
   name: 'json',
   missing: 'empty',
-  write(out, value, role, encode) {
+  write(out, value, role) {
     if (typeof value === 'object' && role === 'key') writeUtf8(out, encodeJsonKey(value));
-    else writeJson(out, value, encode);
+    else writeJson(out, value);
   },
-  read: (bytes, start, end, _role, decode) => decodeJson(bytes, start, end, decode),
+  read: (bytes, start, end) => decodeJson(bytes, start, end),
 };
 
 const JSON_CODEC: BuiltInCodec<unknown> = builtIn(
   {
     encode: encodeJson,
-    decode: (bytes) => decodeJson(bytes, 0, bytes.length, decodeUtf8),
+    decode: (bytes) => decodeJson(bytes, 0, bytes.length),
   },
   wire,
 );

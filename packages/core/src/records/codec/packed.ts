@@ -9,7 +9,6 @@
 // range of characters, which marks the end of the word. For example, the numbers 3, NaN and 32
 // become `~3!_1`.
 import { ByteWriter } from '../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { builtIn, WIRE, type BuiltInCodec, type Wire } from './codec.ts';
 
 /** Converts an accumulator to `width` numbers and back. */
@@ -49,8 +48,8 @@ export function packedCodec(
       else if (packing.pack(total, numbers, 0)) writeNumbers(out, numbers);
       else plain.write(out, total, role);
     },
-    read(bytes, start, end, role, decode, block) {
-      if (bytes[start] !== PACKED) return plain.read(bytes, start, end, role, decode, block);
+    read(bytes, start, end, role, block) {
+      if (bytes[start] !== PACKED) return plain.read(bytes, start, end, role, block);
       readNumbers(bytes, start + 1, numbers);
       return packing.unpack(numbers, 0);
     },
@@ -60,8 +59,7 @@ export function packedCodec(
     wire.write(out, total, 'value');
     return out.take();
   };
-  const decode = (bytes: Uint8Array): unknown =>
-    wire.read(bytes, 0, bytes.length, 'value', decodeUtf8);
+  const decode = (bytes: Uint8Array): unknown => wire.read(bytes, 0, bytes.length, 'value');
   return builtIn({ encode, decode }, wire);
 }
 

@@ -3,7 +3,7 @@
 //   ["a",9] ["a",#c022000000000000]   ["a",10] ["a",#c024000000000000]
 //
 // Like a digit, `#` sorts after the quote of a string, and before the start of any other value.
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { writeUtf8 } from '../bytes/utf8-encode.ts';
 import { builtIn, type BuiltInCodec } from './codec.ts';
 import { JSON_STRING_OR_NUMBER, replaceJsonTokens } from './json-tokens.ts';
@@ -36,10 +36,10 @@ export const SORTABLE_JSON: BuiltInCodec<unknown> = builtIn(
   {
     name: 'sortableJson',
     missing: 'empty',
-    write(out, value, role, encode) {
+    write(out, value, role) {
       const json = role === 'key' ? encodeJsonKey(value) : encodeJson(value);
-      writeUtf8(out, toSortable(json), encode);
+      writeUtf8(out, toSortable(json));
     },
-    read: (bytes, start, end, _role, decode) => parseSortable(decode(bytes, start, end)),
+    read: (bytes, start, end) => parseSortable(decodeUtf8(bytes, start, end)),
   },
 );

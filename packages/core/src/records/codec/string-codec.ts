@@ -1,6 +1,6 @@
 // Builds a codec from a conversion to text and back. For example, `sortableInt()` prints 10 as
 // `b10`.
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { writeUtf8 } from '../bytes/utf8-encode.ts';
 import { builtIn, type BuiltInCodec, type Codec, type Wire } from './codec.ts';
 
@@ -22,7 +22,7 @@ export function stringCodec<T>(
     name,
     missing: 'empty',
     write: (out, value) => writeUtf8(out, print(value)),
-    read: (bytes, start, end, _role, decodeText) => parse(decodeText(bytes, start, end)),
+    read: (bytes, start, end) => parse(decodeUtf8(bytes, start, end)),
   };
   return builtIn(publicCodec, wire);
 }

@@ -1,5 +1,5 @@
 // The codec for strings: UTF-8, with backslash, TAB, LF and CR escaped.
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { writeEscapedUtf8 } from '../bytes/utf8-encode.ts';
 import { isDecimal } from '../decimal/decimal.ts';
 import { describeValue } from '../errors/describe.ts';
@@ -13,18 +13,18 @@ const BACKSLASH = 0x5c;
 const wire: Wire = {
   name: 'text',
   missing: 'marked',
-  write(out, value, role, encode) {
+  write(out, value, role) {
     if (typeof value !== 'string') throw notAStringError(value, role);
-    writeEscapedUtf8(out, value, ESCAPES, encode);
+    writeEscapedUtf8(out, value, ESCAPES);
   },
-  read(bytes, start, end, _role, decode) {
+  read(bytes, start, end) {
     for (let at = start; at < end; at++) {
       if (bytes[at] === BACKSLASH) {
         const plain = unescapeBytes(bytes, start, end);
-        return decode(plain, 0, plain.length);
+        return decodeUtf8(plain);
       }
     }
-    return decode(bytes, start, end);
+    return decodeUtf8(bytes, start, end);
   },
 };
 

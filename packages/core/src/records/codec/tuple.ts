@@ -3,7 +3,6 @@
 // order, removes TAB, LF and CR, and makes the space sort before any continuation of an element.
 //   ['a', 10] "a b10 "   ['a b', 9] "a!Pb a9 "
 import { ByteWriter } from '../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { LispingError } from '../errors/lisping-error.ts';
@@ -86,7 +85,7 @@ export function tupleOf(codecs: readonly Codec<unknown>[]): BuiltInCodec<unknown
         wire.write(out, value, 'value');
         return out.take();
       },
-      decode: (bytes) => wire.read(bytes, 0, bytes.length, 'value', decodeUtf8) as unknown[],
+      decode: (bytes) => wire.read(bytes, 0, bytes.length, 'value') as unknown[],
     },
     wire,
   );

@@ -1,7 +1,5 @@
 // Looks up the `Wire` of a codec, and encodes missing values.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
-import type { Decoder } from '../bytes/utf8-decode.ts';
-import type { Encoder } from '../bytes/utf8-encode.ts';
 import { WIRE, type Block, type Codec, type Wire } from './codec.ts';
 import { userWire } from './user-codec.ts';
 
@@ -26,9 +24,9 @@ export function codecName(codec: Codec<unknown>): string {
 }
 
 /** Appends a value. `undefined` is written as a missing value. */
-export function writeValue(out: ByteWriter, wire: Wire, value: unknown, encode?: Encoder): void {
+export function writeValue(out: ByteWriter, wire: Wire, value: unknown): void {
   if (value !== undefined) {
-    wire.write(out, value, 'value', encode);
+    wire.write(out, value, 'value');
   } else if (wire.missing === 'marked') {
     out.writeByte(BACKSLASH); // \N cannot occur in escaped text
     out.writeByte(LETTER_N);
@@ -41,12 +39,11 @@ export function readValue(
   bytes: Uint8Array,
   start: number,
   end: number,
-  decode: Decoder,
   block?: Block,
 ): unknown {
   const missing =
     wire.missing === 'empty'
       ? start === end
       : end - start === 2 && bytes[start] === BACKSLASH && bytes[start + 1] === LETTER_N;
-  return missing ? undefined : wire.read(bytes, start, end, 'value', decode, block);
+  return missing ? undefined : wire.read(bytes, start, end, 'value', block);
 }

@@ -1,5 +1,5 @@
 // Formats arbitrary user values for error messages.
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { hasDecimalBrand } from '../decimal/brand.ts';
 import { allParts, isTangled, type PartsOf } from '../links.ts';
 

@@ -7,7 +7,7 @@
 //
 // A task without output writes an empty part.
 import { ByteWriter } from '../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { utf8Length, writeUtf8 } from '../bytes/utf8-encode.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { parseJson } from '../strings.ts';

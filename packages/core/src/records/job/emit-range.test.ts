@@ -3,7 +3,7 @@
 import { deepStrictEqual } from 'node:assert/strict';
 import { describe, expect, test } from 'vitest';
 import { runMap, runRecords, taskConfigOf } from '../../../test/records/support/run-records.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { encodeUtf8 } from '../bytes/utf8-encode.ts';
 import { bytesCodec } from '../codec/bytes.ts';
 import type { Codec } from '../codec/codec.ts';

@@ -3,7 +3,7 @@
 // (ADR 58).
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { hashKey, partitionOfHash } from '../bytes/hash.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { writeKey } from '../rows/key-writer.ts';
 import type { AnyJob } from './any-job.ts';

@@ -1,4 +1,5 @@
-// The interface between the engine and output formats. The built-in ones are in @lisping/core/formats.
+// The interface between the engine and output formats. The built-in ones are in
+// @lisping/core/formats.
 import { describeValue } from '../errors/describe.ts';
 import type { FormatContext, InputFormat, RangeReader } from '../input/format.ts';
 import type { DeclaredColumns, TableTarget } from '../input/table-file.ts';

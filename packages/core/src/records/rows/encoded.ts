@@ -2,7 +2,7 @@
 // `ByteWriter` that they reuse, and decode them in place. The bytes are UTF-8 without TAB, LF or
 // CR, so they need no escaping.
 import { appendWords, ByteWriter, WORD_SLACK } from '../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { writeUtf8 } from '../bytes/utf8-encode.ts';
 import { blockOf, builtIn, type Block, type BuiltInCodec, type Codec } from '../codec/codec.ts';
 import { wireOf } from '../codec/wire.ts';
@@ -60,8 +60,7 @@ export const AS_SPAN: BuiltInCodec<unknown> = builtIn<unknown>(
     missing: 'empty',
     borrowsBuffers: true,
     write,
-    read: (bytes, start, end, _role, _decode, block = blockOf(bytes)) =>
-      new Span(block, start, end),
+    read: (bytes, start, end, _role, block = blockOf(bytes)) => new Span(block, start, end),
   },
 );
 
@@ -73,7 +72,7 @@ export const AS_STRING: BuiltInCodec<unknown> = builtIn<unknown>(
     missing: 'empty',
     borrowsBuffers: true,
     write,
-    read: (bytes, start, end, _role, decode) => decode(bytes, start, end),
+    read: (bytes, start, end) => decodeUtf8(bytes, start, end),
   },
 );
 

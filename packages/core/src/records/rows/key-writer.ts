@@ -4,7 +4,6 @@
 // For example, the key 1 is `$bff`: the tag of numbers, and the double in hexadecimal with its sign
 // bit flipped. Trailing zeros and the final END are dropped.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
-import type { Encoder } from '../bytes/utf8-encode.ts';
 import { isPlainObject } from '../codec/json-check.ts';
 import { checkNesting } from '../codec/nesting.ts';
 import {
@@ -36,28 +35,23 @@ const bits = new DataView(new ArrayBuffer(8));
  * @throws `LISPING_E_VALUE` for anything else, for NaN, for an invalid Date, and for a lone
  * surrogate.
  */
-export function writeKey(out: ByteWriter, key: unknown, encode?: Encoder): void {
-  writeKeyPart(out, key, encode);
+export function writeKey(out: ByteWriter, key: unknown): void {
+  writeKeyPart(out, key);
   while (out.bytes[out.length - 1] === END) out.length--;
 }
 
 /** Like `writeKey`, but no result is a prefix of another, so that anything may follow it. */
-export function writeKeyPart(out: ByteWriter, key: unknown, encode?: Encoder): void {
+export function writeKeyPart(out: ByteWriter, key: unknown): void {
   try {
-    writeValue(out, key, encode, 0);
+    writeValue(out, key, 0);
   } catch (error) {
     throw withPath(error, key);
   }
 }
 
-function writeValue(
-  out: ByteWriter,
-  key: unknown,
-  encode: Encoder | undefined,
-  depth: number,
-): void {
+function writeValue(out: ByteWriter, key: unknown, depth: number): void {
   if (typeof key === 'string') {
-    if (!writePlainString(out, key, encode)) writeEscapedString(out, wellFormed(key), encode);
+    if (!writePlainString(out, key)) writeEscapedString(out, wellFormed(key));
     return;
   }
   if (typeof key === 'number' && !Number.isNaN(key)) {
@@ -65,7 +59,7 @@ function writeValue(
   } else if (Array.isArray(key) && (isRowArray(key) || isMatch(key))) {
     checkNesting(key, depth);
     out.writeByte(KEY_TAGS.array);
-    for (let at = 0; at < key.length; at++) writeValue(out, key[at], encode, depth + 1);
+    for (let at = 0; at < key.length; at++) writeValue(out, key[at], depth + 1);
   } else if (key === null) {
     out.writeByte(KEY_TAGS.null);
   } else if (typeof key === 'boolean') {
@@ -77,8 +71,8 @@ function writeValue(
     checkNesting(key, depth);
     out.writeByte(KEY_TAGS.struct);
     for (const name of fieldNamesOf(key)) {
-      writeValue(out, name, encode, depth + 1);
-      writeValue(out, key[name], encode, depth + 1);
+      writeValue(out, name, depth + 1);
+      writeValue(out, key[name], depth + 1);
     }
   } else {
     writeNumber(out, KEY_TAGS.date, timeOf(key));

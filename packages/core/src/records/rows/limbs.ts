@@ -1,7 +1,7 @@
 // Splits a huge BigInt, such as a bitset, into limbs of `LIMB_BITS`, and joins them again. Shifting
 // it by one limb at a time would copy the whole number for each limb. A limb is exactly 14 octal
 // digits, and V8 converts between a BigInt and octal text in linear time.
-import type { Decoder } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { LIMB_BITS } from './row-format.ts';
 
 const LIMB_DIGITS = Number(LIMB_BITS) / 3;
@@ -42,7 +42,7 @@ function parseHalf(digits: string, start: number): number {
 }
 
 /** Returns the value of one or more limbs, which start with the lowest. */
-export function joinLimbs(limbs: readonly number[], decode: Decoder): bigint {
+export function joinLimbs(limbs: readonly number[]): bigint {
   const digits = new Uint8Array(limbs.length * LIMB_DIGITS);
   let end = digits.length;
   for (const limb of limbs) {
@@ -51,7 +51,7 @@ export function joinLimbs(limbs: readonly number[], decode: Decoder): bigint {
     printHalf(digits, end - HALF_DIGITS, upper);
     end -= LIMB_DIGITS;
   }
-  return BigInt(`0o${decode(digits, 0, digits.length)}`);
+  return BigInt(`0o${decodeUtf8(digits, 0, digits.length)}`);
 }
 
 function printHalf(digits: Uint8Array, end: number, half: number): void {

@@ -7,18 +7,13 @@ import { blockOf } from '../codec/codec.ts';
 import { NOTHING, projectionOnto, WHOLE } from '../codec/projection.ts';
 import { decimal, fromUnscaled } from '../decimal/decimal.ts';
 import { RowCodec } from './row-codec.ts';
-import type { Accelerators } from './row-format.ts';
+import type { CreateToObject } from './row-format.ts';
 import { copyRow, validateRow } from './row.ts';
 import { SHAPES_MAX } from './shapes.ts';
 
 const COLUMNS = ['id', 'a', 'b', 'é'];
-const NATIVE: Accelerators = {
-  encode: (text, bytes, at) => Buffer.from(bytes.buffer, bytes.byteOffset).write(text, at),
-  decode: (bytes, start, end) => Buffer.from(bytes).toString('utf8', start, end),
-  decodeLatin1: (bytes, start, end) => Buffer.from(bytes).toString('latin1', start, end),
-  createToObject: (names) => (values) =>
-    Object.fromEntries(names.map((name, at) => [name, values[at]])),
-};
+const createToObject: CreateToObject = (names) => (values) =>
+  Object.fromEntries(names.map((name, at) => [name, values[at]]));
 
 const UNITS = [...'\0\t\n\r\x0e\x10\x11\x12\x7f~\\aé\ufeff'.split(''), '\ud800', '\udc00', '𝒳'];
 const strings = fc.oneof(
@@ -81,7 +76,7 @@ function outcomeOf(convert: () => unknown): { row?: unknown; error?: string } {
 }
 
 test('a row survives the codec, and its bytes do not depend on the rows before it', async () => {
-  const used = new RowCodec(COLUMNS, NATIVE);
+  const used = new RowCodec(COLUMNS, createToObject);
   const property = fc.property(rows, (row) => {
     const text = used.toText(row);
     expect(text).toBe(new RowCodec(COLUMNS).toText(row));
@@ -115,7 +110,7 @@ test('the codec, a copy and the validation accept the same rows, with the same e
 });
 
 test('objects that are used as maps survive beyond the bound on shapes', () => {
-  const codec = new RowCodec(COLUMNS, NATIVE);
+  const codec = new RowCodec(COLUMNS, createToObject);
   const maps = Array.from({ length: 3 * SHAPES_MAX }, (_, n) => ({
     id: n,
     [`k${n % 5000}`]: { a: n },

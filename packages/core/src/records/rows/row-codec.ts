@@ -1,9 +1,8 @@
 // The codec for the rows of one program.
 import { ByteWriter } from '../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
-import { writeUtf8 } from '../bytes/utf8-encode.ts';
+import { decodeLatin1, decodeUtf8, putUtf8 } from '../bytes/native-text.ts';
 import { blockOf, builtIn, type Block, type BuiltInCodec } from '../codec/codec.ts';
-import type { Accelerators } from './row-format.ts';
+import type { CreateToObject } from './row-format.ts';
 import { RowReader } from './row-reader.ts';
 import { RowWriter, type RowWriterOptions } from './row-writer.ts';
 import { ShapeCodec } from './shapes.ts';
@@ -19,26 +18,26 @@ import { ShapeCodec } from './shapes.ts';
 export class RowCodec {
   readonly columns: readonly string[];
   readonly #shapes: ShapeCodec;
-  readonly #accelerators: Accelerators;
+  readonly #createToObject: CreateToObject | undefined;
   readonly #writer: RowWriter;
   readonly #reader: RowReader;
   readonly #scratch = new ByteWriter();
 
-  constructor(columns: readonly string[] = [], accelerators: Accelerators = {}) {
+  constructor(columns: readonly string[] = [], createToObject?: CreateToObject) {
     this.columns = columns;
     this.#shapes = new ShapeCodec(columns);
-    this.#accelerators = accelerators;
+    this.#createToObject = createToObject;
     this.#writer = this.createWriter();
     this.#reader = this.createReader();
   }
 
   createWriter(options: RowWriterOptions = {}): RowWriter {
-    return new RowWriter(this.#shapes, this.#accelerators.encode, options);
+    return new RowWriter(this.#shapes, options);
   }
 
   /** Creates a reader for rows in the order in which they are stored. */
   createReader(): RowReader {
-    return new RowReader(this.#shapes, this.#accelerators);
+    return new RowReader(this.#shapes, 'stored', this.#createToObject);
   }
 
   /**
@@ -46,8 +45,7 @@ export class RowCodec {
    * advance.
    */
   createRandomReader(): RowReader {
-    const { decodeLatin1: _, ...accelerators } = this.#accelerators;
-    return new RowReader(this.#shapes, accelerators);
+    return new RowReader(this.#shapes, 'random', this.#createToObject);
   }
 
   /** Decodes the row at `start`, as `RowReader.read` does. */
@@ -61,24 +59,21 @@ export class RowCodec {
    * @throws `LISPING_E_VALUE` for an invalid row.
    */
   toText(row: unknown): string {
-    const { decode = decodeUtf8 } = this.#accelerators;
     const out = this.#scratch;
     out.length = 0;
     this.#writer.write(out, row);
-    return decode(out.bytes, 0, out.length);
+    return decodeUtf8(out.bytes, 0, out.length);
   }
 
   /** The inverse of `toText`. */
   fromText(text: string): unknown {
-    const { encode, decodeLatin1 } = this.#accelerators;
     const out = this.#scratch;
     out.length = 0;
     out.reserve(3 * text.length + 1);
-    if (encode === undefined) writeUtf8(out, text);
-    else out.length = encode(text, out.bytes, 0);
+    out.length = putUtf8(text, out.bytes, 0);
     const { bytes, view, length } = out;
     bytes[length] = 0; // no row goes on with what the buffer held before
-    const latin1 = length === text.length ? text : (decodeLatin1?.(bytes, 0, length) ?? '');
+    const latin1 = length === text.length ? text : decodeLatin1(bytes, 0, length);
     return this.#reader.read({ bytes, view, text: latin1, textStart: 0 }, 0);
   }
 
@@ -105,7 +100,7 @@ export class RowCodec {
         name: 'row',
         missing: 'empty',
         write,
-        read: (bytes, start, end, _role, _decode, block) =>
+        read: (bytes, start, end, _role, block) =>
           block ? this.read(block, start) : this.read(blockOf(bytes.subarray(start, end)), 0),
       },
     );

@@ -14,8 +14,6 @@
 //
 // The bytes of a row depend only on the row and on the program, never on what a task has written
 // before. That lets them break ties alike on every host.
-import type { Decoder } from '../bytes/utf8-decode.ts';
-import type { Encoder } from '../bytes/utf8-encode.ts';
 
 export const END = 0x10;
 export const NULL = 0x21;
@@ -69,11 +67,5 @@ export function fromTagged(word: number): number {
   return fromDigits(word) & (SMALL_LIMIT - 1);
 }
 
-/** The native functions of a host. They give the same results as those of core, only faster. */
-export interface Accelerators {
-  readonly encode?: Encoder;
-  readonly decode?: Decoder;
-  readonly decodeLatin1?: Decoder;
-  /** Returns a function that gives the first values these names. */
-  readonly createToObject?: (names: readonly string[]) => (values: readonly unknown[]) => unknown;
-}
+/** Returns a function that gives the first values these names. A host may compile a faster one. */
+export type CreateToObject = (names: readonly string[]) => (values: readonly unknown[]) => unknown;

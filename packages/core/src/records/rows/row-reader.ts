@@ -2,7 +2,7 @@
 // Each value starts with a tag, and an object's values precede its shape, the list of its property
 // names. A decoded row shares no memory with the block, so the block can be reused.
 import { SLICED_LENGTH_MIN } from '../bytes/detach.ts';
-import { decodeUtf8, type Decoder } from '../bytes/utf8-decode.ts';
+import { decodeLatin1, decodeUtf8 } from '../bytes/native-text.ts';
 import type { Block } from '../codec/codec.ts';
 import { fromUnscaled, type Decimal } from '../decimal/decimal.ts';
 import { joinLimbs } from './limbs.ts';
@@ -29,7 +29,7 @@ import {
   STRING,
   TRUE,
   WORD_VALUES,
-  type Accelerators,
+  type CreateToObject,
 } from './row-format.ts';
 import { dateAt } from './row.ts';
 import { corruptRowError, ShapeCache, type ShapeCodec } from './shapes.ts';
@@ -50,16 +50,15 @@ export class RowReader {
   /** The position of the next byte. After `read`, it is the end of the row. */
   at = 0;
   readonly #shapes: ShapeCache;
-  readonly #decode: Decoder;
-  readonly #decodeLatin1: Decoder | undefined;
+  /** Whether to decode the text of the following rows in advance. */
+  readonly #readsAhead: boolean;
   /** For each depth: the values of the object that is being read. */
   readonly #values: unknown[][] = [];
   #keyString = '';
 
-  constructor(shapes: ShapeCodec, accelerators: Accelerators) {
-    this.#shapes = new ShapeCache(shapes, accelerators);
-    this.#decode = accelerators.decode ?? decodeUtf8;
-    this.#decodeLatin1 = accelerators.decodeLatin1;
+  constructor(shapes: ShapeCodec, order: 'stored' | 'random', createToObject?: CreateToObject) {
+    this.#shapes = new ShapeCache(shapes, createToObject);
+    this.#readsAhead = order === 'stored';
   }
 
   /** Decodes the row at `start`. `keyString` is the value of the `keyColumn` of its writer. */
@@ -138,7 +137,7 @@ export class RowReader {
       limbs.push(this.#number(block));
     }
     const highest = BigInt(this.#number(block)) << (BigInt(limbs.length) * LIMB_BITS);
-    return highest + joinLimbs(limbs, this.#decode);
+    return highest + joinLimbs(limbs);
   }
 
   #decimal(block: Block): Decimal {
@@ -158,9 +157,8 @@ export class RowReader {
     const end = endOfPlain(bytes, view, start);
     if (bytes[end] !== END) return this.#escapedString(bytes, start);
     this.at = end + 1;
-    const decodeLatin1 = this.#decodeLatin1;
-    if (decodeLatin1 === undefined) return this.#decode(bytes, start, end);
-    if (end - start >= SLICED_LENGTH_MIN) return decodeLatin1(bytes, start, end);
+    if (!this.#readsAhead || end - start >= SLICED_LENGTH_MIN)
+      return decodeLatin1(bytes, start, end);
     if (start < block.textStart || end > block.textStart + block.text.length) {
       block.text = decodeLatin1(bytes, start, Math.min(start + TEXT_BYTES, bytes.length));
       block.textStart = start;
@@ -172,7 +170,7 @@ export class RowReader {
     const end = bytes.indexOf(END, start);
     if (end < 0) throw corruptRowError();
     this.at = end + 1;
-    return unescapeString(this.#decode(bytes, start, end));
+    return unescapeString(decodeUtf8(bytes, start, end));
   }
 
   #bytes(block: Block): Uint8Array {

@@ -5,7 +5,6 @@
 // `{ id: 7, price: 2 }` it walks to `id` and then to `price` as it writes the values, and copies
 // the encoded shape from that last node.
 import { appendWords, ByteWriter, WORD_SLACK } from '../bytes/byte-writer.ts';
-import type { Encoder } from '../bytes/utf8-encode.ts';
 import { isPlainObject } from '../codec/json-check.ts';
 import { checkNesting } from '../codec/nesting.ts';
 import { projectionAt, WHOLE, type Projection } from '../codec/projection.ts';
@@ -126,16 +125,14 @@ class ShapeNode {
 /** Encodes rows. It remembers their shapes, so each kind of row should have its own writer. */
 export class RowWriter {
   readonly #shapes: ShapeCodec;
-  readonly #encode: Encoder | undefined;
   readonly #keyColumn: string | undefined;
   #root: Position;
   #nodeCount = 0;
   /** The trie is full above this many nodes. It has room for a few of the widest rows. */
   #nodesMax = SHAPES_MAX;
 
-  constructor(shapes: ShapeCodec, encode: Encoder | undefined, options: RowWriterOptions) {
+  constructor(shapes: ShapeCodec, options: RowWriterOptions) {
     this.#shapes = shapes;
-    this.#encode = encode;
     this.#keyColumn = options.keyColumn;
     this.#root = new Position(options.projection ?? WHOLE);
   }
@@ -181,7 +178,7 @@ export class RowWriter {
     if (typeof value === 'number') {
       writeNumber(out, value);
     } else if (typeof value === 'string') {
-      if (!writePlainString(out, value, this.#encode)) writeEscapedString(out, value, this.#encode);
+      if (!writePlainString(out, value)) writeEscapedString(out, value);
     } else if (value instanceof Decimal) {
       writeDecimal(out, value);
     } else {

@@ -6,10 +6,17 @@
 // For example, with the columns `id`, `day` and `price`, the shape of `{ day, price, note }` has
 // two items: the run of 2 columns from column 1, and the string 'note'.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import type { Block } from '../codec/codec.ts';
 import { LispingError } from '../errors/lisping-error.ts';
-import { END, fromTagged, SMALL, SMALL_LIMIT, toTagged, type Accelerators } from './row-format.ts';
+import {
+  END,
+  fromTagged,
+  SMALL,
+  SMALL_LIMIT,
+  toTagged,
+  type CreateToObject,
+} from './row-format.ts';
 import { setProperty } from './row.ts';
 import { unescapeString, writeEscapedString } from './strings.ts';
 
@@ -88,11 +95,11 @@ export class KnownShape {
   readonly length: number;
   readonly #names: readonly string[];
   readonly #encoded: DataView;
-  readonly #createToObject: Accelerators['createToObject'];
+  readonly #createToObject: CreateToObject | undefined;
   #toObject: ((values: readonly unknown[]) => unknown) | undefined;
   #uses = 0;
 
-  constructor(names: readonly string[], encoded: Uint8Array, { createToObject }: Accelerators) {
+  constructor(names: readonly string[], encoded: Uint8Array, createToObject?: CreateToObject) {
     this.length = encoded.length;
     this.#names = names;
     this.#encoded = new DataView(Uint8Array.from(encoded).buffer);
@@ -124,14 +131,14 @@ export class KnownShape {
 /** Finds the shape of an object without decoding its names again. */
 export class ShapeCache {
   readonly #codec: ShapeCodec;
-  readonly #accelerators: Accelerators;
+  readonly #createToObject: CreateToObject | undefined;
   /** A direct-mapped cache in front of `#byText`. */
   readonly #recent = Array.from<KnownShape | undefined>({ length: RECENT_SHAPES });
   readonly #byText = new Map<string, KnownShape>();
 
-  constructor(codec: ShapeCodec, accelerators: Accelerators) {
+  constructor(codec: ShapeCodec, createToObject?: CreateToObject) {
     this.#codec = codec;
-    this.#accelerators = accelerators;
+    this.#createToObject = createToObject;
   }
 
   /** Returns the shape at `start`, which has `count` names. */
@@ -147,15 +154,14 @@ export class ShapeCache {
 
   #findByText(block: Block, start: number): KnownShape {
     const { bytes } = block;
-    const { decode = decodeUtf8 } = this.#accelerators;
     let last = start;
     while (bytes[last] !== END) last = endOfItem(bytes, last);
-    const text = decode(bytes, start, last);
+    const text = decodeUtf8(bytes, start, last);
     const known = this.#byText.get(text);
     if (known !== undefined) return known;
     if (this.#byText.size === SHAPES_MAX) this.#byText.clear();
     const names = this.#codec.read(block, start);
-    const shape = new KnownShape(names, bytes.subarray(start, last + 1), this.#accelerators);
+    const shape = new KnownShape(names, bytes.subarray(start, last + 1), this.#createToObject);
     this.#byText.set(text, shape);
     return shape;
   }

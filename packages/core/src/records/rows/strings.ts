@@ -2,7 +2,8 @@
 // of the code points. A character up to ESCAPE becomes ESCAPE and a printable character. A lone
 // surrogate, which UTF-8 cannot hold, becomes ESCAPE, `~` and four hexadecimal digits.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
-import { writeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
+import { putUtf8 } from '../bytes/native-text.ts';
+import { writeUtf8 } from '../bytes/utf8-encode.ts';
 import { DIGIT_ZERO, END, STRING } from './row-format.ts';
 
 const ESCAPE = '\x11';
@@ -24,12 +25,12 @@ const ESCAPED = /\x11(?:~([\da-f]{4})|.)/g;
  * Appends a string if it is ASCII that needs no escape. Otherwise, appends nothing and returns
  * false.
  */
-export function writePlainString(out: ByteWriter, text: string, encode?: Encoder): boolean {
+export function writePlainString(out: ByteWriter, text: string): boolean {
   const { length } = text;
   out.reserve(3 * length + 2);
   const { bytes } = out;
   const start = out.length + 1;
-  if (encode === undefined || length < NATIVE_MIN) {
+  if (length < NATIVE_MIN) {
     let seen = 0;
     for (let at = 0; at < length; at++) {
       const unit = text.charCodeAt(at);
@@ -39,7 +40,7 @@ export function writePlainString(out: ByteWriter, text: string, encode?: Encoder
       bytes[start + at] = unit;
     }
     if ((seen & ~0x7f) !== 0) return false;
-  } else if (encode(text, bytes, start) !== length || !isPlain(out.view, start, start + length)) {
+  } else if (putUtf8(text, bytes, start) !== length || !isPlain(out.view, start, start + length)) {
     return false;
   }
   bytes[start - 1] = STRING;
@@ -49,14 +50,14 @@ export function writePlainString(out: ByteWriter, text: string, encode?: Encoder
 }
 
 /** Appends any string. */
-export function writeEscapedString(out: ByteWriter, text: string, encode?: Encoder): void {
+export function writeEscapedString(out: ByteWriter, text: string): void {
   const escaped = MAY_NEED_ESCAPE.test(text) ? text.replace(NEEDS_ESCAPE, escape) : text;
   out.writeByte(STRING);
-  if (encode === undefined || escaped.length < NATIVE_MIN) {
+  if (escaped.length < NATIVE_MIN) {
     writeUtf8(out, escaped);
   } else {
     out.reserve(3 * escaped.length);
-    out.length += encode(escaped, out.bytes, out.length);
+    out.length += putUtf8(escaped, out.bytes, out.length);
   }
   out.writeByte(END);
 }

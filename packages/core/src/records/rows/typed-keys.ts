@@ -1,7 +1,6 @@
 // The codec for the keys of a job without `map`. They sort by value, and keep their numeric types.
 import { ByteWriter } from '../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
-import type { Encoder } from '../bytes/utf8-encode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { builtIn, type BuiltInCodec } from '../codec/codec.ts';
 import { numericTypesOf } from './key-format.ts';
 import { decodeKey } from './key-reader.ts';
@@ -22,13 +21,13 @@ export const TYPED_KEYS: BuiltInCodec<unknown> = builtIn<unknown>(
   {
     name: 'ordered',
     missing: 'empty',
-    write: (out, key, _role, encode) => writeTypedKey(out, key, encode),
-    read: (bytes, start, end, _role, decode) => decodeTypedKey(decode(bytes, start, end)),
+    write: (out, key) => writeTypedKey(out, key),
+    read: (bytes, start, end) => decodeTypedKey(decodeUtf8(bytes, start, end)),
   },
 );
 
-function writeTypedKey(out: ByteWriter, key: unknown, encode?: Encoder): void {
-  writeKey(out, key, encode);
+function writeTypedKey(out: ByteWriter, key: unknown): void {
+  writeKey(out, key);
   const types = numericTypesOf(key);
   if (types !== '') out.writeAscii(TYPES + types);
 }

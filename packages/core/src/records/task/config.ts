@@ -1,7 +1,5 @@
 // The configuration of a task attempt. The same configuration and input always produce the same
 // bytes, so the simulator can cache results. The exception is a map task that has a `heap`.
-import type { Decoder } from '../bytes/utf8-decode.ts';
-import type { Encoder } from '../bytes/utf8-encode.ts';
 import type { LispingError } from '../errors/lisping-error.ts';
 import type { AnyJob } from '../job/any-job.ts';
 
@@ -33,12 +31,6 @@ export interface TaskConfig {
   readonly heap?: HeapGauge | undefined;
   /** The value of `context.scratchDirectory`. */
   readonly scratchDirectory?: string | undefined;
-  /** A faster replacement for `decodeUtf8`. */
-  readonly decode?: Decoder;
-  /** A native decoder of one character per byte, which speeds up ASCII strings in a reduce task. */
-  readonly decodeLatin1?: Decoder;
-  /** A native UTF-8 encoder, which speeds up long strings. */
-  readonly encode?: Encoder;
   /** Receives the messages passed to `context.status`. */
   readonly onStatus?: (text: string) => void;
   /** Called when a timer or promise emits or counts after the job's function has returned. */

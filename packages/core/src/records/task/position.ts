@@ -1,5 +1,5 @@
 // A task's position in its input, for error reports and `context.input`.
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { codecName } from '../codec/wire.ts';
 import { recordText } from '../errors/describe.ts';
 import { decodeTypedKey } from '../rows/typed-keys.ts';

@@ -4,7 +4,7 @@
 // escape from a backslash in the data, so it is a stop. Between the passes of a pipeline,
 // backslashes are escaped too, so that the next pass can restore the text.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
-import { writeEscapedUtf8, writeUtf8, type Encoder } from '../bytes/utf8-encode.ts';
+import { writeEscapedUtf8, writeUtf8 } from '../bytes/utf8-encode.ts';
 import type { Codec, Role } from '../codec/codec.ts';
 import { ESCAPES } from '../codec/escape.ts';
 import { json, writeJson } from '../codec/json.ts';
@@ -107,13 +107,13 @@ function chooseFieldWriter(
   config: TaskConfig,
   { counters, position }: PrinterContext,
 ): FieldWriter {
-  const { job, encode } = config;
-  if (codec !== null) return createCodecWriter(codec, encode);
-  if (job.escapesBackslash) return createReversibleWriter(encode);
+  const { job } = config;
+  if (codec !== null) return createCodecWriter(codec);
+  if (job.escapesBackslash) return createReversibleWriter();
   // The caller of `run()` gets the pairs as they were emitted, so an escape loses nothing.
-  if (instructionsIn(config.parameters).returnsPairs) return createReadableWriter(encode, () => {});
+  if (instructionsIn(config.parameters).returnsPairs) return createReadableWriter(() => {});
   const isMapTask = 'file' in config;
-  return createReadableWriter(encode, (item, role) =>
+  return createReadableWriter((item, role) =>
     counters.warn('LISPING_W_OUTPUT_ESCAPED', () => {
       const where = isMapTask
         ? `at byte ${position.offset} of ${position.input}`
@@ -166,7 +166,7 @@ function startsWithBom(key: unknown): boolean {
 function createFormatPrinter(
   formatter: PartFormatter,
   failures: FailureTracker,
-  { encode, onResult }: TaskConfig,
+  { onResult }: TaskConfig,
 ): Printer {
   let isEmpty = true;
   const print: Printer = (out, key, value) => {
@@ -174,7 +174,7 @@ function createFormatPrinter(
     try {
       const record = formatter.format(key, value);
       if (isEmpty) writeUtf8(out, formatter.header);
-      write(out, record, encode);
+      write(out, record);
     } catch (cause) {
       throw failures.encodingFailed('value', cause);
     }
@@ -185,22 +185,22 @@ function createFormatPrinter(
   return Object.assign(print, { end });
 }
 
-function write(out: ByteWriter, piece: string | Uint8Array, encode?: Encoder): void {
+function write(out: ByteWriter, piece: string | Uint8Array): void {
   if (piece instanceof Uint8Array) out.writeBytes(piece);
-  else writeUtf8(out, String(piece), encode);
+  else writeUtf8(out, String(piece));
 }
 
 type FieldWriter = (out: ByteWriter, item: unknown, escapes: FieldEscapes, role: Role) => void;
 
 type OnEscape = (item: string | Uint8Array, role: Role) => void;
 
-function createReadableWriter(encode: Encoder | undefined, onEscape: OnEscape): FieldWriter {
+function createReadableWriter(onEscape: OnEscape): FieldWriter {
   return (out, item, { readable }, role) => {
     if (typeof item === 'string') {
-      if (writeEscapedUtf8(out, item, readable, encode)) onEscape(item, role);
+      if (writeEscapedUtf8(out, item, readable)) onEscape(item, role);
     } else if (item instanceof Uint8Array) {
       if (writeEscapedBytes(out, item, readable)) onEscape(item, role);
-    } else writeJson(out, item, encode);
+    } else writeJson(out, item);
   };
 }
 
@@ -210,21 +210,21 @@ function describeEscape(item: string | Uint8Array, role: Role, where: string): s
   return `${what} in the output ${role} ${JSON.stringify(text)} needs a backslash escape that cannot be read back, ${where}`;
 }
 
-function createReversibleWriter(encode: Encoder | undefined): FieldWriter {
+function createReversibleWriter(): FieldWriter {
   return (out, item, { reversible }) => {
     const needsJson = typeof item === 'object' && !(item instanceof Uint8Array);
     const field = needsJson ? json().encode(item) : item;
-    if (typeof field === 'string') writeEscapedUtf8(out, field, reversible, encode);
+    if (typeof field === 'string') writeEscapedUtf8(out, field, reversible);
     else if (field instanceof Uint8Array) writeEscapedBytes(out, field, reversible);
-    else writeJson(out, field, encode);
+    else writeJson(out, field);
   };
 }
 
-function createCodecWriter(codec: Codec<unknown>, encode: Encoder | undefined): FieldWriter {
+function createCodecWriter(codec: Codec<unknown>): FieldWriter {
   const wire = wireOf(codec);
   // Output is not grouped, so a JSON key keeps the order of its properties.
-  if (wire.name === 'json') return (out, item) => writeJson(out, item, encode);
-  return (out, item, _escapes, role) => wire.write(out, item, role, encode);
+  if (wire.name === 'json') return (out, item) => writeJson(out, item);
+  return (out, item, _escapes, role) => wire.write(out, item, role);
 }
 
 /** Returns whether it escaped anything. */

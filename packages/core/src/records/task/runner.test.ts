@@ -11,7 +11,7 @@ import {
   spillCodec,
 } from '../../../test/records/support/run-bounded.ts';
 import { runRecords, taskConfigOf } from '../../../test/records/support/run-records.ts';
-import { decodeUtf8 } from '../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../bytes/native-text.ts';
 import { encodeUtf8 } from '../bytes/utf8-encode.ts';
 import { bytesCodec } from '../codec/bytes.ts';
 import { LispingError } from '../errors/lisping-error.ts';

@@ -28,7 +28,7 @@ import {
   type PassResult,
 } from '@lisping/runtime/driver';
 import { readCaptured } from '@lisping/runtime/host';
-import { createSpillCodec, inputFormatOf, NATIVE_TEXT } from '@lisping/core/formats';
+import { createSpillCodec, inputFormatOf } from '@lisping/core/formats';
 import { DEFAULT_NAMING, splitFiles, type FileRef } from '@lisping/storage/io';
 import { expect } from 'vitest';
 
@@ -166,7 +166,7 @@ export async function runInMemory(
       ([name, file]) => [name, file.location] as const,
     );
     const common = { attempt: 0, reduces, parameters, files: Object.fromEntries(sides) };
-    const config = { ...common, ...NATIVE_TEXT };
+    const config = common;
     const maps = plan.splits.map((split, task) => {
       const [slices, data] = [slicesOf(split, plan.files), new Bytes()];
       const [{ file }] = slices;

@@ -1,7 +1,7 @@
 // Runs the attempts of a job in bounded memory, with files that lie in memory.
 import { crc32 } from 'node:zlib';
 import { ByteWriter } from '../../../src/records/bytes/byte-writer.ts';
-import { decodeUtf8 } from '../../../src/records/bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../../../src/records/bytes/native-text.ts';
 import { encodeUtf8 } from '../../../src/records/bytes/utf8-encode.ts';
 import type { AnyJob } from '../../../src/records/job/any-job.ts';
 import { sumCounters } from '../../../src/records/task/counters.ts';

@@ -51,8 +51,7 @@ export class Locator {
 
   /** Like `inspectFunction`, but asks V8 only once for each function, since that is slow. */
   inspect(f: object): InspectedFunction | undefined {
-    if (!this.#inspected.has(f)) this.#inspected.set(f, inspectFunction(f));
-    return this.#inspected.get(f);
+    return this.#inspected.getOrInsertComputed(f, () => inspectFunction(f));
   }
 
   /**
@@ -73,8 +72,7 @@ export class Locator {
 
   /** Returns the function that a variable of `script` always holds. */
   calleeOf(variable: Variable, script: Script): SourceFunction | undefined {
-    if (!this.#callees.has(variable)) this.#callees.set(variable, this.#resolve(variable, script));
-    return this.#callees.get(variable);
+    return this.#callees.getOrInsertComputed(variable, () => this.#resolve(variable, script));
   }
 
   #resolve(variable: Variable, script: Script): SourceFunction | undefined {
@@ -106,8 +104,7 @@ export class Locator {
 
   #scriptOf(f: InspectedFunction): LoadedScript | undefined {
     const { scriptId } = f.location;
-    if (!this.#scriptsById.has(scriptId)) this.#scriptsById.set(scriptId, loadScript(f));
-    return this.#scriptsById.get(scriptId);
+    return this.#scriptsById.getOrInsertComputed(scriptId, () => loadScript(f));
   }
 }
 

@@ -23,8 +23,7 @@ const answers = new WeakMap<SourceFunction, RowReads[]>();
 export function readsIn(f: object, at: number): RowReads {
   const parsed = parseFunction(f);
   if (parsed === undefined) return UNKNOWN_READS;
-  const known = answers.get(parsed) ?? [];
-  answers.set(parsed, known);
+  const known = answers.getOrInsert(parsed, []);
   known[at] ??= isOpaque(parsed) ? UNKNOWN_READS : findReads(parsed, at);
   return known[at];
 }

@@ -116,9 +116,7 @@ export function isFunction(node: Node): node is FunctionNode {
 const knownChildren = new WeakMap<Node, readonly Node[]>();
 
 export function childrenOf(node: Node): readonly Node[] {
-  const children = knownChildren.get(node) ?? Object.values(node).flat().filter(isNode);
-  knownChildren.set(node, children);
-  return children;
+  return knownChildren.getOrInsertComputed(node, () => Object.values(node).flat().filter(isNode));
 }
 
 function isNode(value: unknown): value is Node {

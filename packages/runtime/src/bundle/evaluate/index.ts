@@ -1,5 +1,6 @@
-// The exports of @lisping/runtime/bundle/evaluate, which evaluates a job file that has been compiled. It is
-// a separate entry point because portable bundles include it, and they must not include esbuild.
+// The exports of @lisping/runtime/bundle/evaluate, which evaluates a job file that has been
+// compiled. It is a separate entry point because portable bundles include it, and they must not
+// include esbuild.
 export { displayPath } from './display-path.ts';
 export { trackGlobals } from './evaluate.ts';
 export { makeJobDirectory, removeJobDirectories, withJobDirectory } from './job-directory.ts';

@@ -46,8 +46,7 @@ export function createSourceLocator(
 export function createSiteLocator(locator: SourceLocator): (site: string) => SourceRef | undefined {
   const known = new Map<string, SourceRef | undefined>();
   return (site) => {
-    if (!known.has(site)) known.set(site, locator.find(errorAt(site)));
-    return known.get(site);
+    return known.getOrInsertComputed(site, () => locator.find(errorAt(site)));
   };
 }
 
@@ -84,8 +83,8 @@ const CHECKOUT_PACKAGES = /^.*[\\/](?=runtime[\\/]src[\\/]|cli[\\/]dist[\\/])/;
 
 function isLispingFile(path: string): boolean {
   if (/[\\/]node_modules[\\/]@?lisping[\\/](?!.*node_modules)/.test(path)) return true;
-  // A linked checkout of Lisping is not in `node_modules`. Its code is in `src` of each package, and
-  // in the build.
+  // A linked checkout of Lisping is not in `node_modules`. Its code is in `src` of each package,
+  // and in the build.
   const [packages] = CHECKOUT_PACKAGES.exec(fileURLToPath(import.meta.url)) ?? [];
   return packages !== undefined && /^[\w-]+[\\/](src|dist)[\\/]/.test(relative(packages, path));
 }

@@ -56,15 +56,14 @@ export class AttemptLog {
   /** Returns a page of a job's events, starting at index `from`. */
   read(job: string, from: number): AttemptPage {
     const now = performance.now();
-    const log: JobLog = this.#logs.get(job) ?? {
+    const log = this.#logs.getOrInsertComputed(job, () => ({
       events: [],
       open: new Map(),
       ended: new Set(),
       replicas: new Set(),
       created: now,
       expiry: setTimeout(() => this.#logs.delete(job), EXPIRY_MS).unref(),
-    };
-    this.#logs.set(job, log);
+    }));
     log.expiry.refresh();
     let to = from;
     for (let size = 0; to < log.events.length && size < PAGE_CHARACTERS; to++) {
@@ -89,8 +88,7 @@ export class AttemptLog {
       const name = attemptName(id);
       if (log === undefined || log.ended.has(name)) return;
       // The attempt may have started before the log did.
-      const open = log.open.get(name) ?? { id, replica, incarnation };
-      log.open.set(name, open);
+      const open = log.open.getOrInsertComputed(name, () => ({ id, replica, incarnation }));
       if (outcome.kind !== 'mapped' && outcome.kind !== 'stored') {
         return this.#end(id, failureOf(outcome));
       }

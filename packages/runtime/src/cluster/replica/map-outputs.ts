@@ -166,18 +166,14 @@ function dataLength(segments: readonly SegmentInfo[]): number {
 
 /** Returns null or throws if the file is not a complete output. */
 async function readIndex(path: string): Promise<Index | null> {
-  const file = await open(path);
-  try {
-    const end = (await file.stat()).size - FOOTER_BYTES;
-    if (end < 0) return null;
-    const { buffer: footer } = await file.read(Buffer.alloc(FOOTER_BYTES), { position: end });
-    const length = footer.readDoubleLE(0);
-    if (!Number.isInteger(length) || length > end) return null;
-    const { buffer: json } = await file.read(Buffer.alloc(length), { position: end - length });
-    if (checksum(json) !== footer.readDoubleLE(8)) return null;
-    const index = v.parse(indexSchema, JSON.parse(json.toString()));
-    return dataLength(index.segments) === end - length ? index : null;
-  } finally {
-    await file.close();
-  }
+  await using file = await open(path);
+  const end = (await file.stat()).size - FOOTER_BYTES;
+  if (end < 0) return null;
+  const { buffer: footer } = await file.read(Buffer.alloc(FOOTER_BYTES), { position: end });
+  const length = footer.readDoubleLE(0);
+  if (!Number.isInteger(length) || length > end) return null;
+  const { buffer: json } = await file.read(Buffer.alloc(length), { position: end - length });
+  if (checksum(json) !== footer.readDoubleLE(8)) return null;
+  const index = v.parse(indexSchema, JSON.parse(json.toString()));
+  return dataLength(index.segments) === end - length ? index : null;
 }

@@ -339,9 +339,7 @@ class ReplicaDaemon implements Daemon {
   }
 
   #attemptOf(id: AttemptId): Attempt {
-    const attempt = this.#attempts.get(attemptKey(id)) ?? new Attempt(id, this.#host);
-    this.#attempts.set(attemptKey(id), attempt);
-    return attempt;
+    return this.#attempts.getOrInsertComputed(attemptKey(id), () => new Attempt(id, this.#host));
   }
 
   async #remove(id: AttemptId): Promise<void> {

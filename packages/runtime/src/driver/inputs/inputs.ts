@@ -457,10 +457,9 @@ class InputSearch {
 
   #fileOf(source: Exclude<InputSource, string>): FileRef {
     if (!('bytes' in source)) return source;
-    const file =
-      this.#inMemory.get(source) ?? this.#fileSystems.memory.add(source.path, source.bytes);
-    this.#inMemory.set(source, file);
-    return file;
+    return this.#inMemory.getOrInsertComputed(source, () =>
+      this.#fileSystems.memory.add(source.path, source.bytes),
+    );
   }
 
   #locationsOf(sources: readonly InputSource[]): string[] {

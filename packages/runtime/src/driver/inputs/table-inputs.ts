@@ -123,8 +123,9 @@ export class TableInputs {
     const { version } = found;
     const path = unescapeName(given);
     const location = version === undefined ? path : path.slice(0, -`@${version}`.length);
-    const opening = this.#tables.get(given) ?? this.#open(found, this.#pinned[given]);
-    this.#tables.set(given, opening);
+    const opening = this.#tables.getOrInsertComputed(given, () =>
+      this.#open(found, this.#pinned[given]),
+    );
     const opened = await opening;
     const { table } = opened;
     const { assertReadsTable } = await import('@lisping/storage/tables');

@@ -1,5 +1,6 @@
 // Detects a run that may not replace rows because an input has no records, as after a failed export
-// (`storage/src/io/load-rules/stops.ts`). That applies if all inputs have none, or the result is empty too.
+// (`storage/src/io/load-rules/stops.ts`). That applies if all inputs have none, or the result is
+// empty too.
 import type { ProgramOutline } from '@lisping/core';
 import type { FileSystem } from '@lisping/storage/io';
 import { areComplete } from '../inputs/complete-directories.ts';

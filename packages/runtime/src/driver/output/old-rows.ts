@@ -5,7 +5,8 @@
 // 1. Under `--update`, some path must carry every row that the program does not delete by name.
 // 2. Under `--append` and `--overwrite-partitions written`, the program must not carry the table.
 //
-// A third rule depends on the rows, so the commit applies it (`storage/src/io/load-rules/shrink.ts`).
+// A third rule depends on the rows, so the commit applies it
+// (`storage/src/io/load-rules/shrink.ts`).
 import {
   shellCommand,
   usageError,

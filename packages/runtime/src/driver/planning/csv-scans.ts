@@ -78,8 +78,6 @@ export class CsvScans {
     const input = inputs[file.input ?? 0];
     if (input?.splitting !== 'scan' || !isRemote(file)) return undefined;
     const key = `${input.csvDialect} ${file.location}`;
-    const bySize = this.#ranges.get(key) ?? new Map<number, readonly ByteRange[]>();
-    this.#ranges.set(key, bySize);
-    return bySize;
+    return this.#ranges.getOrInsertComputed(key, () => new Map<number, readonly ByteRange[]>());
   }
 }

@@ -18,8 +18,7 @@ const loopsOfPrograms = new WeakMap<readonly PassOutline[], readonly PassLoop[][
 
 /** Returns the loops that contain the pass with index `at`. */
 export function loopsAround(passes: readonly PassOutline[], at: number): readonly PassLoop[] {
-  const around = loopsOfPrograms.get(passes) ?? listLoopsAround(passes);
-  loopsOfPrograms.set(passes, around);
+  const around = loopsOfPrograms.getOrInsertComputed(passes, () => listLoopsAround(passes));
   return around[at] ?? [];
 }
 

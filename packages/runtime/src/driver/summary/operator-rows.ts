@@ -79,9 +79,8 @@ export function tallyOperators(passes: readonly CountedPass[]): Tallies {
       const counts = known[position] ?? null;
       const broadcast = broadcasts.get(index);
       if (counts !== null && broadcast !== undefined) addUncountedRows(counts, broadcast);
-      const own = tallies.get(index) ?? [];
+      const own = tallies.getOrInsert(index, []);
       own.push({ position, counters, counts });
-      tallies.set(index, own);
     }
   }
   return tallies;

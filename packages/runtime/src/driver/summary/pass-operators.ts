@@ -35,9 +35,8 @@ export function listPassOperators(
 ): PassOperator[] {
   const byMainPass = new Map<number, CountedPass[]>();
   for (const each of finished) {
-    const own = byMainPass.get(each.plan.mainIndex) ?? [];
+    const own = byMainPass.getOrInsert(each.plan.mainIndex, []);
     own.push(each);
-    byMainPass.set(each.plan.mainIndex, own);
   }
   const listed = [...byMainPass]
     .toSorted(([a], [b]) => a - b)

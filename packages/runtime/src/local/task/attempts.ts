@@ -22,7 +22,7 @@ import {
   type SegmentInfo,
   type TaskConfig,
 } from '@lisping/core';
-import { createSpillCodec, inputFormatOf, NATIVE_TEXT } from '@lisping/core/formats';
+import { createSpillCodec, inputFormatOf } from '@lisping/core/formats';
 import {
   captureResults,
   resultsPath,
@@ -261,7 +261,6 @@ function configOf({ job, settings, task, number, onAttempt, onLate }: Attempt): 
     memoryBytes,
     scratchDirectory: settings.directory,
     heap: settings.isRepeatable === true ? undefined : THREAD_HEAP,
-    ...NATIVE_TEXT,
     onAttempt,
     onLate,
   };

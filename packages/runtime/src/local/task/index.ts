@@ -1,5 +1,5 @@
-// The exports of @lisping/runtime/local/task, which runs tasks in a process of the live cluster. It is a
-// separate entry point because portable bundles include it, and they must not include esbuild.
+// The exports of @lisping/runtime/local/task, which runs tasks in a process of the live cluster. It
+// is a separate entry point because portable bundles include it, and they must not include esbuild.
 export { listenForAsyncErrors } from '../run/async-work.ts';
 export { releaseBuffers } from '../worker/release-buffers.ts';
 export { processExitError, unexpectedExitError } from '../worker/supervise.ts';

@@ -16,9 +16,7 @@ export function createRequestHandler(host: TaskHost, files: FileSystem): HandleR
   const programs = new WeakMap<CompiledProgram, Program>();
   const program = async (): Promise<Program> => {
     const compiled = await host.program();
-    const known = programs.get(compiled) ?? programOf(compiled, files, cache);
-    programs.set(compiled, known);
-    return known;
+    return programs.getOrInsertComputed(compiled, () => programOf(compiled, files, cache));
   };
   return async (request, onEvent) => {
     switch (request.kind) {

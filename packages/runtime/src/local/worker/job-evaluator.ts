@@ -116,6 +116,10 @@ export class JobEvaluator {
     if (this.#workspace !== undefined) removeQuietly(this.#workspace);
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   /**
    * Wraps a worker, which takes one request at a time, so that concurrent calls wait for their
    * turn.

@@ -41,9 +41,9 @@ export class AuditedInstances extends Instances {
     if (!isMonitored) this.#auditor = options.auditor;
     const auditor = isMonitored ? this.#monitor : this.#forwarder;
     const key = JSON.stringify([isMonitored, options.isPlain === true, change]);
-    const instance = this.#shared.get(key) ?? recompile(this.take(change), { ...options, auditor });
-    this.#shared.set(key, instance);
-    return instance;
+    return this.#shared.getOrInsertComputed(key, () =>
+      recompile(this.take(change), { ...options, auditor }),
+    );
   }
 }
 

@@ -85,9 +85,7 @@ export class RowCounts {
   }
 
   #countsOf(pass: number): Reach[] {
-    const counts = this.#counts.get(pass) ?? [];
-    this.#counts.set(pass, counts);
-    return counts;
+    return this.#counts.getOrInsert(pass, []);
   }
 }
 

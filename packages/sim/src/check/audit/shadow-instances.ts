@@ -129,8 +129,9 @@ export class ShadowInstances {
     const { variablesRead } = this.#monitor;
     if (variablesRead.size === 0 || !isWanted(this.#check.settings, 'environment')) return null;
     const key = `${variablesRead.size} ${id} ${values}`;
-    const variations = this.#byVariable.get(key) ?? this.#variationsOfVariables(source, values);
-    this.#byVariable.set(key, variations);
+    const variations = this.#byVariable.getOrInsertComputed(key, () =>
+      this.#variationsOfVariables(source, values),
+    );
     return this.#find(id, invocation, variations);
   }
 
@@ -159,9 +160,9 @@ export class ShadowInstances {
 
   #call(name: string, change: Change, id: number, invocation: Invocation): ProbeResult | null {
     const monitor = this.#monitor;
-    const functions =
-      this.#instances.get(name) ?? monitor.withChange(change, () => this.#evaluate(change));
-    this.#instances.set(name, functions);
+    const functions = this.#instances.getOrInsertComputed(name, () =>
+      monitor.withChange(change, () => this.#evaluate(change)),
+    );
     const shadow = functions[id];
     if (shadow === undefined) return null;
     return monitor.withChange(change, () =>

@@ -64,8 +64,6 @@ export class Instances {
 
   #sparesOf(change: Change): CompiledProgram[] {
     const key = JSON.stringify(change);
-    const spares = this.#spares.get(key) ?? [];
-    this.#spares.set(key, spares);
-    return spares;
+    return this.#spares.getOrInsert(key, []);
   }
 }

@@ -7,10 +7,13 @@
 import {
   compressionOf,
   CounterSet,
-  readSource,
+  createAllows,
+  decodeUtf8,
   describeValue,
-  recordText,
   feedParser,
+  inputNameOf,
+  readSource,
+  recordText,
   runParser,
   SOURCE_FILE,
   sumCounters,
@@ -18,11 +21,9 @@ import {
   type AnyJob,
   type Counters,
   type MapInput,
-  createAllows,
-  inputNameOf,
   type TaskConfig,
 } from '@lisping/core';
-import { createDecoder, inputFormatOf } from '@lisping/core/formats';
+import { inputFormatOf } from '@lisping/core/formats';
 import { readRange, readSplit, type FileRef, type OpenFile } from '@lisping/storage/io';
 import { findObjects } from '../circular.ts';
 import { CALL_TIMEOUT_MS, guarded } from '../guard.ts';
@@ -229,7 +230,7 @@ function sampleRange(
   return collect(path, hasByteOffsets ? end : null, quota, (onRecord, counters) => {
     const parse = (input: MapInput): void =>
       feedParser(path, input, onRecord, {
-        decode: createDecoder(),
+        decode: decodeUtf8,
         allows: createAllows(parameters, inputNameOf(job)),
         count: (counter, n) => counters.add(counter, n),
         warn: (kind, describe) => counters.warn(kind, describe),

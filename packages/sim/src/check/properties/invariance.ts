@@ -32,8 +32,7 @@ export interface Wording {
 export function oncePerSubject<T>(test: (subject: Subject) => T): (subject: Subject) => T {
   const results = new WeakMap<Subject, readonly [T]>();
   return (subject) => {
-    const result = results.get(subject) ?? [test(subject)];
-    results.set(subject, result);
+    const result = results.getOrInsertComputed(subject, () => [test(subject)]);
     return result[0];
   };
 }

@@ -55,8 +55,7 @@ export function selectMistakes(errors: readonly Diagnostic[]): Diagnostic[] {
   return errors.filter(({ at, code, message }) => {
     const rule = RULES.find(([codes]) => codes.includes(code))?.[1];
     if (rule === undefined || at === undefined) return false;
-    const text = texts.get(at.file) ?? readSource(at.file);
-    texts.set(at.file, text);
+    const text = texts.getOrInsertComputed(at.file, () => readSource(at.file));
     const lineStart = text
       .split(/(?<=\r\n|\r(?!\n)|[\n\u2028\u2029])/, at.line - 1)
       .join('').length;

@@ -98,8 +98,7 @@ class ChromeWriter {
     at: Microseconds,
     more: Omit<ChromeEvent, 'ph' | 'name' | 'pid' | 'tid' | 'ts'>,
   ): void {
-    const pid = this.#processes.get(node) ?? this.#processes.size + 1;
-    this.#processes.set(node, pid);
+    const pid = this.#processes.getOrInsertComputed(node, () => this.#processes.size + 1);
     if (tid > 0) this.#threads.add(`${pid} ${tid}`);
     this.#events.push({ ph, name, pid, tid, ts: at + this.#offset, ...more });
   }

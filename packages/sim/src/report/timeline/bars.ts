@@ -123,8 +123,7 @@ class BarReader {
   }
 
   #begin(node: string, attempt: string, id: ReportedAttempt): void {
-    const here = this.#open.get(node) ?? new Map<string, OpenBar>();
-    this.#open.set(node, here);
+    const here = this.#open.getOrInsertComputed(node, () => new Map<string, OpenBar>());
     if (here.has(attempt)) return;
     const now = this.#now;
     here.set(attempt, {
@@ -183,8 +182,7 @@ function outcomeOf(reported: string): Outcome {
 export function withSlots<T extends Omit<Bar, 'slot'>>(bars: readonly T[]): (T & Bar)[] {
   const busyUntil = new Map<string, Microseconds[]>();
   return bars.map((bar) => {
-    const slots = busyUntil.get(bar.node) ?? [];
-    busyUntil.set(bar.node, slots);
+    const slots = busyUntil.getOrInsert(bar.node, []);
     const free = slots.findIndex((until) => until <= bar.start);
     const slot = free < 0 ? slots.length : free;
     slots[slot] = bar.end;

@@ -1,5 +1,6 @@
-// Bundles the script or the style sheet of a page, to be embedded in its HTML. This module runs only
-// from the source: the build stores every asset, and ships a module that reads them in its place.
+// Bundles the script or the style sheet of a page, to be embedded in its HTML. This module runs
+// only from the source: the build stores every asset, and ships a module that reads them in its
+// place.
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 

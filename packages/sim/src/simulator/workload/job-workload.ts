@@ -318,7 +318,7 @@ export class JobWorkload {
   private taskConfig(task: number, { number: attempt, onAttempt }: AttemptProbe, input?: number) {
     const { reduces, parameters, files, onLate } = this.options;
     const job = withInput(this.options.job.instantiate?.() ?? this.options.job, input);
-    return { job, task, attempt, onAttempt, reduces, parameters, files, decode, onLate };
+    return { job, task, attempt, onAttempt, reduces, parameters, files, onLate };
   }
 
   private inputOf(job: AnyJob, split: Split): MapFile[] | null {
@@ -370,11 +370,6 @@ class AttemptProbe {
   readonly onAttempt = (): void => {
     this.attempt = this.number;
   };
-}
-
-/** Node's native UTF-8 decoder is several times faster than the portable one in core. */
-function decode(bytes: Uint8Array, start: number, end: number): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString('utf8');
 }
 
 function partOf(chunks: readonly Uint8Array[], records: number): PartContent {

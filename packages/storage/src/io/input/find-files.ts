@@ -155,9 +155,7 @@ export class InputFinder implements LiteralLookup {
 
   #treeOf(location: string): FileTree {
     const [origin] = splitOrigin(location);
-    const tree = this.#treesByOrigin.get(origin) ?? new FileTree(this.#cache, origin);
-    this.#treesByOrigin.set(origin, tree);
-    return tree;
+    return this.#treesByOrigin.getOrInsertComputed(origin, () => new FileTree(this.#cache, origin));
   }
 }
 

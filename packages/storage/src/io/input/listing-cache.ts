@@ -34,15 +34,11 @@ export class ListingCache implements Listing {
   }
 
   status(location: string): Promise<FileStatus | null> {
-    const status = this.#statuses.get(location) ?? this.#requestStatus(location);
-    this.#statuses.set(location, status);
-    return status;
+    return this.#statuses.getOrInsertComputed(location, () => this.#requestStatus(location));
   }
 
   list(location: string): Promise<DirectoryEntry[] | null> {
-    const listing = this.#listings.get(location) ?? this.#requestListing(location);
-    this.#listings.set(location, listing);
-    return listing;
+    return this.#listings.getOrInsertComputed(location, () => this.#requestListing(location));
   }
 
   /**

@@ -72,9 +72,8 @@ function pathsByAncestor(origin: string, { statuses, listings }: Findings): Map<
     for (const { directory, path } of resolver
       .ancestorsOf(origin + visited)
       .slice(isDirectory ? 0 : 1)) {
-      const paths = result.get(directory) ?? [];
+      const paths = result.getOrInsert(directory, []);
       paths.push(path);
-      result.set(directory, paths);
     }
   }
   return result;

@@ -103,13 +103,12 @@ function compareByPartition(
 ): Comparison[] {
   const partitions = new Map<string, Comparison>();
   for (const file of removed) {
-    const partition = partitions.get(file.key) ?? {
+    const partition = partitions.getOrInsertComputed(file.key, () => ({
       directory: file.directory,
       before: [],
       after: [],
-    };
+    }));
     partition.before.push(file);
-    partitions.set(file.key, partition);
   }
   for (const file of added) partitions.get(file.key)?.after.push(file);
   return [...partitions.values()];

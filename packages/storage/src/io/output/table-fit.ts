@@ -1,5 +1,6 @@
-// Compares one output of a load with the files of its table (ADR 76). `@lisping/core/formats/fit` does
-// the comparison for each format. This module chooses the files to compare, and builds the errors.
+// Compares one output of a load with the files of its table (ADR 76). `@lisping/core/formats/fit`
+// does the comparison for each format. This module chooses the files to compare, and builds the
+// errors.
 import { posix } from 'node:path';
 import { compareStrings, errorCode, LispingError, shorten, type FileSchema } from '@lisping/core';
 import type { Fate, Fit, Misfit } from '@lisping/core/formats/fit';
@@ -126,9 +127,8 @@ export class TableFit {
     const partitions = new Map<string | null, StoredFile[]>();
     for (const file of sortedByPath(replaced)) {
       const partition = partitionOfFile(file.path);
-      const group = partitions.get(partition) ?? [];
+      const group = partitions.getOrInsert(partition, []);
       group.push(file);
-      partitions.set(partition, group);
     }
     await requestAll([...partitions.values()], (files) => this.checkOneOf(files));
   }

@@ -112,9 +112,8 @@ function collectLimits(old: ReadonlyMap<string, Entry>): Map<string, Map<string,
   for (const [path, { kind, permissions }] of old) {
     if (kind !== 'file' || isHidden(path)) continue;
     for (const directory of directoriesOf(path)) {
-      const distinct = limits.get(directory) ?? new Map<string, Permissions>();
+      const distinct = limits.getOrInsertComputed(directory, () => new Map<string, Permissions>());
       distinct.set(`${permissions.mode} ${permissions.group}`, permissions);
-      limits.set(directory, distinct);
     }
   }
   return limits;

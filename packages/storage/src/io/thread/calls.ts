@@ -123,9 +123,9 @@ export function serveCalls(files: CalledFiles, port: MessagePort): () => void {
     return null;
   };
   const readChunk = async (call: Extract<Call, { kind: 'read' }>): Promise<Results['read']> => {
-    const chunks =
-      streams.get(call.stream) ?? files.read(call.file, call.range)[Symbol.asyncIterator]();
-    streams.set(call.stream, chunks);
+    const chunks = streams.getOrInsertComputed(call.stream, () =>
+      files.read(call.file, call.range)[Symbol.asyncIterator](),
+    );
     const next = await chunks.next();
     // A message would copy the whole buffer of which the chunk is a view.
     return next.done === true ? null : new Uint8Array(next.value);

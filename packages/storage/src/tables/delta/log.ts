@@ -222,13 +222,12 @@ function completeCheckpointsOf(names: readonly string[]): Checkpoint[] {
     const [, version, parts] = CHECKPOINT.exec(name) ?? [];
     if (version === undefined) continue;
     const id = parts === undefined ? name : `${version} in ${parts}`;
-    const checkpoint = byId.get(id) ?? {
+    const checkpoint = byId.getOrInsertComputed(id, () => ({
       version: Number(version),
       parts: Number(parts ?? 1),
       names: [],
-    };
+    }));
     checkpoint.names.push(name);
-    byId.set(id, checkpoint);
   }
   return [...byId.values()].filter((each) => each.names.length === each.parts);
 }

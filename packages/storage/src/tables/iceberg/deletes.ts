@@ -85,8 +85,7 @@ export class DeleteIndex {
   async readPositions(deletes: readonly ContentFile[], dataFile: string): Promise<string> {
     let all = '';
     for (const file of deletes) {
-      const positions = this.#positions.get(file) ?? this.#read(file);
-      this.#positions.set(file, positions);
+      const positions = this.#positions.getOrInsertComputed(file, () => this.#read(file));
       all = mergeDeletedRows(all, (await positions).get(dataFile) ?? '');
     }
     return all;
@@ -175,7 +174,5 @@ function onlyDataFileOf(file: ContentFile): string | undefined {
 }
 
 function addTo<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
+  lists.getOrInsert(key, []).push(item);
 }

@@ -24,9 +24,8 @@ export function groupByPartition<F extends SizedFile>(
   const partitions = new Map<string, F[]>();
   for (const file of smallFiles) {
     const key = JSON.stringify(file.partition);
-    const files = partitions.get(key) ?? [];
+    const files = partitions.getOrInsert(key, []);
     files.push(file);
-    partitions.set(key, files);
   }
   return [...partitions.values()]
     .filter((files) => files.length > 1)

@@ -1,7 +1,6 @@
 // Applies a combine function to the sorted pairs of a map task, one key at a time. The function may
 // emit any number of values, but only under the key it was given: the partition is not recomputed.
 import { compareRanges } from '../../bytes/compare.ts';
-import type { Decoder } from '../../bytes/utf8-decode.ts';
 import { readValue, wireOf } from '../../codec/wire.ts';
 import { describeValue } from '../../errors/describe.ts';
 import { LispingError } from '../../errors/lisping-error.ts';
@@ -26,7 +25,6 @@ export interface CombineConfig {
   readonly counters: CounterSet;
   readonly failures: FailureTracker;
   readonly position: Position;
-  readonly decode: Decoder;
 }
 
 /**
@@ -75,7 +73,7 @@ function combineGroup(
   group: Uint32Array,
   pairs: PairWriter,
 ): void {
-  const { job, failures, decode, combine, encoder, context, position } = config;
+  const { job, failures, combine, encoder, context, position } = config;
   const { bytes } = store.arena;
   const first = group[0]!;
   const start = store.startOf(first);
@@ -102,7 +100,7 @@ function combineGroup(
 
   const values = new Values(valuesOf(config, store, group), failures);
   try {
-    const key = encoder.keyWire.read(bytes, start, end, 'key', decode);
+    const key = encoder.keyWire.read(bytes, start, end, 'key');
     const { count } = pairs.store;
     const result: unknown = combine(key, values, emit, context);
     failures.check('combine', result);
@@ -120,7 +118,7 @@ function combineGroup(
 }
 
 function valuesOf(config: CombineConfig, store: RecordStore, group: Uint32Array): () => unknown {
-  const { job, decode, failures } = config;
+  const { job, failures } = config;
   const { bytes } = store.arena;
   const wire = wireOf(job.value);
   let at = 0;
@@ -130,7 +128,7 @@ function valuesOf(config: CombineConfig, store: RecordStore, group: Uint32Array)
     const middle = store.middleOf(pair);
     const start = job.sortValues ? keyEnd(job, bytes, store.startOf(pair), middle) + 1 : middle;
     try {
-      return readValue(wire, bytes, start, store.endOf(pair), decode);
+      return readValue(wire, bytes, start, store.endOf(pair));
     } catch (cause) {
       throw failures.encodingFailed('value', cause);
     }

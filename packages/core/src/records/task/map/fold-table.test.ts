@@ -7,7 +7,7 @@ import { bytesCodec } from '../../codec/bytes.ts';
 import type { Codec } from '../../codec/codec.ts';
 import { int } from '../../codec/int.ts';
 import { json } from '../../codec/json.ts';
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../../bytes/native-text.ts';
 import { sum } from '../../fold/sum.ts';
 import { job } from '../../job/job.ts';
 import { max, min } from '../../fold/min-max.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../../bytes/native-text.ts';
 import { text } from '../../codec/text.ts';
 import { wireOf } from '../../codec/wire.ts';
 import { KeyBatch, KeyTable } from './key-table.ts';

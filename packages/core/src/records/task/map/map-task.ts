@@ -1,6 +1,6 @@
 // Runs the job's `map` over records. The emitted pairs go to a collector, which either sorts them
 // into segments or streams them to a host that does its own sorting.
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../../bytes/native-text.ts';
 import { recordText } from '../../errors/describe.ts';
 import type { FormatContext, OnRecord } from '../../input/format.ts';
 import { SuspectSlices, validRecordsOf } from '../../input/valid-records.ts';
@@ -82,7 +82,7 @@ export function beginMapTask(
   config: MapConfig,
   createCollector: (config: MapConfig, shared: CollectorContext) => Collector,
 ): MapTask {
-  const { job, decode = decodeUtf8 } = config;
+  const { job } = config;
   let { file } = config;
   let base: FileBase | undefined;
   let current: unknown;
@@ -138,7 +138,7 @@ export function beginMapTask(
   return {
     config,
     formatContext: {
-      decode,
+      decode: decodeUtf8,
       isRewrite: rewrittenInputs.includes(job.selectedInput ?? 0),
       allows: createAllows(config.parameters, input),
       count: (counter, n) => counters.add(counter, n),

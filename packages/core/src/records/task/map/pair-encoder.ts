@@ -1,7 +1,6 @@
 // Applies a job's codecs and partitioner to emitted pairs, and reports their errors as task
 // failures.
 import type { ByteWriter } from '../../bytes/byte-writer.ts';
-import type { Encoder } from '../../bytes/utf8-encode.ts';
 import type { Wire } from '../../codec/codec.ts';
 import { wireOf, writeValue } from '../../codec/wire.ts';
 import { missingKeyError } from '../../errors/invalid-value.ts';
@@ -18,23 +17,21 @@ export class PairEncoder {
   readonly partitionOf: Partitioner;
   readonly #valueWire: Wire;
   readonly #failures: FailureTracker;
-  readonly #encode: Encoder | undefined;
 
-  constructor(job: AnyJob, reduces: number, failures: FailureTracker, encode?: Encoder) {
+  constructor(job: AnyJob, reduces: number, failures: FailureTracker) {
     this.keyWire = wireOf(job.key);
     this.sortValues = job.sortValues;
     this.takesRanges = this.keyWire.putKeyRange !== undefined && job.partition === null;
     this.partitionOf = createPartitioner(job, reduces, failures);
     this.#valueWire = wireOf(job.value);
     this.#failures = failures;
-    this.#encode = encode;
   }
 
   /** Appends an encoded key. */
   writeKey(out: ByteWriter, key: unknown): void {
     try {
       if (key === undefined) throw missingKeyError();
-      this.keyWire.write(out, key, 'key', this.#encode);
+      this.keyWire.write(out, key, 'key');
     } catch (cause) {
       throw this.#failures.encodingFailed('key', cause);
     }
@@ -64,7 +61,7 @@ export class PairEncoder {
   /** Appends an encoded value. */
   writeValue(out: ByteWriter, value: unknown): void {
     try {
-      writeValue(out, this.#valueWire, value, this.#encode);
+      writeValue(out, this.#valueWire, value);
     } catch (cause) {
       throw this.#failures.encodingFailed('value', cause);
     }

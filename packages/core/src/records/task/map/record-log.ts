@@ -4,7 +4,7 @@
 // one. The log keeps its file, its offset and the start of its text. These lie in one buffer, which
 // takes a third of the memory that an object and a string for each record would.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../../bytes/native-text.ts';
 import { writeUtf8 } from '../../bytes/utf8-encode.ts';
 import { truncateRecordText } from '../../errors/lisping-error.ts';
 import type { Position } from '../position.ts';

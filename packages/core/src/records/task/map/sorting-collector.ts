@@ -1,7 +1,6 @@
 // A collector that sorts pairs into one segment per partition. Without a spiller it buffers them
 // all and returns the segments. With one, it combines and spills whenever its buffer is full.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { isLispingError } from '../../errors/lisping-error.ts';
 import { combineGroups } from './combine.ts';
 import { createFoldTable } from './create-fold-table.ts';
@@ -38,7 +37,7 @@ export function createSortingCollector(
 ): Collector {
   const { job, reduces } = config;
   if (reduces === 0) return mapOnlyCollector(config, shared);
-  const encoder = new PairEncoder(job, reduces, shared.failures, config.encode);
+  const encoder = new PairEncoder(job, reduces, shared.failures);
   const pairs = new PairWriter(encoder);
   const bufferBytes =
     spiller === undefined
@@ -113,8 +112,7 @@ export function createSortingCollector(
     }
     case 'function': {
       const combined = new PairWriter(encoder);
-      const { decode = decodeUtf8 } = config;
-      const combining = { ...shared, job, encoder, combine: combine.combine, decode };
+      const combining = { ...shared, job, encoder, combine: combine.combine };
       const combineBuffer = (): RecordStore => {
         combineGroups(combining, pairs.store, sortRecords(pairs.store), combined);
         pairs.store.clear();

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { taskConfigOf } from '../../../../test/records/support/run-records.ts';
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../../bytes/native-text.ts';
 import { encodeUtf8 } from '../../bytes/utf8-encode.ts';
 import { sum } from '../../fold/sum.ts';
 import type { AnyJob } from '../../job/any-job.ts';

@@ -1,7 +1,6 @@
 // A collector that streams pairs to a host that does its own sorting. It buffers only for the
 // combiner, up to the host's limit.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { combineGroups } from './combine.ts';
 import { createFoldTable } from './create-fold-table.ts';
 import type { StreamingOutput } from './streaming-output.ts';
@@ -27,7 +26,7 @@ export function createStreamingCollector(
     return createMapOnlyCollector(config, shared, (bytes, length) => output.lines(bytes, length));
   const needsPartitions = output.tokens !== null || job.partition !== null;
   const reduces = needsPartitions ? config.reduces : 1; // a single partition skips hashing
-  const encoder = new PairEncoder(job, reduces, shared.failures, config.encode);
+  const encoder = new PairEncoder(job, reduces, shared.failures);
   const writer = new PairLineWriter(encoder, output);
   const { combine } = job;
   switch (combine.kind) {
@@ -62,8 +61,7 @@ export function createStreamingCollector(
     case 'function': {
       const pairs = new PairWriter(encoder);
       const combined = new PairWriter(encoder);
-      const { decode = decodeUtf8 } = config;
-      const combining = { ...shared, job, encoder, combine: combine.combine, decode };
+      const combining = { ...shared, job, encoder, combine: combine.combine };
       const flush = (): void => {
         combineGroups(combining, pairs.store, sortRecords(pairs.store), combined);
         pairs.store.clear();

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { boundedMap, inputOf, runBounded } from '../../../../test/records/support/run-bounded.ts';
 import { taskConfigOf } from '../../../../test/records/support/run-records.ts';
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../../bytes/native-text.ts';
 import { decimal } from '../../decimal/decimal.ts';
 import type { FoldDefinition } from '../../fold/fold.ts';
 import type { AnyJob } from '../../job/any-job.ts';

@@ -1,6 +1,6 @@
 // Detects text that `sortValues` has probably put in the wrong order: the result of a job's own
 // `JSON.stringify`, such as `[1,10]` before `[1,9]`. Text is always sorted by its bytes.
-import type { Decoder } from '../../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../../bytes/native-text.ts';
 import { codecName } from '../../codec/wire.ts';
 import { shorten } from '../../strings.ts';
 import type { AnyJob } from '../../job/any-job.ts';
@@ -20,14 +20,12 @@ export function sortsText(job: AnyJob): boolean {
 export class NumberOrderWatcher {
   readonly #merge: GroupMerge;
   readonly #counters: CounterSet;
-  readonly #decode: Decoder;
   /** The last value that `reduce` has read of the current key, if it looks like JSON. */
   #lastRead: string | null = null;
 
-  constructor(merge: GroupMerge, counters: CounterSet, decode: Decoder) {
+  constructor(merge: GroupMerge, counters: CounterSet) {
     this.#merge = merge;
     this.#counters = counters;
-    this.#decode = decode;
   }
 
   /** Must be called whenever `reduce` reads a value. */
@@ -51,7 +49,7 @@ export class NumberOrderWatcher {
     const first = reader.bytes[valueStart];
     if (valueStart === reader.valueEnd || (first !== OPEN_BRACKET && first !== OPEN_BRACE))
       return null;
-    const text = this.#decode(reader.bytes, valueStart, reader.valueEnd);
+    const text = decodeUtf8(reader.bytes, valueStart, reader.valueEnd);
     const before = this.#lastRead;
     if (before !== null && isDescending(before, text)) {
       this.#counters.warn('LISPING_W_SORTED_AS_TEXT', () => ({

@@ -2,7 +2,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { runMap, taskConfigOf } from '../../../../test/records/support/run-records.ts';
-import { decodeUtf8, type Decoder } from '../../bytes/utf8-decode.ts';
+import { decodeUtf8 } from '../../bytes/native-text.ts';
+import type { Codec } from '../../codec/codec.ts';
 import { json } from '../../codec/json.ts';
 import { text } from '../../codec/text.ts';
 import type { AnyJob } from '../../job/any-job.ts';
@@ -17,7 +18,7 @@ const inputs = fc.array(fc.array(fc.tuple(string, string), { maxLength: 30, size
   maxLength: 3,
 });
 
-function reduceWith(one: AnyJob, pairs: string[][][], decodeLatin1?: Decoder) {
+function reduceWith(one: AnyJob, pairs: string[][][]) {
   const sources = pairs.map((records) =>
     segmentSource(
       runMap(
@@ -26,10 +27,10 @@ function reduceWith(one: AnyJob, pairs: string[][][], decodeLatin1?: Decoder) {
       ).segments[0]!,
     ),
   );
-  const config = { ...taskConfigOf(one), task: 0, ...(decodeLatin1 && { decodeLatin1 }) };
+  const config = { ...taskConfigOf(one), task: 0 };
   let part = '';
-  const { counters } = executeReduce(config, sources, (chunk) => (part += decodeUtf8(chunk)));
-  return { part, counters };
+  executeReduce(config, sources, (chunk) => (part += decodeUtf8(chunk)));
+  return part;
 }
 
 test.each([
@@ -39,32 +40,32 @@ test.each([
 ])(
   'reading and printing %s strings gives the same output as the codecs',
   async (_name, codec, sortValues) => {
-    const one = job({
-      key: codec,
-      value: codec,
-      sortValues,
-      map: (line, emit: Emit<string, string>) => emit(...(JSON.parse(line) as [string, string])),
-      reduce(key, values, emit) {
-        let last = '';
-        for (const value of values) {
-          emit(key, last);
-          emit(key, (last = value));
-          emit(value.length, value);
-        }
-        emit(key, last); // the reader has moved on
-      },
-    });
-    let calls = 0;
-    const decodeLatin1: Decoder = (bytes, start, end) => {
-      calls++;
-      return Buffer.from(bytes.subarray(start, end)).toString('latin1');
+    const jobWith = (used: Codec<string>) =>
+      job({
+        key: used,
+        value: used,
+        sortValues,
+        map: (line, emit: Emit<string, string>) => emit(...(JSON.parse(line) as [string, string])),
+        reduce(key, values, emit) {
+          let last = '';
+          for (const value of values) {
+            emit(key, last);
+            emit(key, (last = value));
+            emit(value.length, value);
+          }
+          emit(key, last); // the reader has moved on
+        },
+      });
+    // The engine takes no shortcut for a codec of the user's.
+    const own: Codec<string> = {
+      encode: (value) => codec.encode(value),
+      decode: (bytes) => codec.decode(bytes),
     };
     await fc.assert(
       fc.property(inputs, (pairs) => {
-        expect(reduceWith(one, pairs, decodeLatin1)).toEqual(reduceWith(one, pairs));
+        expect(reduceWith(jobWith(codec), pairs)).toBe(reduceWith(jobWith(own), pairs));
       }),
       { examples: [[[[['a'.repeat(20), 'b'.repeat(20)]]]]], numRuns: caseCount(50, { quick: 4 }) },
     );
-    expect(calls).toBeGreaterThan(0);
   },
 );

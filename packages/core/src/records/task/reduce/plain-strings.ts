@@ -2,6 +2,7 @@
 // are sliced out of one string per 16 KiB of a block, which saves a native call each. A value that
 // `reduce` emits as it received it is printed by copying its bytes.
 import { appendWords, WORD_SLACK, type ByteWriter } from '../../bytes/byte-writer.ts';
+import { decodeLatin1 } from '../../bytes/native-text.ts';
 import { SLICED_LENGTH_MIN } from '../../bytes/detach.ts';
 import { writePlain } from '../../bytes/utf8-encode.ts';
 import type { Wire } from '../../codec/codec.ts';
@@ -18,7 +19,6 @@ const TEXT_BYTES = 16 * 1024;
 
 /** Reads and prints the plain strings of one reduce task. */
 export class PlainStrings {
-  readonly #decodeLatin1: TaskConfig['decodeLatin1'];
   /** Whether the printer would write a plain string as it is. */
   readonly #canPrint: boolean;
   /** The current value if it is plain, and its position. */
@@ -26,8 +26,7 @@ export class PlainStrings {
   #reader: SegmentReader | null = null;
   #start = 0;
 
-  constructor({ job, decodeLatin1, onResult }: TaskConfig) {
-    this.#decodeLatin1 = decodeLatin1;
+  constructor({ job, onResult }: TaskConfig) {
     this.#canPrint = job.output === null && !job.escapesBackslash && onResult === undefined;
   }
 
@@ -70,12 +69,10 @@ export class PlainStrings {
 
   #slice(reader: SegmentReader, start: number, end: number): string | null {
     const { bytes, view } = reader;
-    const decode = this.#decodeLatin1;
-    if (decode === undefined || end - start > TEXT_BYTES || end + WORD_SLACK > bytes.length)
-      return null;
+    if (end - start > TEXT_BYTES || end + WORD_SLACK > bytes.length) return null;
     if (!isPlain(view, start, end)) return null;
     if (end > reader.textStart + reader.text.length) {
-      reader.text = decode(bytes, start, Math.min(start + TEXT_BYTES, bytes.length));
+      reader.text = decodeLatin1(bytes, start, Math.min(start + TEXT_BYTES, bytes.length));
       reader.textStart = start; // a reader's ranges are read in ascending order
     }
     return reader.text.slice(start - reader.textStart, end - reader.textStart);

@@ -1,7 +1,6 @@
 // Runs a reduce task: merges segments, streams each key's values to `reduce`, and prints the
 // output.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
-import { decodeUtf8 } from '../../bytes/utf8-decode.ts';
 import { readValue, wireOf } from '../../codec/wire.ts';
 import { assert } from '../../errors/assert.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
@@ -63,7 +62,7 @@ export function executeReduce(
   write: (chunk: Uint8Array) => void,
   options: ReduceOptions = {},
 ): ReduceOutput {
-  const { job, decode = decodeUtf8 } = config;
+  const { job } = config;
   const { reduce, reduceSetup, reduceCleanup } = job;
   assert(reduce !== null, 'a reduce task has a reduce function');
   const merge = new GroupMerge(job, segments);
@@ -82,7 +81,7 @@ export function executeReduce(
   const out = new ByteWriter(CHUNK);
   const keyWire = wireOf(job.key);
   const strings = new PlainStrings(config);
-  const numberOrder = sortsText(job) ? new NumberOrderWatcher(merge, counters, decode) : null;
+  const numberOrder = sortsText(job) ? new NumberOrderWatcher(merge, counters) : null;
   const { onKey } = options;
   let isAnnounced = false;
   const announce = (): void => {
@@ -121,7 +120,7 @@ export function executeReduce(
     const values = new Values(pullValue(), failures);
     isReducing = true;
     try {
-      const key = plain ?? keyWire.read(bytes, keyStart, keyEnd, 'key', decode, reader);
+      const key = plain ?? keyWire.read(bytes, keyStart, keyEnd, 'key', reader);
       const result: unknown = reduce(
         key,
         groups === 1 ? rejectEnumeration(values) : values,
@@ -168,7 +167,7 @@ function valuesOf(
   }: { failures: FailureTracker; numberOrder: NumberOrderWatcher | null; onLarge: () => void },
   { shuffleValues }: ReduceOptions,
 ): () => () => unknown {
-  const { job, decode = decodeUtf8 } = config;
+  const { job } = config;
   const wire = wireOf(job.value);
   let pulled = 0; // of this group
   const pull = (): unknown => {
@@ -180,8 +179,7 @@ function valuesOf(
     const { bytes, valueEnd: end } = reader;
     try {
       return (
-        strings.readValue(wire, reader, start, end) ??
-        readValue(wire, bytes, start, end, decode, reader)
+        strings.readValue(wire, reader, start, end) ?? readValue(wire, bytes, start, end, reader)
       );
     } catch (cause) {
       throw failures.encodingFailed('value', cause);
