@@ -78,7 +78,7 @@ test('autocomplete generates a script with the commands and their flags', async 
   expect(script).toMatch(/^hdfs:rm .*--recursive/m);
 });
 
-test('startup loads no Lisping package except core, the guard of stdout and the limits of the protocol', async () => {
+test('startup loads only the record engine, and three small modules of other folders', async () => {
   // A coverage report lists every script that ran.
   await sandbox.startWithEnv({ NODE_V8_COVERAGE: sandbox.file('coverage') }, '--help').result;
   const [report] = readdirSync(sandbox.file('coverage'));
@@ -86,9 +86,10 @@ test('startup loads no Lisping package except core, the guard of stdout and the 
   const chunks = new Set(coverage.match(/file:\/\/[^"]*\.script\.js/g));
   // esbuild precedes each module in a chunk with a comment that gives its path.
   const code = [...chunks].map((url) => readFileSync(new URL(url), 'utf8')).join('\n');
-  const modules = code.match(/(?<=^\/\/! \.\.\/)[\w-]+\/dist\/.*/gm) ?? [];
-  expect(modules.filter((path) => !path.startsWith('core/'))).toEqual([
-    'host/dist/stdout.js',
-    'protocol/dist/limits.js',
+  const modules = code.match(/(?<=^\/\/! dist\/node_modules\/@lisping\/).*/gm) ?? [];
+  expect(modules.filter((path) => !path.startsWith('core/dist/records/'))).toEqual([
+    'runtime/dist/host/stdout.js',
+    'runtime/dist/driver/inputs/input-forms.js',
+    'core/dist/protocol/limits.js',
   ]);
 });

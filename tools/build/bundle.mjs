@@ -33,17 +33,22 @@ const THREADS = {
 const ENTRIES = { ...MODULES, ...THREADS };
 
 /**
- * The formats load Parquet's libraries on first use, with a call such as
- * `require('hyparquet/src/metadata.js')`. Each such module becomes a script of its own. It then
+ * These modules load libraries on first use, with a call such as
+ * `require('hyparquet/src/metadata.js')`. Each such library becomes a script of its own. It then
  * still loads on first use, but from the code cache, and not as dozens of files.
  */
-const LIBRARY_LOADERS = builtPath('core/src/formats/libraries.js');
-const LIBRARY_CALL = /require\("(hyparquet(?:-writer)?\/[^"]+)"\)/g;
+const LIBRARY_LOADERS = [
+  builtPath('core/src/formats/libraries.js'),
+  builtPath('cli/src/render/terminal/width.js'),
+];
+const LIBRARY_CALL = /require\("(hyparquet(?:-writer)?\/[^"]+|string-width|wrap-ansi)"\)/g;
 const nameLibrary = (specifier) => `${specifier.split('/')[0]}-${basename(specifier, '.js')}`;
 
 function listLibraries() {
-  const calls = [...readFileSync(LIBRARY_LOADERS, 'utf8').matchAll(LIBRARY_CALL)];
-  const { resolve } = createRequire(LIBRARY_LOADERS);
+  const calls = LIBRARY_LOADERS.flatMap((path) => [
+    ...readFileSync(path, 'utf8').matchAll(LIBRARY_CALL),
+  ]);
+  const { resolve } = createRequire(join(CLI, 'package.json'));
   return Object.fromEntries(calls.map(([, name]) => [nameLibrary(name), resolve(name)]));
 }
 
@@ -74,7 +79,7 @@ function adapt({ path }) {
   );
   // A script copies its imports, and would miss a later assignment.
   if (/^export let /m.test(source)) throw new Error(`${path} uses export let. Export a function.`);
-  if (path === LIBRARY_LOADERS) {
+  if (LIBRARY_LOADERS.includes(path)) {
     const loadScript = (_, specifier) => `$load('./${nameLibrary(specifier)}.script.js')`;
     return relocate(path, source.replaceAll(LIBRARY_CALL, loadScript));
   }

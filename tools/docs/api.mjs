@@ -55,7 +55,8 @@ const OPTIONS = {
   plugin: ['typedoc-plugin-markdown', 'typedoc-plugin-missing-exports'],
   entryPoints: ENTRY_POINTS.map((name) => join(CLI, `src/${name}.ts`)),
   tsconfig: fileURLToPath(new URL('tsconfig.api.json', import.meta.url)),
-  // vitest.ts imports `lisping/testing`, whose built declarations would be documented a second time.
+  // vitest.ts imports `lisping/testing`, whose built declarations would be documented a second
+  // time.
   compilerOptions: {
     paths: { 'lisping/testing': [join(CLI, 'src/testing.ts')], ...mapDeclarations() },
   },

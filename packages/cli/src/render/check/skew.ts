@@ -1,11 +1,11 @@
 // Formats the skew report of `lisping check`.
 import type { CheckResult } from '@lisping/sim/check';
 import { formatCount, plural } from '@lisping/core';
-import stringWidth from 'string-width';
 import { fit } from '../diagnostics/counterexample.ts';
 import { escapeRecord } from '../terminal/escape.ts';
 import { row, unwrappedRow } from '../terminal/layout.ts';
 import type { Output } from '../terminal/output.ts';
+import { stringWidth } from '../terminal/width.ts';
 
 const KEY_WIDTH = 28;
 const BAR_WIDTH = 16;

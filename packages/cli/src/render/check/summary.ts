@@ -2,7 +2,6 @@
 // warning and failure with its counterexample.
 import type { CheckResult, ComparedRows, PropertyResult } from '@lisping/sim/check';
 import { describePass, formatCount, plural } from '@lisping/core';
-import stringWidth from 'string-width';
 import { formatFailure, otherWarnings, propertyFailure, sections } from '../diagnostics/failure.ts';
 import { successBadge, warningLines } from '../diagnostics/warnings.ts';
 import { escapeCommand, escapeLine } from '../terminal/escape.ts';
@@ -19,6 +18,7 @@ import { formatBytes, formatDuration } from '../terminal/numbers.ts';
 import type { Output } from '../terminal/output.ts';
 import { functionLines } from './functions.ts';
 import { skewLines } from './skew.ts';
+import { stringWidth } from '../terminal/width.ts';
 
 /**
  * What `--sample all` costs for a hand-written job, each of whose properties takes several runs.

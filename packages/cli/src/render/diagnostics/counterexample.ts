@@ -1,11 +1,10 @@
 // Formats a counterexample: its input records, and the two outputs that differ, side by side.
 import type { Counterexample } from '@lisping/sim/check';
 import { formatCount, plural } from '@lisping/core';
-import stringWidth from 'string-width';
-import wrapAnsi from 'wrap-ansi';
 import { escapeLine, escapeRecord } from '../terminal/escape.ts';
 import { row, unwrappedRow, VALUE_COLUMN } from '../terminal/layout.ts';
 import type { Output } from '../terminal/output.ts';
+import { stringWidth, wrapAnsi } from '../terminal/width.ts';
 
 const MAX_RECORDS = 5;
 const MAX_DIFFERENCES = 6;

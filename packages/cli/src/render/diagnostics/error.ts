@@ -7,10 +7,10 @@ import {
   type ErrorReport,
   type RecordRef,
 } from '@lisping/core';
-import stringWidth from 'string-width';
 import { escapeControls } from '../terminal/escape.ts';
 import { wrap } from '../terminal/layout.ts';
 import type { Output } from '../terminal/output.ts';
+import { stringWidth } from '../terminal/width.ts';
 
 const MESSAGE_INDENT = ' '.repeat('error '.length);
 const LABEL_WIDTH = 8;

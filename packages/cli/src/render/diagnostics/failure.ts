@@ -11,12 +11,12 @@ import {
   type ErrorReport,
   type Warning,
 } from '@lisping/core';
-import stringWidth from 'string-width';
 import { escapeLine } from '../terminal/escape.ts';
 import { badge, row, unwrappedRow, wrap } from '../terminal/layout.ts';
 import type { Output } from '../terminal/output.ts';
 import { inputLines, outputLines, type FailingInput } from './counterexample.ts';
 import { describeRecord, stackLines } from './error.ts';
+import { stringWidth } from '../terminal/width.ts';
 
 export interface Failure extends Pick<ErrorReport, 'message'> {
   readonly verdict: 'FAILED' | 'INCONCLUSIVE' | 'NO CONVERGENCE' | 'WARNING';

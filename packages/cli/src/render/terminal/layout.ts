@@ -1,9 +1,8 @@
 // The building blocks of a summary: wrapped text, headers, status marks and labeled rows.
 import { plural } from '@lisping/core';
-import stringWidth from 'string-width';
-import wrapAnsi from 'wrap-ansi';
 import { escapeCommand, escapeControls } from './escape.ts';
 import type { Output } from './output.ts';
+import { stringWidth, wrapAnsi } from './width.ts';
 
 const LABEL_WIDTH = 11;
 /** The column at which the value of a row starts. */
