@@ -25,7 +25,7 @@ const SECTIONS = [
   { text: 'Examples', pattern: /^examples\/.*README/, collapsed: true },
   { text: 'Project', pattern: /^(?!README)[A-Z]+\.md|^benchmarks\/README/, collapsed: true },
   { text: 'Decision records', pattern: /^docs\/internals\/adr\//, collapsed: true },
-  { text: 'Packages', pattern: /^packages\/[^/]+\/README/, collapsed: true },
+  { text: 'Packages', pattern: /^packages\/[^/]+\/(src\/[^/]+\/)?README/, collapsed: true },
 ];
 
 const sectionOf = (page) =>

@@ -1,4 +1,4 @@
-// Helpers for tests outside packages/cli that run the built `lisping` and read its output.
+// Runs `lisping` in the repository's root and reads its output, for the examples and the tools.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,5 +1,5 @@
 // Checks the Markdown pages against the tree: their links, and the diagram in ARCHITECTURE.md.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
@@ -67,15 +67,18 @@ test('a page with reference-style links defines the labels that it uses, and no 
 });
 
 test("the diagram has each package's dependencies, except those that a longer path implies", () => {
-  const dependenciesOf = (name: string): string[] => {
-    const { dependencies = {} } = JSON.parse(read(`packages/${name}/package.json`)) as {
-      dependencies?: object;
-    };
-    return Object.keys(dependencies).flatMap((each) => each.split('@lisping/').slice(1));
-  };
+  const packages = readdirSync(join(ROOT, 'packages'));
+  const sourcesOf = (name: string): string =>
+    globSync(`packages/${name}/src/**/*.ts`, { cwd: ROOT, exclude: ['**/*.test*.ts'] })
+      .map(read)
+      .join('');
+  const sources = new Map(packages.map((name) => [name, sourcesOf(name)]));
+  const dependenciesOf = (name: string): string[] =>
+    packages.filter(
+      (other) => other !== name && sources.get(name)?.includes(`from '@lisping/${other}`),
+    );
   const below = (name: string): string[] =>
     dependenciesOf(name).flatMap((each) => [each, ...below(each)]);
-  const packages = readdirSync(join(ROOT, 'packages')).filter((name) => name !== 'README.md');
   const edges = packages.flatMap((name) => {
     const implied = dependenciesOf(name).flatMap(below);
     return dependenciesOf(name)

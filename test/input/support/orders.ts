@@ -1,4 +1,4 @@
-// Rows in memory with a column of each kind, for run/rows-in-memory.test.ts and its long part.
+// Rows in memory with a column of each kind, for ../rows-in-memory.test.ts and its long part.
 import { decimal, outputs, run, type Dataset, type Input } from 'lisping';
 
 export const schema = {

@@ -1,5 +1,5 @@
-// Reads the files that Hive's serdes have written in New York. testdata/hive/write.py has their
-// rows as SQL.
+// Reads the files that Hive's serdes have written in New York. testdata/formats/hive/write.py has
+// their rows as SQL.
 import { readFileSync } from 'node:fs';
 import { decimal, isDecimal, type InputFormat } from '@lisping/core';
 import { describe, expect, test } from 'vitest';

@@ -1,4 +1,5 @@
-// orc() gives the values that the scripts in testdata/orc gave to the writers of Hive and pyarrow.
+// orc() gives the values that the scripts in testdata/formats/orc gave to the writers of Hive and
+// pyarrow.
 import { decimal, decodeUtf8, type ColumnTest, type InputFormat } from '@lisping/core';
 import { expect, test } from 'vitest';
 import { tableInput } from '../../src/formats/binary/table-input.ts';

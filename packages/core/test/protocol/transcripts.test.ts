@@ -25,7 +25,7 @@ describe('golden transcripts', () => {
 
   test('docs/internals/protocol.md links to every transcript', () => {
     const text = readFileSync(protocolDoc, 'utf8');
-    expect(names.filter((name) => !text.includes(`testdata/${name}`))).toEqual([]);
+    expect(names.filter((name) => !text.includes(`testdata/protocol/${name}`))).toEqual([]);
   });
 });
 

@@ -1,4 +1,4 @@
-// Reads and writes tables: those of Delta Lake, Iceberg and Hive. Import this package dynamically,
+// Reads and writes tables: those of Delta Lake, Iceberg and Hive. Import this module dynamically,
 // so that a run without a table does not spend time on importing it.
 export { catalogFileSystem } from './catalog/file-system.ts';
 export type { TableCommitter } from './write/committer.ts';

@@ -1,4 +1,4 @@
-// The list of all failure cases. In test/submit, failures.hadoop.test.ts and failures.full.test.ts
+// The list of all failure cases. In ../../submit, failures.hadoop.test.ts and failures.full.test.ts
 // run them on a real cluster, and recorded-failures.test.ts replays what YARN has answered.
 import { PREFLIGHT_FAILURES } from './preflight.ts';
 import { EXTERNAL_FAILURES } from './external.ts';

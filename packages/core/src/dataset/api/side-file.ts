@@ -22,7 +22,7 @@ export interface SideFile<T> {
   get(context: RowContext | Context): T;
 }
 
-/** Implements `sideFile()`. This package does no I/O, so the caller supplies `readFile`. */
+/** Implements `sideFile()`. This folder does no I/O, so the caller supplies `readFile`. */
 export function declareSideFile<T>(
   name: string,
   parse: (bytes: Uint8Array) => T,

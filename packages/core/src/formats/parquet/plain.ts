@@ -8,11 +8,6 @@ export const LENGTH_BYTES = 4;
 /** For a shorter string, a loop is faster than a call of the native encoder. */
 const NATIVE_LENGTH_MIN = 32;
 const WORD = 2 ** 32;
-/**
- * A byte to keep free. Once a write has reached the last byte of a DataView, Node 24 no longer
- * inlines that write.
- */
-const SLACK = 1;
 
 /** How the values of a column are stored. */
 export interface Layout {
@@ -40,14 +35,14 @@ export function writePlain(out: ByteWriter, layout: Layout, value: PhysicalValue
 }
 
 export function writeInt32(out: ByteWriter, value: number): void {
-  out.reserve(4 + SLACK);
+  out.reserve(4);
   out.view.setInt32(out.length, value | 0, true);
   out.length += 4;
 }
 
 /** Appends a safe integer. */
 export function writeInt64(out: ByteWriter, value: number): void {
-  out.reserve(8 + SLACK);
+  out.reserve(8);
   const { view, length: at } = out;
   out.length = at + 8;
   view.setInt32(at, value | 0, true); // keeps the low 32 bits
@@ -57,7 +52,7 @@ export function writeInt64(out: ByteWriter, value: number): void {
 function writeNumber(out: ByteWriter, { type, width }: Layout, value: number): void {
   if (type === 'INT64') return writeInt64(out, value);
   if (type === 'INT32') return writeInt32(out, value);
-  out.reserve(width + SLACK);
+  out.reserve(width);
   const { view, length: at } = out;
   out.length = at + width;
   if (type === 'FIXED_LEN_BYTE_ARRAY') {
@@ -86,7 +81,7 @@ function setBigEndian(view: DataView, at: number, width: number, value: number):
 
 /** Writes an INT64, an INT96, or the bytes of a decimal, which are big-endian. */
 function writeBigint(out: ByteWriter, { type, width }: Layout, value: bigint): void {
-  out.reserve(width + SLACK);
+  out.reserve(width);
   const { view, length: at } = out;
   out.length = at + width;
   if (type === 'INT64') {

@@ -14,7 +14,7 @@ const FOUND = { isDelimiterFound: true };
 
 const columnOf = (type: string): Field<ScalarType> => parseScalar(type, 'v')!;
 
-// The property test in test/spellings.test.ts has the usual spellings.
+// The property test in test/formats/spellings.test.ts has the usual spellings.
 test.each<[type: string, rules: SpellingRules, texts: string[], value: unknown]>([
   ['int', {}, ['5.0', '+5.00', '5.0000'], 5],
   ['int', POINT, ['1.000'], 1],

@@ -1,6 +1,7 @@
 /**
  * The interface through which hosts obtain job plans, task results and task durations. It is
- * implemented by real user code (`workload/memo.ts`) and by workload models (`test/support/model`).
+ * implemented by real user code (`workload/memo.ts`) and by workload models
+ * (`test/simulator/support/model`).
  *
  * A host simulates the I/O and the computation of one node. A workload model runs no code: it only
  * states the sizes and durations of tasks.

@@ -1,5 +1,5 @@
-// Holds the scheduler to the cost budgets in testdata/cost-budgets.json. After a deliberate change
-// of policy, record them again and explain the difference in the commit message:
+// Holds the scheduler to the cost budgets in testdata/simulator/cost-budgets.json. After a
+// deliberate change of policy, record them again and explain the difference in the commit message:
 //
 //   REWRITE=1 LISPING_TIERS=long npx vitest run packages/sim/test/simulator/checkers/cost.long.test.ts
 import { readFileSync, writeFileSync } from 'node:fs';

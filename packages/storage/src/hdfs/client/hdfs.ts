@@ -1,6 +1,6 @@
 // The interface through which Lisping uses HDFS. It has two implementations: the built-in client
 // (webhdfs.ts) and an adapter for the npm package `webhdfs` (npm-webhdfs.ts). The conformance suite
-// in test/support/conformance tests both against the guarantees documented here.
+// in test/hdfs/support/conformance tests both against the guarantees documented here.
 import type { Checksum, Speculation } from '@lisping/storage/io';
 
 /** Metadata of a file or directory. */

@@ -1,4 +1,4 @@
-// When the lock of a table is broken. test/crashes.test.ts covers races.
+// When the lock of a table is broken. test/io/crashes.test.ts covers races.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

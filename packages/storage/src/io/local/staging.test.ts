@@ -1,4 +1,4 @@
-// What the local staging area cleans up, and who can read it. test/contract.test.ts covers the
+// What the local staging area cleans up, and who can read it. test/io/contract.test.ts covers the
 // rest.
 import {
   chmodSync,

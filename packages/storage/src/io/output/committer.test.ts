@@ -1,5 +1,6 @@
-// The rules for existing tables, which do not depend on the file system. test/contract.test.ts
-// covers those that do, and test/commit-faults.test.ts and test/crashes.test.ts cover recovery.
+// The rules for existing tables, which do not depend on the file system. test/io/contract.test.ts
+// covers those that do, and test/io/commit-faults.test.ts and test/io/crashes.test.ts cover
+// recovery.
 import { jsonLines } from '@lisping/core/formats';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import {

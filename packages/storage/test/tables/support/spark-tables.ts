@@ -1,5 +1,5 @@
-// Gives tests the tables that Spark wrote. `testdata/write.py` describes each. A name is such as
-// `delta/vectors`.
+// Gives tests the tables that Spark wrote. `testdata/tables/write.py` describes each. A name is
+// such as `delta/vectors`.
 import { randomUUID } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
