@@ -26,7 +26,7 @@ const sandbox = useSandbox({
   ...Object.fromEntries(
     FORMATS.map((format) => [
       `plain/mixed/kind=${format}/000000_0`,
-      readFileSync(join(ROOT, `packages/formats/testdata/hive/flat.${format}`)),
+      readFileSync(join(ROOT, `packages/core/testdata/formats/hive/flat.${format}`)),
     ]),
   ),
   'plain/delimited/dt=1/000000_0': 'a\\|b|x;y\nNULL|z\n',

@@ -128,7 +128,7 @@ describe('the tarball', () => {
     expect(run(home, lisping, '--version')).toContain(`+${hashes[0]}`);
     for (const path of [
       'dist/index.d.ts',
-      'dist/node_modules/@lisping/sim/report/dist/assets/viewer/main.js',
+      'dist/node_modules/@lisping/sim/dist/report/assets/viewer/main.js',
       'dist/node_modules/@lisping/hadoop-bridge/dist/streaming/child.js',
     ]) {
       writeFileSync(join(copy, path), `${readFileSync(join(copy, path), 'utf8')}\n`);

@@ -22,14 +22,14 @@ const linesMax = 700;
 /** The code of an `@example` is laid out for an editor's tooltip, and does not count as lines. */
 const EXAMPLE = /(?<=\* @example\n)( *\* .*\n)+/g;
 
-/** The packages that have no I/O, clock, randomness or promises. */
-const PURE = ['core', 'protocol'];
+/** The folders that have no I/O, clock, randomness or promises. */
+const PURE = ['core/src/records', 'core/src/protocol'];
 
 /**
- * The exhaustive search hashes the state of these packages by reflection, which cannot see a `#`
+ * The exhaustive search hashes the state of these folders by reflection, which cannot see a `#`
  * field.
  */
-const REFLECTED = ['protocol', 'sim'];
+const REFLECTED = ['core/src/protocol', 'sim/src/simulator'];
 
 const isTest = (path: string): boolean => /\.test(-d)?\.ts$/.test(path);
 
@@ -41,14 +41,14 @@ function sourcesIn(directory: string): string[] {
     .sort();
 }
 
-const packages = readdirSync(join(root, 'packages')).filter((name) => name !== 'README.md');
+const packages = readdirSync(join(root, 'packages')).map((name) => `${name}/src`);
 
 /**
- * Returns `path: problem` for each problem that `problemsIn` finds in the sources of the packages.
+ * Returns `path: problem` for each problem that `problemsIn` finds in these folders of `packages`.
  */
 function offenders(names: readonly string[], problemsIn: (text: string) => string[]): string[] {
   return names
-    .flatMap((name) => sourcesIn(join('packages', name, 'src')))
+    .flatMap((name) => sourcesIn(join('packages', name)))
     .flatMap((path) =>
       problemsIn(readFileSync(join(root, path), 'utf8')).map((problem) => `${path}: ${problem}`),
     );
@@ -102,7 +102,7 @@ test('a command in a message gets its values through shellCommand, which quotes 
   expect(offenders(packages, findUnquoted)).toEqual([]);
 });
 
-test('the pure packages are synchronous and exact', () => {
+test('the pure folders are synchronous and exact', () => {
   expect(offenders(PURE, forbiddenSyntax)).toEqual([]);
 });
 
@@ -123,24 +123,28 @@ test('the syntax check finds asynchronous and inexact code, and accepts exact co
 });
 
 describe('oxlint rejects', () => {
-  /** The package, the rule, and code that violates it. */
+  /** The folder, the rule, and code that violates it. */
   const bans: [string, string, string][] = [
-    ...[...PURE, 'sim'].flatMap((name): [string, string, string][] => [
+    ...[...PURE, 'sim/src/simulator'].flatMap((name): [string, string, string][] => [
       [name, 'no-restricted-globals', 'export const x: unknown = Date;'],
       [name, 'no-restricted-properties', 'export const x = Math.random();'],
     ]),
-    ['core', 'require-array-sort-compare', `export const x = ['a'].sort();`],
-    ['core', 'no-explicit-any', 'export const x = (value: any): void => void value;'],
+    ['core/src/records', 'require-array-sort-compare', `export const x = ['a'].sort();`],
+    ['core/src/records', 'no-explicit-any', 'export const x = (value: any): void => void value;'],
     [
-      'core',
+      'core/src/records',
       'switch-exhaustiveness-check',
       `export function f(x: 'a' | 'b'): number { switch (x) { case 'a': return 1; } return 2; }`,
     ],
-    ['io', 'max-len', `//${' word'.repeat(20)}\nexport {};`],
-    ['core', 'no-unused-vars', 'const unused = 1; export {};'],
-    ['io', 'no-restricted-imports', `export { x } from '../../../tools/test/markdown.ts';`],
+    ['storage/src/io', 'max-len', `//${' word'.repeat(20)}\nexport {};`],
+    ['core/src/records', 'no-unused-vars', 'const unused = 1; export {};'],
     [
-      'runtime',
+      'storage/src/io',
+      'no-restricted-imports',
+      `export { x } from '../../../../tools/test/markdown.ts';`,
+    ],
+    [
+      'runtime/src/local',
       'no-floating-promises',
       'export const f = (g: () => Promise<void>): void => { g(); };',
     ],
@@ -152,16 +156,12 @@ describe('oxlint rejects', () => {
 
   beforeAll(() => {
     copy = mkdtempSync(join(tmpdir(), 'lisping-tidy-'));
-    for (const name of ['.oxlintrc.json', 'tsconfig.base.json'])
+    for (const name of ['.oxlintrc.json', 'tsconfig.json'])
       copyFileSync(join(root, name), join(copy, name));
     for (const name of ['node_modules', 'tools']) symlinkSync(join(root, name), join(copy, name));
-    for (const name of packages) {
-      mkdirSync(join(copy, 'packages', name, 'src'), { recursive: true });
-      const config = join('packages', name, 'tsconfig.json');
-      copyFileSync(join(root, config), join(copy, config));
-    }
     bans.forEach(([name, , code], index) => {
-      const file = join(copy, 'packages', name, 'src', `ban-${index}.ts`);
+      mkdirSync(join(copy, 'packages', name), { recursive: true });
+      const file = join(copy, 'packages', name, `ban-${index}.ts`);
       writeFileSync(file, `${code}\n`);
     });
     const tools = join(root, 'tools/node_modules/.bin');
@@ -190,9 +190,9 @@ test.each(PURE)('in %s, the compiler rejects the globals of hosts, and no built-
   const names =
     'Buffer TextDecoder TextEncoder clearTimeout console crypto fetch performance process queueMicrotask require setImmediate setInterval setTimeout structuredClone window';
 
-  /** Compiles `code` as a file of the package and returns the errors. */
+  /** Compiles `code` as a file of the folder and returns the errors. */
   const compile = (code: string): string[] => {
-    const config = join(root, 'packages', name, 'tsconfig.json');
+    const config = join(root, 'tools/build/tsconfig.pure.json');
     const parsed = ts.getParsedCommandLineOfConfigFile(
       config,
       {},
@@ -204,8 +204,8 @@ test.each(PURE)('in %s, the compiler rejects the globals of hosts, and no built-
       },
     );
     if (parsed === undefined) throw new Error(`${config} cannot be read`);
-    const options: ts.CompilerOptions = { ...parsed.options, composite: false, noEmit: true };
-    const virtual = join(root, 'packages', name, 'src/no-such-file.ts');
+    const { options } = parsed;
+    const virtual = join(root, 'packages', name, 'no-such-file.ts');
     const host = ts.createCompilerHost(options);
     const fileExists = host.fileExists.bind(host);
     const getSourceFile = host.getSourceFile.bind(host);

@@ -1,17 +1,9 @@
 // The test that `--as-test` writes fails until the bug is fixed, for each kind of bug in a job and
 // for a bug in the protocol.
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
+import { ROOT } from '../../support/cli.ts';
 import { createSandbox, type Sandbox } from '../../support/lisping.ts';
 import {
   BUG_NAMES,
@@ -23,46 +15,37 @@ import {
   vitest,
 } from '../support/regression-tests.ts';
 
-const PACKAGES = fileURLToPath(new URL('../../../packages', import.meta.url));
-
 test('the test for each further kind of bug fails until the job is fixed', async () => {
   await expectFailureUntilFixed(BUG_NAMES.filter((name) => !LONG_BUG_NAMES.includes(name)));
 });
 
-/** Installs a copy of the built packages in the sandbox, so that a test can patch the protocol. */
+/** Installs a copy of the sources in the sandbox, so that a test can patch the protocol. */
 function install(sandbox: Sandbox): void {
   const modules = sandbox.file('node_modules');
-  mkdirSync(modules);
+  mkdirSync(join(modules, '@lisping'), { recursive: true });
   for (const name of readdirSync(MODULES)) {
     if (name.startsWith('.') || name === 'lisping' || name === '@lisping') continue;
     symlinkSync(join(MODULES, name), join(modules, name));
   }
-  for (const name of readdirSync(PACKAGES)) {
-    const target = join(modules, name === 'cli' ? 'lisping' : `@lisping/${name}`);
-    for (const entry of [
-      'dist',
-      'bin',
-      'templates',
-      'bundle.mjs',
-      'package.json',
-      'node_modules',
-    ]) {
-      const source = join(PACKAGES, name, entry);
-      if (existsSync(source)) cpSync(source, join(target, entry), { recursive: true });
-    }
+  for (const path of ['package.json', 'tsconfig.json', 'packages', 'tools/build'])
+    cpSync(join(ROOT, path), sandbox.file(`clone/${path}`), { recursive: true });
+  symlinkSync(modules, sandbox.file('clone/node_modules'));
+  for (const name of readdirSync(join(ROOT, 'packages'))) {
+    const link = join(modules, name === 'cli' ? 'lisping' : `@lisping/${name}`);
+    symlinkSync(sandbox.file(`clone/packages/${name}`), link);
   }
 }
 
+const APPLY = 'packages/core/src/protocol/primary/apply.ts';
 const COUNTED = 'add(task.canonical.counters);';
 
 /** Adds or removes a bug that counts the counters of a retried task twice. */
 function setCounterBug(sandbox: Sandbox, broken: boolean): void {
-  const file = sandbox.file('node_modules/@lisping/core/protocol/dist/primary/apply.js');
-  const source = readFileSync(join(PACKAGES, 'protocol/dist/primary/apply.js'), 'utf8');
+  const source = readFileSync(join(ROOT, APPLY), 'utf8');
   expect(source.split(COUNTED)).toHaveLength(2);
   const twice = `{ ${COUNTED} if (task.canonical.attempt.number > 0) ${COUNTED} }`;
-  writeFileSync(file, broken ? source.replace(COUNTED, twice) : source);
-  expect(node(sandbox, sandbox.file('node_modules/lisping/bundle.mjs')).status).toBe(0);
+  writeFileSync(sandbox.file(`clone/${APPLY}`), broken ? source.replace(COUNTED, twice) : source);
+  expect(node(sandbox, sandbox.file('clone/tools/build/main.ts')).status).toBe(0);
 }
 
 test('the test for a bug in the protocol fails until the protocol is fixed', () => {

@@ -56,7 +56,7 @@ test("without a frame of the user, only a local bundle has the package's positio
 test('an installed Lisping is not named as the package', () => {
   const own = [
     'node_modules/lisping/dist/api.js',
-    'node_modules/lisping/dist/node_modules/@lisping/sim/check/dist/audit.js',
+    'node_modules/lisping/dist/node_modules/@lisping/sim/dist/check/audit.js',
   ];
   expect(LOCATORS.imported([...own, JOB])).toEqual(startOf(JOB));
 });

@@ -106,7 +106,7 @@ function runnerOf(cluster: string): (tamper: (fields: Field[]) => void) => void 
 function isFromSimulatedHost(error: unknown): boolean {
   const frames = error instanceof Error ? (error.stack ?? '').split('\n').slice(1) : [];
   const origin = frames.find((frame) => !frame.includes('/errors/')) ?? '';
-  return /sim.(?:src|dist).(?!cluster.(codec|primary))/.test(origin);
+  return /sim.src.simulator.(?!cluster.(codec|primary))/.test(origin);
 }
 
 /** The values to put in place of `value`. `others` has those seen at the same path. */
