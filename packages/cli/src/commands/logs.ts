@@ -40,10 +40,10 @@ Exit codes: 0 success, 2 invalid usage or unknown job, 4 network error, 130 inte
       helpValue: 'TASK',
       summary: 'Show only this task, such as map-3 or reduce-0',
       parse: parser({
-// `lisping status` appends the attempt, as in map-3/1.0.
-parse: (input) =>          /^((?:map|reduce)-(?:0|[1-9]\d*))(?:\/\d+\.\d+)?$/.exec(input)?.[1],
-expected: 'a task such as map-3 or reduce-0',
-}),
+        // `lisping status` appends the attempt, as in map-3/1.0.
+        parse: (input) => /^((?:map|reduce)-(?:0|[1-9]\d*))(?:\/\d+\.\d+)?$/.exec(input)?.[1],
+        expected: 'a task such as map-3 or reduce-0',
+      }),
     }),
     on: addressFlag({ required: true, summary: "The primary's address" }),
     'secret-file': secretFileFlag,

@@ -165,26 +165,25 @@ export const OVERWRITE = {
 } satisfies TableFor<OverwriteOptions>;
 
 export const nameNode = {
-    ...text("the NameNode's web address", 'http://namenode:9870', 'URL'),
-    flag: 'namenode',
-    group: 'CLUSTER',
-    summary:
-      'NameNode web address, such as http://HOST:9870; separate HA NameNodes with commas [default: $LISPING_NAMENODE, or from $HADOOP_CONF_DIR]',
+  ...text("the NameNode's web address", 'http://namenode:9870', 'URL'),
+  flag: 'namenode',
+  group: 'CLUSTER',
+  summary:
+    'NameNode web address, such as http://HOST:9870; separate HA NameNodes with commas [default: $LISPING_NAMENODE, or from $HADOOP_CONF_DIR]',
 } satisfies Option;
 
 export const compress = {
-    ...oneOf('gzip'),
-    group: 'OUTPUT',
-    summary: 'Compress the part files of text, as part-00000.gz and so on',
+  ...oneOf('gzip'),
+  group: 'OUTPUT',
+  summary: 'Compress the part files of text, as part-00000.gz and so on',
 } satisfies Option;
 
 export const types = {
-    ...boolean,
-    isNegated: true,
-    group: 'PROGRAM',
-    summary: 'Do not run the TypeScript compiler on the program',
+  ...boolean,
+  isNegated: true,
+  group: 'PROGRAM',
+  summary: 'Do not run the TypeScript compiler on the program',
 } satisfies Option;
-
 
 /** The options that select a Hadoop cluster and the way to submit to it. */
 export const HADOOP = {

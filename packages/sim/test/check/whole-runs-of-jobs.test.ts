@@ -1,8 +1,8 @@
 // The two whole runs of a job find the bugs that need a record outside its sample, and fail no job
 // that the sample would pass. The input has 3,000 long lines, of which the sample lacks the last.
 // whole-runs-of-jobs.long.test.ts has the slower cases.
-import { type CheckProgress, type CheckResult } from '@lisping/sim/check';
-import { job, max, pipeline, sum } from '@lisping/core';
+import type { CheckProgress, CheckResult } from '@lisping/sim/check';
+import { job, max, pipeline } from '@lisping/core';
 import { lines } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
 import {

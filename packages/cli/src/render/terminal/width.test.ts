@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import libraryWrap from 'wrap-ansi';
 import { stringWidth, wrapAnsi } from './width.ts';
 
-test('the shortcuts give the same results as the libraries', () => {
+test('the shortcuts give the same results as the libraries', async () => {
   const unit = fc.constantFrom(
     'a',
     ' ',
@@ -20,7 +20,7 @@ test('the shortcuts give the same results as the libraries', () => {
     '\x1b[2m',
     '\n',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.string({ unit, maxLength: 6 }),
       fc.integer({ min: 1, max: 9 }),
