@@ -344,14 +344,14 @@ module.exports = {
       name: 'cli-layers',
       comment: 'Commands call handlers, which call the API and the renderers.',
       severity: 'error',
-      from: { path: `${cli}(api|render|report)/` },
+      from: { path: `${cli}(api|options|render|report)/` },
       to: { path: `${cli}(commands|handlers)/` },
     },
     {
       name: 'cli-api-without-flags',
       comment: 'The public functions do not depend on the command line.',
       severity: 'error',
-      from: { path: `${cli}api/` },
+      from: { path: `${cli}(api|options)/` },
       to: { path: `${cli}flags/` },
     },
     {

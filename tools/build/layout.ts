@@ -11,10 +11,13 @@ export const ROOT: string = join(import.meta.dirname, '../..');
 export const PACKAGES: string = join(ROOT, 'packages');
 export const DIST: string = join(PACKAGES, 'cli/dist');
 
-/** Lists the files that match these patterns, without tests, as sorted absolute paths. */
+/** The templates have tests too, but those are shipped. */
+const UNIT_TESTS = 'packages/*/src/**/*.test{,-d}.ts';
+
+/** Lists the files that match these patterns, without unit tests, as sorted absolute paths. */
 export function listFiles(patterns: readonly string[]): string[] {
-  return globSync(patterns, { cwd: ROOT, withFileTypes: true })
-    .filter((entry) => entry.isFile() && !/\.test(-d)?\.ts$/.test(entry.name))
+  return globSync(patterns, { cwd: ROOT, exclude: [UNIT_TESTS], withFileTypes: true })
+    .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name))
     .sort((a, b) => (a < b ? -1 : 1));
 }

@@ -16,7 +16,8 @@ const STAMP = join(DIST, '.inputs');
 
 /** The docs are among the inputs, because the build's id covers all that the tarball ships. */
 const INPUTS = [
-  'package{,-lock}.json',
+  'package.json',
+  'node_modules/.package-lock.json', // the libraries that are installed
   'tsconfig.json',
   'tools/build/*',
   'packages/*/package.json',

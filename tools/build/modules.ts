@@ -62,7 +62,10 @@ function writeManifests(): void {
   }
 }
 
-/** Stores the report's assets, and replaces the module that bundles them by one that reads them. */
+/**
+ * Stores the report's assets, and replaces the module that bundles them by one that reads them.
+ * Shipped code imports only `readAsset` from it.
+ */
 function writeAssets(): void {
   for (const name of ASSETS) writeFile(builtPath(`sim/src/report/assets/${name}`), readAsset(name));
   writeFile(

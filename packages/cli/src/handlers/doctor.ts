@@ -1,6 +1,6 @@
 // Implements `lisping doctor`: runs the local checks and that of the metastore, then the bridge's
 // cluster checks, and prints each result as it arrives.
-import { isLispingError, LispingError, plural } from '@lisping/core';
+import { isLispingError, plural } from '@lisping/core';
 import { resolveSettings, type SettingOptions } from '@lisping/runtime/driver';
 import { checkCluster, type Check, type DoctorOptions } from '@lisping/hadoop-bridge';
 import { probeMetastore } from '@lisping/storage/metastore';
@@ -12,8 +12,6 @@ import { formatDoctorCheck, formatDoctorSummary } from '../render/doctor.ts';
 import { showSubmission } from '../render/submit.ts';
 import { formatBytes } from '../render/terminal/numbers.ts';
 import { enterTimeZone } from './time-zone.ts';
-
-const MIN_NODE = { major: 20, minor: 20 };
 
 export async function runDoctor(
   jobPath: string | undefined,
@@ -58,14 +56,8 @@ export async function runDoctor(
 function checkNodeVersion(): Check {
   const { version, platform, arch } = process;
   const message = `${version} on this machine (${platform} ${arch})`;
-  const [major = 0, minor = 0] = version.slice(1).split('.').map(Number);
-  if (major > MIN_NODE.major || (major === MIN_NODE.major && minor >= MIN_NODE.minor)) {
-    return { name: 'node', state: 'ok', message };
-  }
-  const error = new LispingError('LISPING_E_CONFIG', `Node.js ${version} is too old`, {
-    hint: `Install Node.js ${MIN_NODE.major}.${MIN_NODE.minor} or later.`,
-  });
-  return { name: 'node', state: 'failed', message, error };
+  // The executable has already refused a Node that is too old.
+  return { name: 'node', state: 'ok', message };
 }
 
 async function checkJob(path: string | undefined, options: JobEvaluatorOptions): Promise<Check> {

@@ -42,7 +42,7 @@ export interface Rule<Value> {
 
 /** How a flag gives the value of an option. */
 export interface FlagForm<Value> {
-  /** The syntax of the flag's text, or the list of its words. A flag without text has none. */
+  /** The syntax of the flag's text, or the list of its words. Absent for a boolean flag. */
   readonly syntax?: Syntax<unknown> | readonly string[];
   /** The flag can be repeated. */
   readonly isRepeatable?: boolean;
@@ -52,10 +52,8 @@ export interface FlagForm<Value> {
   readonly toValue: (parsed: never, flag: string) => Value;
 }
 
-/**
- * A kind of value, such as an integer in a range. `Given` is the part of it that a flag can give.
- */
-export interface Kind<Value, Given = Value> extends Rule<Value>, FlagForm<Given> {}
+/** A kind of value, such as an integer in a range, with its rule and its flag. */
+export interface Kind<Value> extends Rule<Value>, FlagForm<Value> {}
 
 /** A row of a table. It has a flag if it has a `summary`. */
 export interface Option extends Partial<Rule<unknown>>, Partial<FlagForm<unknown>> {
@@ -71,8 +69,8 @@ export interface Option extends Partial<Rule<unknown>>, Partial<FlagForm<unknown
   /** The flag has a second form with `--no-`, which gives `false`. */
   readonly allowsNo?: boolean;
   readonly isRequired?: boolean;
-  /** A printed command leaves the option out if it has this value. */
-  readonly default?: string | number;
+  /** A printed command leaves the option out if it has this value, which is its default. */
+  readonly unprintedValue?: string | number;
   /** A printed command leaves the option out, since it does not affect the result. */
   readonly isUnprinted?: boolean;
 }

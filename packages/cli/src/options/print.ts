@@ -8,7 +8,7 @@ export type Quote = (flag: string, text: string) => string;
 export function formatFlags(table: OptionTable, options: object, quote: Quote): string[] {
   return Object.entries(table).flatMap(([name, option]) => {
     const value: unknown = Reflect.get(options, name);
-    if (value === undefined || value === option.default) return [];
+    if (value === undefined || value === option.unprintedValue) return [];
     if (option.summary === undefined || option.isUnprinted === true) return [];
     const flag = nameFlag(name, option);
     if (typeof value === 'boolean') return formatSwitch(flag, option, value);

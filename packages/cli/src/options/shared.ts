@@ -1,5 +1,5 @@
-// The options that several functions and commands take. Within a group of the help, the flags have
-// the order of their rows, and so they have in a printed command.
+// The options that several functions and commands take. Flags appear in the order of their rows,
+// both within a group of the help and in a printed command.
 import { MAX_PARTS, type Allowance } from '@lisping/core';
 import type { SettingOptions } from '@lisping/runtime/driver';
 import type { OverwriteOptions } from '@lisping/storage/io';

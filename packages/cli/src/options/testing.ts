@@ -90,7 +90,7 @@ export const SIMULATE = {
   failRate: {
     ...rule<number>((value) => isBetween(value, 0, 1), 'a number from 0 to 1', '0.1'),
     ...once(PROBABILITY, 'P'),
-    default: 0,
+    unprintedValue: 0,
     group: 'SIMULATION',
     summary: 'Probability, from 0 to 1, that a replica crashes during the run [default: 0]',
   },
@@ -107,7 +107,7 @@ export const SIMULATE = {
       "'swarm'",
     ),
     ...once(NON_EMPTY, 'FILE|swarm|none'),
-    default: 'none',
+    unprintedValue: 'none',
     group: 'SIMULATION',
     summary:
       'Inject the faults listed in a JSON file, or use "swarm" for a random mix of faults and cluster settings in each schedule [default: none]',
@@ -126,7 +126,7 @@ export const SIMULATE = {
   schedules: {
     ...integer(1, 1_000_000_000, 100),
     helpValue: 'K',
-    default: 1,
+    unprintedValue: 1,
     group: 'SIMULATION',
     summary: 'Number of schedules: runs of the whole program, each with other faults [default: 1]',
   },

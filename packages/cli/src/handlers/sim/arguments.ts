@@ -106,6 +106,7 @@ export function replayCall(
     files = {},
     recursive = false,
   } = flags;
+  // `env` is printed only if it differs from its default.
   const formatReplay = (path: string | undefined): string =>
     formatCommand(`replay ${shellQuote(id)}`, path, REPLAY_COMMAND, [
       { ...flags, env: undefined, ...changedSettings(resolveSettings(flags)) },

@@ -8,6 +8,7 @@ import { RUN } from '../../options/run.ts';
 /** Returns the `lisping run` command without the values of `--param` and `--env`. */
 export function commandOf(jobFile: string, options: ResolvedRunOptions): string {
   const input = separateStreams(options.input).others.map(describeInput);
+  // `env` is printed only if it differs from its default.
   const printed = { ...options, env: undefined, ...changedSettings(options.settings), input };
   return [
     'lisping run',

@@ -1,4 +1,4 @@
-// Finds invalid UTF-8, as the WHATWG Encoding Standard defines it. Node's own test gives no
+// Finds invalid UTF-8, as the WHATWG Encoding Standard defines it. Node's `buffer.isUtf8` gives no
 // position.
 
 /** Returns whether the range is well-formed UTF-8. */

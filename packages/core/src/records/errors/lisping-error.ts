@@ -113,20 +113,20 @@ export class LispingError extends Error {
   /** How to fix the problem. */
   readonly hint: string;
   /** The location in the job's source, if it is known. */
-  readonly where?: SourceRef;
+  declare readonly where?: SourceRef;
   /** The record or key that was being processed, if it is known. */
-  readonly record?: RecordRef;
+  declare readonly record?: RecordRef;
   /** For `LISPING_E_JOB_THREW` in a `job()`: the function that threw. */
-  readonly functionName?: JobFunction;
+  declare readonly functionName?: JobFunction;
   /**
    * The last lines that the failed attempt printed, if it ran on a live cluster, or died on Hadoop
    * without a report.
    */
-  readonly printed?: string;
+  declare readonly printed?: string;
   /** The pass that failed, if the program has several. */
-  readonly pass?: PassRef;
+  declare readonly pass?: PassRef;
   /** For `LISPING_E_TABLE_LOCKED`: the id to pass to `lisping repair --take-over`. */
-  readonly lockId?: string;
+  declare readonly lockId?: string;
 
   /** Without a hint in `details`, the code's default applies. */
   constructor(code: ErrorCode, message: string, details: ErrorDetails = {}) {
