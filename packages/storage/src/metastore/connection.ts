@@ -89,9 +89,13 @@ export class Connection {
   }
 
   async #limitTime<T>(limitMs: number, step: Promise<T>): Promise<T> {
-    using _timer = setTimeout(() => {
+    const timer = setTimeout(() => {
       this.#socket.destroy(new Error(`timed out after ${limitMs / 1000} s`));
     }, limitMs);
-    return await step;
+    try {
+      return await step;
+    } finally {
+      clearTimeout(timer);
+    }
   }
 }

@@ -71,12 +71,16 @@ export class GssapiContext {
    */
   async request(request: GssapiRequest): Promise<GssapiResult> {
     if (this.#failure !== undefined) throw this.#failure;
-    using _timer = setTimeout(() => this.#fail(noTokenError(this, KDC_TIMED_OUT)), KDC_TIMEOUT_MS);
-    return await new Promise((resolve, reject) => {
-      this.#rejectPending = reject;
-      this.#child.once('message', resolve);
-      this.#child.send(request, () => {}); // if the child has ended, 'close' tells why
-    });
+    const timer = setTimeout(() => this.#fail(noTokenError(this, KDC_TIMED_OUT)), KDC_TIMEOUT_MS);
+    try {
+      return await new Promise((resolve, reject) => {
+        this.#rejectPending = reject;
+        this.#child.once('message', resolve);
+        this.#child.send(request, () => {}); // if the child has ended, 'close' tells why
+      });
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   readonly close = (): void => {
