@@ -105,6 +105,7 @@ async function toScript(chunk) {
     }
     source = source.slice(0, start) + text + source.slice(end);
   }
+  source = restoreClassNames(source);
   // Keep the comments that give each module's path.
   source = source.replaceAll(/^\/\/(?= \S+\.[cm]?js$)/gm, '//!');
   const { code } = await transform(source, {
@@ -114,6 +115,18 @@ async function toScript(chunk) {
     footer: '})',
   });
   return code;
+}
+
+/**
+ * esbuild writes a class that names itself as `Dataset = class _Dataset`, and stack traces would
+ * show the second name.
+ */
+function restoreClassNames(source) {
+  const names = Array.from(source.matchAll(/\b(\w+) = class _\1\b/g), ([, name]) => name);
+  const unique = new Set(names.filter((name) => source.split(`class _${name} `).length === 2));
+  return source.replaceAll(/(?<![\w$])_([A-Z]\w*)/g, (word, name) =>
+    unique.has(name) ? name : word,
+  );
 }
 
 /** Returns the ES module of an entry, whose script exports `names`. */
