@@ -113,7 +113,7 @@ describe('a model of six jobs', () => {
 test('a stalled run names the job, the waiting reduce and the missing map output', async () => {
   const mutant = await buildMutant<{ simulateModel: typeof simulateModel }>(
     mutantNamed('lost-output-not-recomputed'),
-    './sim/test/support/model/simulate-model.ts',
+    './sim/test/simulator/support/model/simulate-model.ts',
   );
   const job: ModelJob = {
     id: 'nightly',

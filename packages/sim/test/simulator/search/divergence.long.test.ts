@@ -57,7 +57,7 @@ const FAULTS = [
 
 /** A child process that runs the schedule and prints the recording as JSON. */
 const PROGRAM = `
-import { recordRun } from './sim/src/search/determinism/recording.ts';
+import { recordRun } from './sim/src/simulator/search/determinism/recording.ts';
 import { job, sum } from '@lisping/core';
 const text = ${JSON.stringify(text)};
 const wordCount = job({
