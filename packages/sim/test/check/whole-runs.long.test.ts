@@ -2,13 +2,12 @@
 import { outputs, type Dataset } from '@lisping/core/dataset';
 import { csv, jsonLines } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { audit, count, failureOf, lists, ROWS, table } from './support/audit.ts';
+import { audit, failureOf, lists, ROWS, table } from './support/audit.ts';
 import {
   type Row,
   failedProperty,
   messageOf,
   firstOfEachKey,
-  forwardFill,
   byName,
   countByName,
 } from './support/whole-runs.ts';
@@ -89,15 +88,6 @@ describe('a wrong program fails', () => {
       message: 'The output depends on the order of the rows',
       counterexample: { outputs: [{}, { lines: [expect.stringContaining('Invalid row')] }] },
     });
-  });
-
-  test('for an expectation that only the reversed run breaks', async () => {
-    const program = () =>
-      count(forwardFill().expect('filled', (id) => id !== 1501, { maxFailed: 1.5 / ROWS }));
-    expect(failedProperty(await audit(program)).counterexample?.outputs).toMatchObject([
-      { lines: ['(no error)'] },
-      { lines: [expect.stringContaining('filled')] },
-    ]);
   });
 
   type Counts = { rows: number; rare: number };

@@ -4,7 +4,13 @@
 // whole-runs.long.test.ts has the slower cases.
 import { describe, expect, test } from 'vitest';
 import { audit, count, failureOf, ROWS, table } from './support/audit.ts';
-import { failedProperty, messageOf, forwardFill } from './support/whole-runs.ts';
+import { failedProperty, messageOf } from './support/whole-runs.ts';
+
+/** Fills the one gap, in row 1,500, with the value of the row before it. */
+function forwardFill() {
+  let last = 0;
+  return table().map(({ id }) => (last = id === 1500 ? last : id));
+}
 
 describe('a wrong program fails', () => {
   test('for a late gap, at its only function', async () => {
@@ -43,6 +49,15 @@ describe('a wrong program fails', () => {
       message: 'The output depends on how the rows are divided into tasks',
       counterexample: { outputs: [{}, { lines: [expect.stringContaining('too many')] }] },
     });
+  });
+
+  test('for an expectation that only the reversed run breaks', async () => {
+    const program = () =>
+      count(forwardFill().expect('filled', (id) => id !== 1501, { maxFailed: 1.5 / ROWS }));
+    expect(failedProperty(await audit(program)).counterexample?.outputs).toMatchObject([
+      { lines: ['(no error)'] },
+      { lines: [expect.stringContaining('filled')] },
+    ]);
   });
 
   test('with --sample all, for a row that only one late call modifies', async () => {

@@ -2,7 +2,6 @@
 import type { CheckResult } from '@lisping/sim/check';
 import type { Dataset } from '@lisping/core/dataset';
 import { expect } from 'vitest';
-import { table } from './audit.ts';
 
 export type Row = { id: number };
 
@@ -22,12 +21,6 @@ export const firstOfEachKey = (rows: Dataset<Row>) =>
         merge: (left, right) => (left < 0 ? right : left),
       }),
     }));
-
-/** Fills the one gap, in row 1,500, with the value of the row before it. */
-export function forwardFill() {
-  let last = 0;
-  return table().map(({ id }) => (last = id === 1500 ? last : id));
-}
 
 export type Tally = Record<string, number>;
 
