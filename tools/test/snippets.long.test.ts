@@ -86,7 +86,7 @@ test('every TypeScript file of the pages type-checks', async () => {
       .map(({ info }) => join(homeOf(path), info.get('file') ?? '')),
   );
   expect(files.length).toBeGreaterThan(0);
-  const config = ts.readConfigFile(join(ROOT, 'tsconfig.base.json'), (path) =>
+  const config = ts.readConfigFile(join(ROOT, 'tsconfig.json'), (path) =>
     readFileSync(path, 'utf8'),
   );
   const { options } = ts.parseJsonConfigFileContent(config.config, ts.sys, ROOT);
@@ -98,9 +98,7 @@ test('every TypeScript file of the pages type-checks', async () => {
       files.filter((file) => usesNode(file) === hasNodeTypes),
       {
         ...options,
-        composite: false,
-        declaration: false,
-        noEmit: true,
+        paths: {}, // a user has the built declarations
         rewriteRelativeImportExtensions: false,
         resolveJsonModule: true,
         ...(hasNodeTypes
