@@ -103,7 +103,7 @@ test('every TypeScript file of the pages type-checks', async () => {
         resolveJsonModule: true,
         ...(hasNodeTypes
           ? { types: ['node'], typeRoots: [join(ROOT, 'node_modules/@types')] }
-          : { typeRoots: [] }),
+          : { types: [], typeRoots: [] }),
       },
     );
     return ts.getPreEmitDiagnostics(program).map((problem) => ({
