@@ -141,3 +141,36 @@ test(
   },
   JOB_TIMEOUT_MS,
 );
+
+test(
+  'a guard stops a task, and the error has its line',
+  async () => {
+    const { cluster, hdfs, directory } = fixture();
+    await hdfs.create(`${directory}/gusts.csv`, Buffer.from('id,gust\n1,\n'));
+    const program = `import { csv, read } from 'lisping';
+const isCalm = (row) => row.gust < 5;
+export default read('t', csv({ header: true, schema: { id: 'int', gust: 'int?' } })).filter(isCalm);`;
+    writeFileSync(sandbox.file('calm.mjs'), program);
+    const paths = ['--input', `${directory}/gusts.csv`, '--output', `${directory}/calm`];
+    const flags = [
+      '--resource-manager',
+      cluster.resourceManager,
+      '--property',
+      'mapreduce.map.maxattempts=1',
+      '--json',
+    ];
+    const result = await sandbox.lispingWithEnv(
+      environmentOf('http'),
+      'submit',
+      'calm.mjs',
+      ...paths,
+      ...flags,
+    );
+    expect(parseJson(result)['error']).toMatchObject({
+      code: 'LISPING_E_STOPPED',
+      message: expect.stringContaining('calm.mjs:2 applies < to null and 5'),
+      where: { line: 2 },
+    });
+  },
+  JOB_TIMEOUT_MS,
+);

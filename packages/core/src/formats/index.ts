@@ -33,3 +33,12 @@ export { createRowCodec } from './lines/rows.ts';
 export { datetime, day, timestamp } from './types/time-functions.ts';
 export { parseTime, printTime } from './types/time-text.ts';
 export { partitionerOf } from './tables/target.ts';
+export {
+  explainSpelling,
+  findTimeType,
+  isWellSpelled,
+  judgeOrder,
+  TIME_SPELLINGS,
+  TIME_TYPES,
+  type TimeType,
+} from './types/time-order.ts';

@@ -103,7 +103,12 @@ export {
 export {
   counterOf,
   failedRowsCounterOf,
+  foundCounterOf,
+  isPropertyCounter,
   keyTypeCounterOf,
+  limitPropertyCounters,
+  listUnfoundProperties,
+  unfoundCounterOf,
   lacksKeyType,
   type Counters,
   createAllows,
@@ -276,6 +281,7 @@ export {
   didYouMean,
   nearestName,
   suggestName,
+  isTypoOf,
 } from './errors/nearest.ts';
 export { assertKnownOptions } from './errors/known-options.ts';
 export { MAX_PARTS } from './job/validate.ts';
@@ -419,3 +425,4 @@ export {
   rowCountsIn,
   type ProgramOperator,
 } from './plan/row-counts.ts';
+export { guards, withGuards, type GuardListener } from './task/guard-listener.ts';

@@ -1,8 +1,7 @@
 import { compileProgram } from '@lisping/core';
-import { csv, datetime, day, timestamp } from '@lisping/core/formats';
+import { csv, datetime, day, timestamp, judgeOrder } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
 import { read, type Dataset } from '../../src/dataset/index.ts';
-import { judgeOrder } from '../../src/dataset/logical/time-order.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
 
 const schema = { at: 'timestamp', wall: 'datetime?', on: 'day', note: 'string' } as const;

@@ -3,7 +3,9 @@
 // failure.
 import {
   describeSource,
+  isPropertyCounter,
   isRowCounter,
+  limitPropertyCounters,
   limitRowCounters,
   LispingError,
   warningsIn,
@@ -105,7 +107,9 @@ export function reportCounters(
   fd?: number,
 ): void {
   const ofRows = Object.entries(counters).filter(([name]) => isRowCounter(name));
-  const others = Object.entries(counters).filter(([name]) => !isRowCounter(name));
+  const others = Object.entries(counters).filter(
+    ([name]) => !isRowCounter(name) && !isPropertyCounter(name),
+  );
   const entries = Object.entries(packWarnings(Object.fromEntries(others), task, COUNTERS_MAX));
   if (entries.length > COUNTERS_MAX) {
     throw new LispingError(
@@ -114,7 +118,8 @@ export function reportCounters(
       { hint: 'Use fewer counter names. Emit high-cardinality counts as output instead.' },
     );
   }
-  // The counts of rows get only the room that is left, so they never fail a job.
+  // The watched properties and the counts of rows get only the room that is left.
+  entries.push(...limitPropertyCounters(counters, COUNTERS_MAX - entries.length));
   const room = Math.min(ROW_COUNTERS_MAX, COUNTERS_MAX - entries.length);
   entries.push(
     ...Object.entries(limitRowCounters(Object.fromEntries(ofRows), room, COUNTED_OPERATORS_MAX)),

@@ -70,7 +70,11 @@ export async function cachedBuild(
  */
 function builderVersion(): string[] {
   const here = new URL('.', import.meta.url);
-  const code = readdirSync(here).filter((name) => /^[\w-]+\.[jt]s$/.test(name));
+  const code = ['', 'guards/'].flatMap((folder) =>
+    readdirSync(new URL(`./${folder}`, here))
+      .filter((name) => /^[\w-]+\.[jt]s$/.test(name))
+      .map((name) => folder + name),
+  );
   const manifests = ['../../package.json', 'esbuild/package.json'].map((name) =>
     createRequire(import.meta.url).resolve(name),
   );

@@ -2,12 +2,13 @@
 // file is compiled by its nearest tsconfig.json. All other settings are fixed, so that a job
 // behaves the same on every host.
 import { existsSync, readFileSync } from 'node:fs';
-import { resolve, sep } from 'node:path';
+import { dirname, resolve, sep } from 'node:path';
 import { isLispingError, LispingError, shellCommand } from '@lisping/core';
 import type { BuildFailure, BuildOptions, OnResolveResult, Plugin } from 'esbuild';
 import { cachedBuild, type BuiltModule } from './build-cache.ts';
 import { reportDecorators } from './decorator-metadata.ts';
 import { encodingTablesPlugin } from './encoding-tables.ts';
+import { addGuards } from './guards/index.ts';
 import {
   PORTABLE_PATHS,
   fallbackImportMeta,
@@ -124,10 +125,12 @@ async function runEsbuild(
       return await runEsbuild(options, true);
     const script = outputFiles.find(({ path }) => !path.endsWith('.map'));
     if (script === undefined) throw new Error('esbuild produced no output');
-    const { code, map } = await adjustKeptNames({
+    const named = await adjustKeptNames({
       code: redirectGlobMisses(script.text),
       map: outputFiles.find(({ path }) => path === `${script.path}.map`)?.text,
     });
+    const home = dirname(script.path);
+    const { code, map } = isOwnCode ? named : await addGuards(named, home);
     const reporting = reportDecorators(code, metafile, directory);
     const texts = map === undefined ? [reporting] : [map, reporting];
     return { outputFiles: texts.map((text) => ({ text })), metafile };

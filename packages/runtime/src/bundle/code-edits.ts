@@ -1,6 +1,7 @@
 // Edits the code that esbuild has generated, and keeps its source map valid. Removed text becomes
 // spaces, so only inserted text moves anything, and only within its line.
 import { decode, encode } from '@jridgewell/sourcemap-codec';
+import type { AnyNode } from 'acorn';
 
 /**
  * Inserts `text`, which has no line break, at the offset `start`, and removes the code from there
@@ -10,6 +11,8 @@ export interface Edit {
   readonly start: number;
   readonly end: number;
   readonly text: string;
+  /** The text gets the source position of the code at `start`, so that a call in it has one. */
+  readonly takesMapping?: boolean;
 }
 
 export interface GeneratedCode {
@@ -20,7 +23,17 @@ export interface GeneratedCode {
 }
 
 const INLINE_MAP = /(\/\/# sourceMappingURL=data:application\/json;base64,)(\S+)\n$/;
-const LINE_BREAK = /\r\n|[\n\r\u2028\u2029]/g;
+export const LINE_BREAK: RegExp = /\r\n|[\n\r\u2028\u2029]/g;
+
+/** Returns undefined for a syntax error. */
+export async function parseModule(code: string): Promise<AnyNode | undefined> {
+  const { parse } = await import('acorn');
+  try {
+    return parse(code, { ecmaVersion: 'latest', sourceType: 'module', preserveParens: true });
+  } catch {
+    return undefined; // The code stays. If the syntax is really invalid, the evaluation reports it.
+  }
+}
 
 /** Applies edits that do not overlap. */
 export function applyEdits({ code, map }: GeneratedCode, edits: readonly Edit[]): GeneratedCode {
@@ -57,7 +70,11 @@ function shiftColumns(json: string, code: string, insertions: readonly Edit[]): 
   for (const [line, lineStart] of [0, ...breaks].entries()) {
     let shift = 0;
     for (const segment of lines[line] ?? []) {
-      while (next !== undefined && next.start <= lineStart + segment[0]) {
+      const offset = lineStart + segment[0];
+      while (
+        next !== undefined &&
+        (next.start < offset || (next.start === offset && next.takesMapping !== true))
+      ) {
         if (next.start >= lineStart) shift += next.text.length;
         next = remaining.next().value;
       }
@@ -65,4 +82,8 @@ function shiftColumns(json: string, code: string, insertions: readonly Edit[]): 
     }
   }
   return JSON.stringify({ ...map, mappings: encode(lines) });
+}
+
+export function isNode(value: unknown): value is AnyNode {
+  return typeof value === 'object' && value !== null && 'type' in value;
 }

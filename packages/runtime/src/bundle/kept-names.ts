@@ -9,7 +9,7 @@
 //   use(f); function f() {} __name(f, "f")       use(f); function f() {}
 //   use(f2); function f2() {} __name(f2, "f")    Object.defineProperty(f2, "name", …); use(f2); function f2() {}
 import type { AnyNode } from 'acorn';
-import { applyEdits, type Edit, type GeneratedCode } from './code-edits.ts';
+import { applyEdits, isNode, parseModule, type Edit, type GeneratedCode } from './code-edits.ts';
 
 const HELPER = /\b__name ?= ?\(target, ?value\) ?=> ?__defProp\(target, ?"name"/;
 
@@ -142,15 +142,6 @@ function remove(start: number, end: number): Edit {
   return { start, end, text: '' };
 }
 
-async function parseModule(code: string): Promise<AnyNode | undefined> {
-  const { parse } = await import('acorn');
-  try {
-    return parse(code, { ecmaVersion: 'latest', sourceType: 'module', preserveParens: true });
-  } catch {
-    return undefined; // The calls stay. If the syntax is really invalid, the evaluation reports it.
-  }
-}
-
 function isAnonymousFunction(node: AnyNode): boolean {
   if (node.type === 'ParenthesizedExpression') return isAnonymousFunction(node.expression);
   return (
@@ -179,8 +170,4 @@ function asNaming(call: OptionalNode): Naming | undefined {
 
 function asString(node: OptionalNode): string | undefined {
   return node?.type === 'Literal' && typeof node.value === 'string' ? node.value : undefined;
-}
-
-function isNode(value: unknown): value is AnyNode {
-  return typeof value === 'object' && value !== null && 'type' in value;
 }

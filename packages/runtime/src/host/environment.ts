@@ -16,6 +16,7 @@ import type { ZoneMismatch } from './local-time.ts';
 import { callerOf, type Locate } from './stack.ts';
 import { withWarnings, type HostWarning } from './stops.ts';
 import { translateZoneNames } from './zone-names.ts';
+import { GUARD_PREFIX } from './guards/site.ts';
 
 type Variables = Record<string, string | undefined>;
 
@@ -302,7 +303,9 @@ function observeReads(
 
 /** Returns the stack frame of the code that made a read that `watchReads` recorded. */
 export function readerOf(read: Error): string {
-  return read.stack?.split('\n')[READER_STACK_LINE] ?? '';
+  const frames = read.stack?.split('\n').slice(READER_STACK_LINE) ?? [];
+  // A guard reads a property on behalf of its caller.
+  return frames.find((frame) => !frame.includes(`at ${GUARD_PREFIX}`)) ?? '';
 }
 
 /**

@@ -11,6 +11,7 @@ import {
 } from './environment.ts';
 import { interceptClock, interceptCrypto } from './impure-sources.ts';
 import { printSynchronously } from './printing.ts';
+import { installGuards } from './guards/hook.ts';
 import { watchUnbundled, type UnbundledWatcher } from './unbundled.ts';
 import { STACK_FRAMES } from './stack.ts';
 
@@ -48,6 +49,7 @@ export const NO_WATCHERS: Watchers = {
  */
 export function prepareHost(jobFile: string | null, options: HostOptions): Watchers {
   Error.stackTraceLimit = Math.max(Error.stackTraceLimit, STACK_FRAMES);
+  installGuards();
   printSynchronously();
   const isForCluster = jobFile === null || options.isClusterClient === true;
   const reportReads = enterEnvironment(process, options.environment, isForCluster);

@@ -94,3 +94,5 @@ export { enforceTaskStops } from './stops.ts';
 export { LEFT_BEHIND_HOOK, PLACEHOLDER_DIRECTORY, REQUIRE_HOOK } from './unbundled.ts';
 export { watchLeftovers } from './leftovers.ts';
 export { isSyncingImports, syncImports } from './sync-imports.ts';
+export { WATCHED_NAME } from './guards/properties.ts';
+export { GUARD_HOOK, GUARD_PREFIX, type OperatorSite, type ReadSite } from './guards/site.ts';

@@ -4,19 +4,11 @@
 // For example, `sales.map((sale) => ({ when: sale.at })).filter(f)` gives `f` the column `when`. It
 // is a copy of the column `at` of `sales`, and so has the type that the schema gives to `at`.
 import { isDecimal, type ValueOrigin, type SourceAnalyzer } from '@lisping/core';
+import { findTimeType, TIME_TYPES, type TimeType } from '@lisping/core/formats';
 import { lacksColumn } from './missing-columns.ts';
 import type { Node } from './nodes.ts';
 import { usesOf, type Place } from './parent-uses.ts';
 import { descend, evaluate, type Recursion } from './recursion.ts';
-
-/** The canonical text of each type of time that is text, with 0 for a digit. */
-export const SPELLINGS = {
-  day: '0000-00-00',
-  datetime: '0000-00-00T00:00:00.000000',
-  timestamp: '0000-00-00T00:00:00.000000Z',
-} as const;
-
-export type TimeType = keyof typeof SPELLINGS;
 
 /**
  * The types that JavaScript's operators or a join can compare wrongly. `other` is any other type,
@@ -36,15 +28,8 @@ const PLAIN_TYPES = [
   'float32',
 ] as const;
 
-const TIME_TYPES: readonly TimeType[] = ['day', 'datetime', 'timestamp'];
-
 export function isTimeType(type: string | undefined): type is TimeType {
   return TIME_TYPES.some((each) => each === type);
-}
-
-/** Returns a text in the form of `SPELLINGS`. */
-export function spellingOf(text: string): string {
-  return text.replaceAll(/\d/g, '0');
 }
 
 /** Undefined for a column that the rows certainly lack. */
@@ -119,5 +104,5 @@ function typeInSchema(node: Node, [column, ...rest]: readonly string[]): Compare
 function typeOfExample(example: unknown): ComparedType {
   if (isDecimal(example)) return 'decimal';
   if (typeof example !== 'string') return 'other';
-  return TIME_TYPES.find((type) => SPELLINGS[type] === spellingOf(example)) ?? 'other';
+  return findTimeType(example) ?? 'other';
 }

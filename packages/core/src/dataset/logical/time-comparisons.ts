@@ -4,17 +4,17 @@
 // For example, `row.at <= '2026-03-02'` is false for the timestamp '2026-03-02T00:00:00.000000Z',
 // which is longer.
 import { createWarning, type Comparison, type ProgramHost, type Warning } from '@lisping/core';
-import { ColumnTypes, isTimeType, spellingOf, SPELLINGS, type TimeType } from './column-types.ts';
+import {
+  explainSpelling,
+  isWellSpelled,
+  judgeOrder,
+  TIME_SPELLINGS,
+  type TimeType,
+} from '@lisping/core/formats';
+import { ColumnTypes, isTimeType } from './column-types.ts';
 import type { Plan } from './nodes.ts';
 import { usesOf, type Place } from './parent-uses.ts';
-import { judgeOrder } from './time-order.ts';
 import { nodesOf } from './traverse.ts';
-
-/**
- * The operators that are safe with a prefix such as '2026-03'. A prefix sorts before every text
- * that starts with it, so it acts as the first instant of its period.
- */
-const OPERATORS_FOR_PREFIXES: readonly Comparison['operator'][] = ['>=', '<', 'startsWith'];
 
 /** Returns the warnings for a plan as the API has built it. */
 export function timeWarningsOf(plan: Plan, { analyzer, parameter }: ProgramHost): Warning[] {
@@ -57,40 +57,32 @@ function checkComparison(
 ): Warning[] {
   const type = typeOf(path);
   if (type === undefined || other.kind === 'number') return [];
-  const warn = (operand: string, remedy: string, isDoubt = mayNotRun): Warning[] => {
+  const warn = (operand: string, remedy: string | undefined, isDoubt = mayNotRun): Warning[] => {
     const message = `${method}() compares the ${type} "${path.at(-1)}" with ${operand}, which is not spelled like it`;
-    const example = SPELLINGS[type].replace('0000-00-00', '2026-03-02');
-    const hint = `The column is text such as '${example}', so its spelling decides the comparison. ${remedy}`;
     const kind = isDoubt ? 'LISPING_W_TIME_SPELLING.possible' : 'LISPING_W_TIME_SPELLING';
-    return [createWarning(kind, message, hint)];
+    return [createWarning(kind, message, explainSpelling(type, remedy))];
   };
   if (other.kind === 'new-object')
     return other.isDate ? warn('a Date', `Convert the Date with ${type}(…).`) : [];
   if (other.kind === 'text') {
-    if (isWellSpelled(other.text, operator, type)) return [];
     const order = judgeOrder(other.text, operator, type);
     if (order === 'agrees') return [];
     return warn(
       other.call === undefined ? `'${other.text}'` : `the result of ${other.call}()`,
-      `Compare it with ${type}(…) of a whole time, or test a period with >= and <.`,
+      undefined,
       mayNotRun || order === 'unknown',
     );
   }
   // A comparison of two columns is found once from each side. It is judged from the side with the
   // longer text, of which the other is a prefix.
   const otherType = typeOf(other.path);
-  if (otherType === undefined || SPELLINGS[otherType].length > SPELLINGS[type].length) return [];
-  if (isWellSpelled(SPELLINGS[otherType], operator, type)) return [];
+  if (otherType === undefined || TIME_SPELLINGS[otherType].length > TIME_SPELLINGS[type].length)
+    return [];
+  if (isWellSpelled(TIME_SPELLINGS[otherType], operator, type)) return [];
   const name = other.path.at(-1);
   const forDays = ` That is the start of the day, as in SQL. To compare whole days, convert "${path.at(-1)}" with day(…) instead.`;
   return warn(
     `the ${otherType} "${name}"`,
     `Convert "${name}" with ${type}(…).${otherType === 'day' ? forDays : ''}`,
   );
-}
-
-function isWellSpelled(text: string, operator: Comparison['operator'], type: TimeType): boolean {
-  const spelling = spellingOf(text);
-  if (spelling === SPELLINGS[type] || text === '') return true;
-  return SPELLINGS[type].startsWith(spelling) && OPERATORS_FOR_PREFIXES.includes(operator);
 }

@@ -73,6 +73,13 @@ export function mayBeRenamed(declared: string, key: string): boolean {
   return areSimilarNames(declared, key) && !(extendsKey && declared.length > key.length);
 }
 
+/** Returns true if two names differ by one added or replaced letter, or by one swap. */
+export function isTypoOf(typed: string, name: string): boolean {
+  // `address2` is another field than `address`.
+  const toStem = (text: string): string => text.replace(/\d+$/, '');
+  return toStem(typed) !== toStem(name) && isOneEditApart(...sortByLength(typed, name));
+}
+
 function toLetters(name: string): string {
   return name.toLowerCase().replaceAll(/[\s_.-]/g, '');
 }

@@ -158,7 +158,7 @@ export const WARNINGS = {
     severity: 'stop',
     summary:
       'One side of a join has keys of a type that the other side never has, so they match nothing',
-    hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
+    hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`. For a time, use day(), datetime() or timestamp().',
   },
   LISPING_W_LOCALE: {
     severity: 'doubt',
@@ -221,6 +221,19 @@ export const WARNINGS = {
     severity: 'doubt',
     summary: 'Hadoop returned no counters, so lost records and warnings would go unnoticed',
     hint: 'Counters come from the MapReduce history server. If the cluster has none, start it with `mapred --daemon start historyserver`. `lisping doctor` checks its address. With `--via cli`, they come from the log of the `hadoop` command, so its `log4j.properties` must print INFO messages to the console, in a pattern that ends with `%m%n`.',
+  },
+  LISPING_W_NULL_AS_ZERO: {
+    severity: 'stop',
+    isCertain: true,
+    summary: 'A null passes `<`, `<=`, `>` or `>=` as 0, or is taken for 0 in `-`, `*` or `/`',
+    hint: 'Test for null first, remove such rows with dropNulls(), or give a value with `??`, as in `row.price ?? 0`.',
+  },
+  LISPING_W_OPERAND_TYPES: {
+    severity: 'stop',
+    isCertain: true,
+    summary:
+      'A number is compared with a text that spells it, or the text of a time is used as a number',
+    hint: 'Convert one side with Number(), BigInt() or String(). A parameter is always text. If the types are meant to count, use Object.is(a, b).',
   },
   LISPING_W_OUTPUT_ESCAPED: {
     severity: 'stop',
@@ -460,6 +473,13 @@ export const VARIANTS = {
     severity: 'stop',
     summary: 'The header or the schema of a file lacks a column that allows null',
     hint: "Check the column's name. If files may lack it, list it in the format's `optional`.",
+  },
+  'LISPING_W_MISSING_COLUMN.typo': {
+    code: 'LISPING_W_MISSING_COLUMN',
+    severity: 'stop',
+    summary:
+      'The program reads a property that the whole run never finds, and whose name is one letter away from one that exists',
+    hint: 'Correct the name. If the property is optional, first test `"name" in row`.',
   },
   'LISPING_W_MISSING_DIRECTORY.table': {
     code: 'LISPING_W_MISSING_DIRECTORY',

@@ -303,6 +303,56 @@ function suffixesOf(prefix: string, counters: Counters): string[] {
   return names.map((name) => name.slice(prefix.length));
 }
 
+// From a task to the driver: the properties that the guards have watched
+
+const PROPERTY_PREFIXES = { found: 'lisping.found.', unfound: 'lisping.unfound.' } as const;
+
+const ALL_NAMES = '*';
+/** Each has a long name, which takes a group of counters on Hadoop. */
+const UNFOUND_MAX = 2;
+
+/** A property that an object has lacked, although it has had a `key` with a similar name. */
+export interface UnfoundProperty {
+  readonly name: string;
+  readonly key: string;
+  /** The read, such as `job.ts:3`. */
+  readonly place: string;
+}
+
+export function foundCounterOf(name: string): string {
+  return PROPERTY_PREFIXES.found + name;
+}
+
+/** The name and the key must be short words. The place is cut to fit into a Hadoop counter. */
+export function unfoundCounterOf({ name, key, place }: UnfoundProperty): string {
+  return `${PROPERTY_PREFIXES.unfound}${name} ${key} ${place.replaceAll(',', '').slice(-60)}`;
+}
+
+export function isPropertyCounter(name: string): boolean {
+  return Object.values(PROPERTY_PREFIXES).some((prefix) => name.startsWith(prefix));
+}
+
+/**
+ * Returns those of a task's counters of properties that fit into `room`. Without room for all that
+ * the task has found, it reports every name as found, so that the run is not stopped by mistake.
+ */
+export function limitPropertyCounters(counters: Counters, room: number): [string, number][] {
+  const found = suffixesOf(PROPERTY_PREFIXES.found, counters).map(foundCounterOf);
+  const unfound = listUnfoundProperties(counters).slice(0, UNFOUND_MAX).map(unfoundCounterOf);
+  const names =
+    found.length + unfound.length <= room ? [...found, ...unfound] : [foundCounterOf(ALL_NAMES)];
+  return names.slice(0, room).map((name) => [name, 1]);
+}
+
+/** Returns the properties that some task has missed, and that none has found. */
+export function listUnfoundProperties(counters: Counters): UnfoundProperty[] {
+  if (foundCounterOf(ALL_NAMES) in counters) return [];
+  return suffixesOf(PROPERTY_PREFIXES.unfound, counters).flatMap((suffix) => {
+    const [name = '', key = '', ...place] = suffix.split(' ');
+    return foundCounterOf(name) in counters ? [] : [{ name, key, place: place.join(' ') }];
+  });
+}
+
 // From a task to the driver: the parameters and side files that the task has read
 
 const DEFAULT_PREFIX = 'lisping.default.';
@@ -452,6 +502,7 @@ const PRIVATE_PREFIXES = [
   FAILED_ROWS_PREFIX,
   DEFAULT_PREFIX,
   ...Object.values(KEY_TYPE_PREFIXES),
+  ...Object.values(PROPERTY_PREFIXES),
   ...Object.values(MASK_PREFIXES),
 ];
 

@@ -1,7 +1,9 @@
 // Parses JavaScript, and resolves each identifier to its variable.
+import { GUARD_PREFIX } from '@lisping/runtime/host';
 import { parse } from 'acorn';
 import { analyze, type Scope, type ScopeManager, type Variable } from 'eslint-scope';
 import type { Function as FunctionNode, Node, Program } from 'estree';
+import { removeGuard } from '../guards/kinds.ts';
 
 export interface Script {
   readonly scopes: ScopeManager;
@@ -21,6 +23,7 @@ export interface SourceFunction {
 export function parseScript(source: string, isModule: boolean): Script | undefined {
   const program = parseProgram(source, isModule);
   if (program === undefined) return undefined;
+  if (source.includes(GUARD_PREFIX)) removeGuards(program);
   // By default, eslint-scope does not resolve identifiers in a scope with `eval` or at the top of a
   // classic script, since other code may change those variables. These options make it resolve them
   // anyway. In return, `bindings.ts` checks for `eval`, and `locator.ts` for global variables.
@@ -57,6 +60,21 @@ function parseProgram(source: string, isModule: boolean): Program | undefined {
     }) as Program;
   } catch {
     return undefined;
+  }
+}
+
+/** Replaces each call of a guard by the expression that it stands for. */
+function removeGuards(program: Program): void {
+  const pending: object[] = [program];
+  for (let parent = pending.pop(); parent !== undefined; parent = pending.pop()) {
+    for (const [key, value] of Object.entries(parent)) {
+      if (Array.isArray(value)) pending.push(value);
+      if (!isNode(value)) continue;
+      // The guard of an operand may hold another guard.
+      const child = removeGuard(removeGuard(value));
+      Reflect.set(parent, key, child);
+      pending.push(child);
+    }
   }
 }
 

@@ -4,6 +4,7 @@ import {
   emptyOutputWarning,
   isAboutWholeRun,
   lacksKeyType,
+  listUnfoundProperties,
   publicCounters,
   recordsWritten,
   statisticsOf,
@@ -219,6 +220,7 @@ function collectWarnings(
   const mayBeEmpty = keptFiles.length > 0 || request.output?.mayBeEmpty === true;
   return [
     ...warnings,
+    ...misspellingWarnings(finished, warnings),
     ...unusedOptionWarnings(program, request, finished),
     ...allRejectedWarnings(program.facts.operators, finished),
     ...(mayBeEmpty ? [] : emptyOutputWarnings(program, request, finished)),
@@ -289,6 +291,30 @@ function ignoredReducesWarnings(
   if (passes.some((pass) => pass.reduces === null || pass.independentOfSplits)) return [];
   const message = `--reduces ${wanted} was ignored: job "${name}" sets \`reduces: ${reduces}\``;
   return [createWarning('LISPING_W_REDUCES_IGNORED', message)];
+}
+
+/**
+ * Warns about a property that the whole run has never found, although it has found a similar name.
+ */
+function misspellingWarnings(
+  finished: readonly FinishedPass[],
+  earlier: readonly Warning[],
+): Warning[] {
+  const [first] = listUnfoundProperties(sumCounters(finished.map(({ result }) => result.counters)));
+  // The analysis of the source may have found the same mistake before the run.
+  const isKnown = earlier.some(
+    ({ code, severity }) => code === 'LISPING_W_MISSING_COLUMN' && severity === 'stop',
+  );
+  if (first === undefined || isKnown) return [];
+  const { name, key, place } = first;
+  const message = `${place} reads the property "${name}", which no object in this run has had. Did you mean "${key}"?`;
+  return [
+    createWarning(
+      'LISPING_W_MISSING_COLUMN.typo',
+      message,
+      `Correct the name. If the property is optional, first test \`"${name}" in row\`.`,
+    ),
+  ];
 }
 
 function unusedOptionWarnings(

@@ -10,6 +10,7 @@ import {
   shorten,
   type Invocation,
   type UserFunction,
+  withGuards,
 } from '@lisping/core';
 import { createRowCodec } from '@lisping/core/formats';
 import { hashText, mixKey } from '@lisping/runtime/host/instruments';
@@ -46,11 +47,14 @@ export function runProbe(
   let count = 0;
   let hash = 0;
   try {
-    probe(invocation, (result) => {
-      onResult();
-      hash = mixKey(hash, hashText(fingerprintOf(result)));
-      if (++count <= LINES_MAX) lines.push(show(result));
-    });
+    // The audit may have changed the row, so a guard would judge values that no run has.
+    withGuards(null, () =>
+      probe(invocation, (result) => {
+        onResult();
+        hash = mixKey(hash, hashText(fingerprintOf(result)));
+        if (++count <= LINES_MAX) lines.push(show(result));
+      }),
+    );
     return { hash, excerpt: toExcerpt(lines, count), hasThrown: false };
   } catch (error) {
     if (isOutOfBudget(error)) throw error;

@@ -8,6 +8,7 @@ import type { InputPosition } from '../../job/context.ts';
 import { isValidRange, invalidRangeError, attachRangeEmitter } from '../../job/emit-range.ts';
 import { FailureTracker } from '../failure-tracker.ts';
 import { CounterSet } from '../counters.ts';
+import { guards, withGuards } from '../guard-listener.ts';
 import { failOnStops } from '../task-stops.ts';
 import { createSortingCollector } from './sorting-collector.ts';
 import { createStreamingCollector } from './streaming-collector.ts';
@@ -135,6 +136,25 @@ export function beginMapTask(
   const suspects = validRecordsOf(job.input) && new SuspectSlices(counters);
   const input = inputNameOf(job);
 
+  const finish = (): MapOutput => {
+    if (failures.first !== null) throw failures.first;
+    if (mapCleanup !== null) {
+      collector.finishWaiting?.();
+      isMapping = true;
+      try {
+        failures.callHook('mapCleanup', () => mapCleanup(emit, context));
+      } finally {
+        isMapping = false;
+      }
+    }
+    const output = collector.finish();
+    if (readsFileName && job.input?.csv?.columns) counters.report('tasksReadingFileName', 1);
+    suspects?.endSlice(inputRecords);
+    counters.report('mapInputRecords', inputRecords);
+    counters.report('mapOutputRecords', outputRecords);
+    return { ...output, counters: counters.snapshot(), records: outputRecords };
+  };
+
   return {
     config,
     formatContext: {
@@ -145,7 +165,8 @@ export function beginMapTask(
       warn: (kind, describe) => counters.warn(kind, () => ({ ...describe(), input })),
     },
     start() {
-      if (mapSetup !== null) failures.callHook('mapSetup', () => mapSetup(context));
+      if (mapSetup !== null)
+        failures.callHook('mapSetup', () => withGuards(counters, () => mapSetup(context)));
     },
     beginFile(path, fileBase, start = 0) {
       suspects?.endSlice(inputRecords);
@@ -166,33 +187,20 @@ export function beginMapTask(
       position.offset = offset;
       let result: unknown;
       isMapping = true;
+      // `withGuards` would create a closure for each record.
+      const outer = guards.listener;
+      guards.listener = counters;
       try {
         result = map(record, emit, context);
       } catch (cause) {
         throw failures.threw('map', cause);
       } finally {
+        guards.listener = outer;
         isMapping = false;
       }
       if (result !== undefined || failures.first !== null) failures.check('map', result);
     },
     where: () => recordAt(position),
-    finish() {
-      if (failures.first !== null) throw failures.first;
-      if (mapCleanup !== null) {
-        collector.finishWaiting?.();
-        isMapping = true;
-        try {
-          failures.callHook('mapCleanup', () => mapCleanup(emit, context));
-        } finally {
-          isMapping = false;
-        }
-      }
-      const output = collector.finish();
-      if (readsFileName && job.input?.csv?.columns) counters.report('tasksReadingFileName', 1);
-      suspects?.endSlice(inputRecords);
-      counters.report('mapInputRecords', inputRecords);
-      counters.report('mapOutputRecords', outputRecords);
-      return { ...output, counters: counters.snapshot(), records: outputRecords };
-    },
+    finish: () => withGuards(counters, finish),
   };
 }

@@ -8,6 +8,7 @@ import { surplusEmitError } from '../../errors/surplus-arguments.ts';
 import type { Counters } from '../../plan/exchange.ts';
 import { FailureTracker } from '../failure-tracker.ts';
 import { CounterSet } from '../counters.ts';
+import { guards, withGuards } from '../guard-listener.ts';
 import { failOnStops } from '../task-stops.ts';
 import { GroupMerge } from './merge.ts';
 import { NumberOrderWatcher, sortsText } from './number-order.ts';
@@ -62,6 +63,16 @@ export function executeReduce(
   write: (chunk: Uint8Array) => void,
   options: ReduceOptions = {},
 ): ReduceOutput {
+  // The task's counters become the listener, until this call restores the outer one.
+  return withGuards(null, () => reduceSegments(config, segments, write, options));
+}
+
+function reduceSegments(
+  config: TaskConfig,
+  segments: readonly SegmentSource[],
+  write: (chunk: Uint8Array) => void,
+  options: ReduceOptions,
+): ReduceOutput {
   const { job } = config;
   const { reduce, reduceSetup, reduceCleanup } = job;
   assert(reduce !== null, 'a reduce task has a reduce function');
@@ -76,6 +87,7 @@ export function executeReduce(
   options.trackPosition?.(() => recordAt(position));
   const failures = new FailureTracker(position, config.onLate);
   const counters = new CounterSet(failOnStops(config, failures));
+  guards.listener = counters;
   const context = createContext(config, counters, failures);
   const print = createPrinter(config, { failures, counters, position });
   const out = new ByteWriter(CHUNK);

@@ -5,8 +5,16 @@
 // `at >= '2026-03-01T00:00:00Z'` is false for the value '2026-03-01T00:00:00.000000Z', whereas
 // `day <= '2026-03-31T23:59:59Z'` is right for March 30, March 31 and April 1.
 import type { Comparison } from '@lisping/core';
-import { parseTime, printTime } from '@lisping/core/formats';
-import { SPELLINGS, type TimeType } from './column-types.ts';
+import { parseTime, printTime } from './time-text.ts';
+
+/** The canonical text of each type of time that is text, with 0 for a digit. */
+export const TIME_SPELLINGS = {
+  day: '0000-00-00',
+  datetime: '0000-00-00T00:00:00.000000',
+  timestamp: '0000-00-00T00:00:00.000000Z',
+} as const;
+
+export type TimeType = keyof typeof TIME_SPELLINGS;
 
 type Operator = Comparison['operator'];
 
@@ -25,7 +33,43 @@ const LIKELY_PERIOD = { from: '1970-01-02', until: '2099' } as const;
 
 const MICROSECONDS_PER_DAY = 86_400_000_000n;
 
+/**
+ * The operators that are safe with a prefix such as '2026-03'. A prefix sorts before every text
+ * that starts with it, so it acts as the first instant of its period.
+ */
+const OPERATORS_FOR_PREFIXES: readonly Operator[] = ['>=', '<', 'startsWith'];
+
+export const TIME_TYPES: readonly TimeType[] = ['day', 'datetime', 'timestamp'];
+
+/** Returns the type whose canonical spelling a text has, if there is one. */
+export function findTimeType(text: string): TimeType | undefined {
+  const type = TIME_TYPES.find((each) => TIME_SPELLINGS[each].length === text.length);
+  return type !== undefined && TIME_SPELLINGS[type] === toSpelling(text) ? type : undefined;
+}
+
+/** Returns the hint for a wrong comparison with a value of this type. */
+export function explainSpelling(
+  type: TimeType,
+  remedy = `Compare it with ${type}(…) of a whole time, or test a period with >= and <.`,
+): string {
+  const example = TIME_SPELLINGS[type].replace('0000-00-00', '2026-03-02');
+  return `The column is text such as '${example}', so its spelling decides the comparison. ${remedy}`;
+}
+
+/** Returns true if a text is spelled like a type, or like a prefix that suits the operator. */
+export function isWellSpelled(text: string, operator: Operator, type: TimeType): boolean {
+  const spelling = toSpelling(text);
+  if (spelling === TIME_SPELLINGS[type] || text === '') return true;
+  return TIME_SPELLINGS[type].startsWith(spelling) && OPERATORS_FOR_PREFIXES.includes(operator);
+}
+
+function toSpelling(text: string): string {
+  return text.replaceAll(/\d/g, '0');
+}
+
+/** Judges `value OPERATOR text` for all values of a type. */
 export function judgeOrder(text: string, operator: Operator, type: TimeType): TimeOrder {
+  if (isWellSpelled(text, operator, type)) return 'agrees';
   const isBound = operator !== '===' && operator !== 'startsWith';
   if (!/\d/.test(text) || (isBound && OPEN_BOUND.test(text))) return 'agrees';
   if (YEAR_LAST.test(text)) return 'differs';
@@ -58,7 +102,7 @@ function parseMicroseconds(text: string, type: TimeType): bigint | undefined {
 function spell(microseconds: bigint, type: TimeType): string {
   const whole = roundDown(microseconds, 1000n);
   const text = printTime(Number(whole / 1000n), Number(microseconds - whole));
-  return text.slice(0, SPELLINGS[type].length);
+  return text.slice(0, TIME_SPELLINGS[type].length);
 }
 
 function roundDown(value: bigint, step: bigint): bigint {

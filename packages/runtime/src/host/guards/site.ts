@@ -1,0 +1,36 @@
+// What the bundler records about each guarded place in a job file.
+import type { GuardListener } from '@lisping/core';
+
+/** The key in `globalThis` of the object that the guards of a bundle call. */
+export const GUARD_HOOK = 'lisping.guards';
+
+/** Starts the name of each guard in a bundle. */
+export const GUARD_PREFIX = '__lisping_';
+
+export type Ordering = '<' | '<=' | '>' | '>=';
+
+/** A guarded operator. */
+export interface OperatorSite {
+  /** Such as `job.ts:3`. */
+  readonly place: string;
+  /** As the program spells it, such as `!==` or `includes()`. */
+  readonly operator: string;
+  /** For each operand: true if the program is prepared for it to be null. */
+  readonly mayBeNull?: readonly boolean[];
+  /** True if the program is prepared for the result to be NaN. */
+  readonly expectsNaN?: boolean;
+  /** The times that a task has compared here. */
+  times?: { readonly listener: GuardListener; readonly passesByLengths: Map<number, number> };
+}
+
+/** A guarded read of a property. */
+export interface ReadSite {
+  readonly place: string;
+  readonly name: string;
+  /** A similar name that the program declares. The optimizer may have pruned that column. */
+  readonly declared?: string | undefined;
+  /** The task that has found the property, and so needs to watch it no longer. */
+  foundBy: GuardListener | null;
+  /** The objects without the property that a task has examined. */
+  misses?: { readonly listener: GuardListener; count: number };
+}

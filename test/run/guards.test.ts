@@ -1,0 +1,175 @@
+// The guards on the operators of a job file: the wrong code that stops a run, and the right code
+// that looks like it. All of it runs where no analysis of the source can follow the rows.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { run, type ErrorReport, type RunOptions } from 'lisping';
+import { describe, expect, test } from 'vitest';
+import { variations } from '../support/cases.ts';
+import { useSandbox } from '../support/lisping.ts';
+
+/** The code of a warning, and an expression of the rows `a` and `b`. The gust of `a` is null. */
+const WRONG: [code: string, expression: string][] = [
+  ['DECIMAL_EQUALITY', 'a.price !== b.price'],
+  ['DECIMAL_EQUALITY', 'a.price == b.price'],
+  ['DECIMAL_EQUALITY', 'a.price !== b.price ? a.price.minus(b.price) : null'],
+  ['DECIMAL_EQUALITY', 'a.price === 1.5'],
+  ['DECIMAL_EQUALITY', 'a.on === b.on'],
+  ['DECIMAL_EQUALITY', '[a.on].includes(b.on)'],
+  ['DECIMAL_EQUALITY', '[a.price].indexOf(b.price)'],
+  ['TIME_SPELLING', "a.at >= '2026-03-01T00:00:00Z'"],
+  ['TIME_SPELLING', 'a.at === b.on.toISOString()'],
+  ['TIME_SPELLING', 'a.at.slice(0, 10) < b.at'],
+  ['OPERAND_TYPES', 'b.at - a.at'],
+  ['OPERAND_TYPES', '+a.at'],
+  ['OPERAND_TYPES', 'a.at > b.on'],
+  ['OPERAND_TYPES', 'a.at >= Date.parse(b.at)'],
+  ['OPERAND_TYPES', 'a.id === String(b.id - 1)'],
+  ['OPERAND_TYPES', 'a.id === 1n'],
+  ['OPERAND_TYPES', "['2', '1'].includes(a.id)"],
+  ['NULL_AS_ZERO', 'a.gust < 10'],
+  ['NULL_AS_ZERO', 'a.gust < b.gust ? a.gust : b.gust'],
+  ['NULL_AS_ZERO', 'b.gust - a.gust'],
+  ['NULL_AS_ZERO', '{ let product = 2; product *= a.gust; return product; }'],
+  ['NULL_AS_ZERO', '{ try { return a.gust / 2; } catch { return 0; } }'],
+];
+
+/** An expression and its value. */
+const RIGHT: [expression: string, value: unknown][] = [
+  ['Object.is(a.price, b.price)', false],
+  ['a.price === b.price || a.price.compare(b.price) === 0', true],
+  [
+    '{ if (a.on === b.on) return 0; const [x, y] = [a.on.getTime(), b.on.getTime()]; return x - y; }',
+    0,
+  ],
+  ['a.on === b.on ? 0 : a.on < b.on ? -1 : 1', 1],
+  ['a.price.minus(a.price) === 0 ? null : a.price.minus(a.price).toFixed(1)', '0.0'],
+  ['[a.on, b.on].indexOf(b.on)', 1],
+  [
+    "[a.at >= '2026-03', a.at < '2026-03-02', a.at <= '9999-12-31', a.at < b.at]",
+    [true, true, true, true],
+  ],
+  ["a.id === '1' || a.id === 1", true],
+  ["[a.id == '1', a.id === '01', a.id < '5']", [true, false, true]],
+  ['Number.isNaN(+a.at)', true],
+  ['a.gust > 0', false],
+  ['a.gust <= 10 && a.gust >= 1', false],
+  ['a.gust < 10 && Number.isFinite(a.gust)', false],
+  ['[a, b].reduce((sum, row) => sum + row.id * row.gust, 0)', 24],
+  ['{ let sum = 0; for (const row of [a, b]) sum += row.gust / 2; return sum; }', 6],
+  ['{ const f = (row) => row.gust; return (f(b) > f(a) ? b : a).id; }', 2],
+  [
+    '{ let top = a.gust; for (const v of [b.gust]) { if (v <= top) continue; top = v; } return top; }',
+    12,
+  ],
+  ['[a.at === new Date(a.at).toISOString(), +a.at || a.at.length]', [false, 27]],
+  [
+    '[a.price.times(0)].map((sum) => (sum === 0 ? b.price : sum.plus(b.price)).toString())',
+    ['1.5'],
+  ],
+  ['a.gust < 10 && a.gust !== null', false],
+  ['b.gust > a.gust ? b.gust : a.gust', 12],
+  ['{ let best = a; if (b.gust > best.gust) best = b; return best.id; }', 2],
+  ['{ let least = null; return least < b.id; }', true],
+  ['{ let total = 0; total += a.gust; total -= a.gust; return total; }', 0],
+  [
+    '[-a.id - -b.id * (a.id, 3), +(a.id) - +b.id, a.absent?.inner.other, a.absent?.includes(b.id)].map(String)',
+    ['5', '-1', 'undefined', 'undefined'],
+  ],
+];
+
+const EXPRESSIONS = [...WRONG.map(([, each]) => each), ...RIGHT.map(([each]) => each)];
+/** The line of the first expression. */
+const FIRST_LINE = 4;
+
+const sandbox = useSandbox({
+  'in.csv':
+    'id,at,on,gust,price\n1,2026-03-01T00:00:00Z,2026-03-01,,1.50\n2,2026-03-02T00:00:00Z,2026-03-01,12,1.50\n',
+  'job.mjs': `import { csv, read } from 'lisping';
+const schema = { id: 'int', at: 'timestamp', on: 'date', gust: 'int?', price: 'decimal(9,2)' };
+const cases = [
+${EXPRESSIONS.map((each) => `(a, b) => ${each},`).join('\n')}
+];
+export default read('t', csv({ header: true, schema })).groupBy().sortBy('id')
+  .flatMapGroups((_, rows, context) => [{ value: cases[context.parameter('case')](...rows) }]);`,
+  'a.jsonl': '{"status":"paid","tag":"x"}\n',
+  'b.jsonl': '{"status":"open","tags":["y"]}\n',
+});
+
+function evaluate(expression: string, options: RunOptions = {}) {
+  return run(sandbox.file('job.mjs'), {
+    input: sandbox.file('in.csv'),
+    parameters: { case: String(EXPRESSIONS.indexOf(expression)) },
+    output: sandbox.file('out'),
+    overwrite: true,
+    workers: 1,
+    ...options,
+  } as RunOptions & { output: string });
+}
+
+const readOutput = (): unknown => JSON.parse(readFileSync(sandbox.file('out/part-00000'), 'utf8'));
+
+test.each(variations(WRONG))('%s stops %s, at its line', async (code, expression) => {
+  const line = FIRST_LINE + EXPRESSIONS.indexOf(expression);
+  await expect(evaluate(expression)).rejects.toMatchObject({
+    code: 'LISPING_E_STOPPED',
+    message: expect.stringMatching(new RegExp(`^job\\.mjs:${line} .*LISPING_W_${code}`)),
+    where: { line },
+  });
+});
+
+test.each(variations(RIGHT))('%s passes', async (expression, value) => {
+  expect((await evaluate(expression)).warnings).toEqual([]);
+  expect(readOutput()).toEqual({ value });
+});
+
+test("an allowed stop has both values, and leaves JavaScript's result", async () => {
+  const { warnings } = await evaluate('a.gust < 10', { allow: ['LISPING_W_NULL_AS_ZERO'] });
+  expect(warnings).toMatchObject([
+    { message: expect.stringContaining('applies < to null and 10') },
+  ]);
+  expect(readOutput()).toEqual({ value: true });
+});
+
+describe('a property that is read', () => {
+  async function findStop(
+    expression: string,
+    rows = "read('t', jsonLines())",
+  ): Promise<string | null> {
+    const file = sandbox.file('read.mjs');
+    writeFileSync(
+      file,
+      `import { jsonLines, read } from 'lisping';
+const pick = (row) => ${expression};
+export default ${rows}.flatMap((row) => [row]).map((row) => ({ value: pick(row) ?? null }));`,
+    );
+    const input = [sandbox.file('a.jsonl'), sandbox.file('b.jsonl')];
+    return await run(file, {
+      input,
+      splitBytes: 32,
+      output: sandbox.file('out'),
+      overwrite: true,
+    }).then(
+      () => null,
+      ({ message }: ErrorReport) => message,
+    );
+  }
+
+  test.each(['row.staus', "row?.['stauts']"])('stops the run if no row has %s', async (read) => {
+    expect(await findStop(read)).toMatch(/^read\.mjs:2 reads the property "sta\w+".* "status"\?/);
+  });
+
+  test('stops the run if it is like a column that was pruned', async () => {
+    const rows = "read('t', jsonLines({ schema: { status: 'string' } }))";
+    expect(await findStop('row.staus', rows)).toContain('Did you mean "status"?');
+  });
+
+  test.each([
+    'row.tags',
+    'row.region',
+    'row.status2',
+    '({ errors: row.error ? 1 : 0 })',
+    'row.statut ?? row.status',
+    "'stats' in row && row.stats",
+  ])('passes as %s', async (read) => {
+    expect(await findStop(read)).toBeNull();
+  });
+});
