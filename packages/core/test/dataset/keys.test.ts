@@ -145,6 +145,10 @@ describe.each([false, true])('with broadcast: %s', (broadcast) => {
     [[1, 'a'], [1], 'stop'],
     [[1], [1, 'a'], 'stop'],
     [[[1, 1]], [[1, 1], [1, 'a']], 'stop'],
+    [['2026-03-01T00:00:00Z'], ['2026-03-01T00:00:00.000000Z'], 'stop'],
+    [['2026-03-01', 'none'], ['2026-03-01T00:00:00.000000'], 'stop'],
+    [[{ shop: 1, id: 1 }], [{ shop: 1, no: 1 }], 'stop'],
+    [[{ a: 1 }, { b: 1 }], [{ b: 1 }], 'doubt'],
     [[1, 'a'], [1.5, 'b'], 'doubt'],
     [[{ a: 1 }, { a: 'x' }], [{ a: 'y' }, { a: 2 }], 'doubt'],
   ])('the keys %j and %j are a %s, by the totals of all tasks', async (left, other, severity) => {

@@ -5,7 +5,14 @@
 // Take `(row) => row.shop === 'a' && row.price > 5`. In the partition `shop=b`, it returns false
 // without accessing `price`, so it would reject every row there. In `shop=a`, it accesses `price`,
 // which aborts the call with the outcome `unknown`, and the partition must be read.
-import { isDate, type ColumnRange, type ProgramHost, type SkipObstacle } from '@lisping/core';
+import {
+  guards,
+  isDate,
+  type GuardListener,
+  type ColumnRange,
+  type ProgramHost,
+  type SkipObstacle,
+} from '@lisping/core';
 import type { RowContext } from '../api/context-types.ts';
 import type { FilterNode } from '../logical/nodes.ts';
 import { TASK_CONTEXT } from '../logical/task-context.ts';
@@ -171,6 +178,8 @@ export class Probe {
       return original();
     };
     Math.random = random;
+    const { listener } = guards;
+    guards.listener = this.#onGuard;
     try {
       const result = f(record as never, this.#context as never);
       // A task reports the async filter as an error.
@@ -180,6 +189,7 @@ export class Probe {
       return this.#unlessUnknown('throws');
     } finally {
       Math.random = original;
+      guards.listener = listener;
     }
   }
   /* oxlint-enable no-restricted-globals, no-restricted-properties */
@@ -214,6 +224,13 @@ export class Probe {
     this.unknown ??= unknown;
     throw UNKNOWN;
   }
+
+  /** If a guard objects to a comparison, the rows must be read, so that a task reports it. */
+  readonly #onGuard: GuardListener = {
+    warn: () => {
+      this.unknown ??= { cause: 'throws' };
+    },
+  };
 
   readonly #refuseRow = (): never => this.#refuse({ cause: 'row' });
 }

@@ -5,6 +5,7 @@
 // Each side records the types that occur at each position in its keys, with one key as an example
 // of each. Only those few examples need to be compared with the other side.
 import { fieldNamesOf, isDecimal, isStruct, oppositeOf, type JoinSide } from '@lisping/core';
+import { TIME_SPELLINGS, TIME_TYPES, type TimeType } from '@lisping/core/formats';
 
 /**
  * The most sets of field names that a position records. Only structs with computed names have more.
@@ -88,10 +89,14 @@ interface Mismatch {
 
 /**
  * A `float` is a number that is not a safe integer. An `integer` is any other number, or a bigint.
+ * A text that spells a time has the type of that spelling, since it equals no time in another.
  */
 type ValueType =
-  'integer' | 'float' | 'Decimal' | 'string' | 'boolean' | 'date' | 'array' | 'struct';
+  'integer' | 'float' | 'Decimal' | 'string' | TimeText | 'boolean' | 'date' | 'array' | 'struct';
+type TimeText = TimeType | 'other time text';
 const NUMERIC: ReadonlySet<ValueType> = new Set(['integer', 'float', 'Decimal']);
+const TIME_TEXTS: ReadonlySet<ValueType> = new Set([...TIME_TYPES, 'other time text'] as const);
+const INEXACT = "but 0.1 does not equal decimal('0.1')";
 const NEVER_MATCH = 'which never match';
 
 /**
@@ -139,7 +144,12 @@ export class JoinKeyTypes {
     return (value) => {
       if (isStruct(value)) return true; // only the join compares the types of fields
       const type = scalarTypeOf(value);
-      if (type !== lastType) conflicts = seen.some((each) => conflictOfTypes(type, each) !== null);
+      if (type !== lastType)
+        conflicts = seen.some(
+          (each) =>
+            conflictOfTypes(type, each) !== null ||
+            (each !== type && TIME_TEXTS.has(each) && TIME_TEXTS.has(type)),
+        );
       lastType = type;
       return conflicts;
     };
@@ -163,12 +173,26 @@ export class JoinKeyTypes {
     });
   }
 
+  /**
+   * Tells for each place whether the sides have a kind in common, where keys of one family come in
+   * kinds that do not match: fractions as numbers or Decimals, the spellings of a time, and the
+   * fields of a struct.
+   */
+  listKinds(): SeenType[] {
+    return listSharedPositions(this.#sides.left, this.#sides.other).flatMap(
+      ({ left, other, path }) =>
+        compareKinds(left, other).map(({ name, isShared, ...mismatch }) => ({
+          id: JSON.stringify([...path, name]),
+          isFound: isShared,
+          mismatch: describe(mismatch),
+        })),
+    );
+  }
+
   /** Describes two keys whose types differ, if there are any. */
   describeMismatch(): string | undefined {
     const found = findMismatch(this.#sides.left, this.#sides.other, this.#hasFixedLength);
-    if (found === undefined) return undefined;
-    const [left, other] = found.keys.map(typeOf);
-    return `a key of type ${left} with one of type ${other}, ${found.consequence}`;
+    return found && describe(found);
   }
 }
 
@@ -193,8 +217,49 @@ function listSharedPositions(
   ];
 }
 
+function describe({ keys, consequence }: Mismatch): string {
+  const [left, other] = keys.map(typeOf);
+  return `a key of type ${left} with one of type ${other}, ${consequence}`;
+}
+
+interface Kinds extends Mismatch {
+  readonly name: string;
+  readonly isShared: boolean;
+}
+
+/** Compares each group of kinds of which both sides have had one. */
+function compareKinds(left: Position, other: Position): Kinds[] {
+  const selectTypes =
+    (test: (type: ValueType) => boolean) =>
+    ({ types }: Position) =>
+      new Map(types.entries().filter(([type]) => test(type)));
+  const groups: [
+    name: string,
+    select: (side: Position) => Map<string, unknown>,
+    consequence: string,
+  ][] = [
+    ['fractions', selectTypes((type) => type === 'float' || type === 'Decimal'), INEXACT],
+    ['times', selectTypes((type) => TIME_TEXTS.has(type)), NEVER_MATCH],
+    ['shapes', ({ shapes }) => shapes, NEVER_MATCH],
+  ];
+  return groups.flatMap(([name, select, consequence]): Kinds | [] => {
+    const [ofLeft, ofOther] = [select(left), select(other)];
+    if (ofLeft.size === 0 || ofOther.size === 0) return [];
+    // Free text, such as search terms, may spell a time by chance.
+    const isFreeText = name === 'times' && left.types.has('string') && other.types.has('string');
+    const isShared = isFreeText || ofLeft.keys().some((kind) => ofOther.has(kind));
+    return {
+      name,
+      isShared,
+      keys: [ofLeft.values().next().value, ofOther.values().next().value],
+      consequence,
+    };
+  });
+}
+
 /** Keys of two types can be equal only if the types are of one family. */
 function familyOf(type: ValueType): string {
+  if (TIME_TEXTS.has(type)) return 'string';
   return NUMERIC.has(type) ? 'number' : type;
 }
 
@@ -211,6 +276,7 @@ function findMismatch(
   // mismatch.
   const comparesLengths = hasFixedLength || other.lengths.size === 1;
   let found = findConflict(left.types, other.types, conflictOfTypes);
+  found ??= compareKinds(left, other).find(({ name, isShared }) => name === 'times' && !isShared);
   if (comparesLengths) found ??= findConflict(left.lengths, other.lengths, conflictOfUnequal);
   // The same holds for structs whose fields vary.
   if (other.shapes.size === 1) found ??= findConflict(left.shapes, other.shapes, conflictOfUnequal);
@@ -249,15 +315,29 @@ function findConflict<K>(
 function conflictOfTypes(a: ValueType, b: ValueType): string | null {
   if (a === b) return null;
   if (familyOf(a) !== familyOf(b)) return NEVER_MATCH;
-  return a === 'integer' || b === 'integer' ? null : "but 0.1 does not equal decimal('0.1')";
+  return NUMERIC.has(a) && a !== 'integer' && b !== 'integer' ? INEXACT : null;
 }
 
 function scalarTypeOf(value: unknown): ValueType {
   if (typeof value === 'number') return Number.isSafeInteger(value) ? 'integer' : 'float';
-  if (typeof value === 'string') return 'string';
+  if (typeof value === 'string') return classifyText(value);
   if (typeof value === 'bigint') return 'integer';
   if (typeof value === 'boolean') return 'boolean';
   return isDecimal(value) ? 'Decimal' : 'date';
+}
+
+/** It runs for every key, so it looks only at the separators of a time. */
+function classifyText(text: string): 'string' | TimeText {
+  const { length } = text;
+  if (length < TIME_SPELLINGS.day.length || text[4] !== '-' || text[7] !== '-' || text[0]! > '9')
+    return 'string';
+  if (length === TIME_SPELLINGS.day.length) return 'day';
+  if (text[13] !== ':') return 'string';
+  if (text[10] === 'T' && text[19] === '.') {
+    if (length === TIME_SPELLINGS.timestamp.length && text.endsWith('Z')) return 'timestamp';
+    if (length === TIME_SPELLINGS.datetime.length) return 'datetime';
+  }
+  return 'other time text';
 }
 
 function typeOf(key: unknown): string {

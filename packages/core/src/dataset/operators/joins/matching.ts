@@ -153,7 +153,7 @@ export function keyTypesOf({ keys }: Join): JoinKeyTypes {
 
 /**
  * Warns if the keys of the two sides differ in their types. It is a stop if one side has a type
- * that the other never has.
+ * that the other never has, or if the sides have no kind of a type in common.
  *
  * @param partial - The side of which the task has seen only a part, if there is one. Only the
  * driver can tell that this side never has a type, so the task reports the types that it has found.
@@ -164,10 +164,15 @@ export function checkKeyTypes(
   task: Task,
   partial?: JoinSide,
 ): void {
+  const kinds = types.listKinds();
+  if (partial !== undefined) for (const { id, isFound } of kinds) task.reportKeyType(id, isFound);
   const mismatch = types.describeMismatch();
   if (mismatch === undefined) return;
   const judged: JoinSide[] = partial === undefined ? ['left', 'other'] : [partial];
-  const lacking = judged.flatMap((side) => types.listTypes(side)).find(({ isFound }) => !isFound);
+  const lacking = [
+    ...judged.flatMap((side) => types.listTypes(side)),
+    ...(partial === undefined ? kinds : []),
+  ].find(({ isFound }) => !isFound);
   if (lacking !== undefined) {
     task.warn?.('LISPING_W_JOIN_KEY_TYPES', `${operator.name}() compares ${lacking.mismatch}`);
     return;
