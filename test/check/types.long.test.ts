@@ -1,5 +1,6 @@
 // The property `types` of `lisping check`, with the real compiler.
 import { expect, test } from 'vitest';
+import { LENIENT_SCRIPT } from '../support/lenient-compiler.ts';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 
 const program = (imports: string, test: string): string => `import { csv, read } from 'lisping';
@@ -23,7 +24,7 @@ const sandbox = useSandbox(
   .map((order) => ({ state: order.status.at(0) })).groupBy('state').aggregate((a) => ({ n: a.count() }));`,
     'broken.ts': 'export default (;',
     'aliased/node_modules/typescript/package.json': '{"version":"6.0.99","bin":{"tsc6":"tsc6.js"}}',
-    'aliased/node_modules/typescript/tsc6.js': '',
+    'aliased/node_modules/typescript/tsc6.js': LENIENT_SCRIPT,
     'aliased/job.ts': program('', 'true'),
     'project/tsconfig.json': JSON.stringify({
       compilerOptions: {
@@ -35,7 +36,7 @@ const sandbox = useSandbox(
       include: ['src'],
     }),
     'project/node_modules/untyped/index.js': 'exports.some = (list, f) => list.some(f);',
-    ...withCompiler('slow', 'setTimeout(() => {}, 2500);'),
+    ...withCompiler('slow', `${LENIENT_SCRIPT}setTimeout(() => {}, 2500);`),
     ...withCompiler('killed', "process.kill(process.pid, 'SIGKILL');"),
     'nest/tsconfig.json':
       '{ "compilerOptions": { "module": "preserve", "types": ["runner/globals"] } }',

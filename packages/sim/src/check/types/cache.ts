@@ -37,8 +37,8 @@ export async function compileUnlessUnchanged(
 
   const startedAt = Date.now();
   const compilation = await compile(compiler, config, options);
-  const { crash, diagnostics, files } = compilation;
-  if (crash !== null || files.length === 0) return compilation;
+  const { crash, diagnostics, hasCheckedTypes, files } = compilation;
+  if (crash !== null || !hasCheckedTypes || files.length === 0) return compilation;
   const sources = { files, missing: listMissing(diagnostics, config) };
   const fingerprint = fingerprintSources(sources, startedAt);
   if (fingerprint === null) return compilation;
@@ -54,5 +54,5 @@ function readCurrent(file: string): Compilation | null {
   const entry = JSON.parse(readFileSync(file, 'utf8')) as Entry; // written above
   if (fingerprintSources(entry, Infinity) !== entry.fingerprint) return null;
   nullOnError(() => utimesSync(file, new Date(), new Date())); // for `evict`
-  return { crash: null, diagnostics: entry.diagnostics, files: entry.files };
+  return { crash: null, diagnostics: entry.diagnostics, hasCheckedTypes: true, files: entry.files };
 }

@@ -5,9 +5,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { checkTypes } from './check-types.ts';
 
 const running = { lisping: import.meta.url, 'lisping/job': import.meta.url };
-const base = (strict: boolean): string =>
+const base = (strictBindCallApply: boolean): string =>
   JSON.stringify({
-    compilerOptions: { strict, noImplicitAny: true, types: [], lib: ['es5'], module: 'preserve' },
+    compilerOptions: { strictBindCallApply, types: [], lib: ['es5'], module: 'preserve' },
   });
 const PROJECT = {
   'base.json': base(false),
@@ -21,7 +21,7 @@ const PROJECT = {
     const name: Name = 'a';
     const text: string = count;
     const id: Id = 1;
-    const row: Row = { name: null };
+    const row: Row = { name: ((n: number) => n).call(undefined, 1) };
     export default [id, row];`,
 };
 

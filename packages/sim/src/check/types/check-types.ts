@@ -8,7 +8,7 @@ import type { PropertyResult } from '../result.ts';
 import { compileUnlessUnchanged } from './cache.ts';
 import { findCompilers, type Compilation, type CompileOptions, type Compiler } from './compiler.ts';
 import { resolveConfig, type CompilerConfig, type Scope } from './config.ts';
-import { stopsCompiler, userErrors, type Diagnostic } from './diagnostics.ts';
+import { userErrors, type Diagnostic } from './diagnostics.ts';
 import { selectMistakes } from './mistakes.ts';
 
 interface TypesOptions extends CompileOptions {
@@ -16,6 +16,11 @@ interface TypesOptions extends CompileOptions {
 }
 
 const ERRORS_LISTED_MAX = 5;
+
+/** The codes for a value that is possibly null. */
+const NULL_ERRORS: ReadonlySet<number> = new Set([2531, 2533, 18047, 18049]);
+const NULL_HINT =
+  'Remove the rows with null by dropNulls(), or give a value with `??`. If the line is right, write `// @ts-expect-error` above it,';
 
 /**
  * Tests the property `types`. Returns null if the job file is not TypeScript, and a warning if the
@@ -74,35 +79,38 @@ async function examine(job: string, scope: Scope, options: TypesOptions): Promis
     const compilation = await compileUnlessUnchanged(compiler, config, options);
     finding = toFinding(compilation, compiler, scope);
     // A project's compiler may be too old for Lisping's declarations, which must not prevent a run.
-    if (scope === 'all' || !compilation.diagnostics.some(stopsCompiler)) break;
+    if (scope === 'all' || compilation.hasCheckedTypes || compilation.crash !== null) break;
   }
   return finding;
 }
 
 function toFinding(
-  { crash, diagnostics }: Compilation,
+  { crash, diagnostics, hasCheckedTypes }: Compilation,
   { version }: Compiler,
   scope: Scope,
 ): Finding {
   const errors = userErrors(diagnostics);
-  const [first, ...others] = scope === 'all' ? errors : selectMistakes(errors);
+  // Without a check of the types, the errors are the parser's, which would hide all others.
+  const [first, ...others] = scope === 'all' || !hasCheckedTypes ? errors : selectMistakes(errors);
   if (first !== undefined) return failure(first, others);
   if (crash?.signal !== undefined)
     return notChecked(
       `the compiler did not finish, and was ended with ${crash.signal}`,
       'Run `npx tsc --noEmit` to see whether it hangs or lacks memory',
     );
-  const rejected = diagnostics.find(stopsCompiler);
-  if (rejected !== undefined)
-    return notChecked(
-      `TypeScript ${version} stopped at its options or at a library: ${rejected.message}`,
-      'Correct tsconfig.json or update TypeScript',
-    );
   if (crash !== null)
     return notChecked(
       `TypeScript ${version} did not run: ${crash.message}`,
       'Install it again, with its optional dependencies',
     );
+  if (!hasCheckedTypes) {
+    const { at, message } = diagnostics[0] ?? { message: 'it gave no reason' };
+    const place = at === undefined ? '' : `${displayPath(at.file)}:${at.line}: `;
+    return notChecked(
+      `TypeScript ${version} stopped at its options or at a library: ${place}${message}`,
+      'Correct tsconfig.json or update TypeScript',
+    );
+  }
   return { status: 'passed', message: `TypeScript ${version} finds no error` };
 }
 
@@ -127,7 +135,7 @@ function failure({ at, code, message }: Diagnostic, others: readonly Diagnostic[
     status: 'failed',
     code: 'LISPING_E_TYPES',
     message: `${message.replace(/\.$/, '')} (TS${code})`,
-    hint: `Correct the code, or pass \`--no-types\` to skip the compiler.${rest}${listed.join('')}`,
+    hint: `${NULL_ERRORS.has(code) ? NULL_HINT : 'Correct the code,'} or pass \`--no-types\` to skip the compiler.${rest}${listed.join('')}`,
     ...(at && { where: { ...at, file: displayPath(at.file) } }),
   };
 }

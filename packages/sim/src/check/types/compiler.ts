@@ -1,10 +1,10 @@
 // Finds and runs the TypeScript compiler. It runs as a process, since TypeScript 7 has no stable
 // API, and so that it can be stopped.
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { nullOnError } from '@lisping/runtime/bundle';
 import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
-import { writeConfig, type CompilerConfig } from './config.ts';
+import { SENTINEL, writeConfig, type CompilerConfig } from './config.ts';
 import { parseDiagnostics, parseListedFiles, type Diagnostic } from './diagnostics.ts';
 
 export interface Compiler {
@@ -24,6 +24,8 @@ export interface Compilation {
   /** Why the compiler did not start or finish. */
   readonly crash: { readonly message: string; readonly signal: string | undefined } | null;
   readonly diagnostics: readonly Diagnostic[];
+  /** False if an error in the options or in the syntax has kept it from checking types. */
+  readonly hasCheckedTypes: boolean;
   /** The files that the compiler has read. */
   readonly files: readonly string[];
 }
@@ -91,14 +93,15 @@ export async function compile(
     const settings = { cwd, env, timeout, signal, maxBuffer: OUTPUT_BYTES_MAX };
     return new Promise<Compilation>((resolve) => {
       execFile(executable, args, settings, (error, printed) => {
-        const diagnostics = parseDiagnostics(printed, cwd);
+        const all = parseDiagnostics(printed, cwd);
+        const diagnostics = all.filter(({ at }) => basename(at?.file ?? '') !== SENTINEL);
         // The compiler also exits with a code other than 0 if it has found errors.
-        const hasFinished =
-          error === null || (typeof error.code === 'number' && diagnostics.length > 0);
+        const hasFinished = error === null || (typeof error.code === 'number' && all.length > 0);
         const crash = hasFinished
           ? null
           : { message: error.message, signal: error.signal ?? undefined };
-        resolve({ crash, diagnostics, files: parseListedFiles(printed) });
+        const files = parseListedFiles(printed).filter((file) => basename(file) !== SENTINEL);
+        resolve({ crash, diagnostics, hasCheckedTypes: diagnostics.length < all.length, files });
       });
     });
   });

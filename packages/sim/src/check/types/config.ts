@@ -29,11 +29,13 @@ const DEFAULTS = {
 };
 
 /**
- * Options that replace the project's own, so that the compiler writes no files and does not judge
- * style.
+ * Options that replace the project's own, so that the compiler writes no files, does not judge
+ * style, and always checks for null.
  */
 const OVERRIDES = {
   noEmit: true,
+  noCheck: false,
+  strictNullChecks: true,
   allowImportingTsExtensions: true,
   skipLibCheck: true,
   composite: false,
@@ -54,6 +56,13 @@ const OVERRIDES = {
  * a program stop only at `mistakes`.
  */
 export type Scope = 'all' | 'mistakes';
+
+/**
+ * A file beside the configuration, with one type error. After an error in the options, or in the
+ * syntax of any file, the compiler checks no types. Only this error's absence shows that for
+ * certain.
+ */
+export const SENTINEL = 'lisping-sentinel.ts';
 
 /** How the compiler checks a job file. */
 export interface CompilerConfig {
@@ -103,7 +112,7 @@ export function resolveConfig(job: string, running: RunningCopy, scope: Scope): 
   const json = {
     extends: extendsProject ? project.path : undefined,
     compilerOptions,
-    files: [job],
+    files: [job, SENTINEL],
     include: declarationPatterns(project),
   };
   return { json, project, modules: modules[0] };
@@ -117,7 +126,6 @@ export function resolveConfig(job: string, running: RunningCopy, scope: Scope): 
 function selectMeaningfulOptions(own: TsConfigJson.CompilerOptions): TsConfigJson.CompilerOptions {
   const { customConditions, experimentalDecorators = false, jsx } = own;
   return {
-    strictNullChecks: own.strictNullChecks ?? own.strict ?? true,
     experimentalDecorators,
     ...(customConditions && { customConditions }),
     ...(jsx && { jsx: 'preserve' }),
@@ -129,7 +137,10 @@ export function writeConfig({ json, modules }: CompilerConfig, directory: string
   // The compiler looks for the packages of `types` beside the configuration.
   if (modules !== undefined) symlinkSync(modules, join(directory, 'node_modules'), 'junction');
   const path = join(directory, 'tsconfig.json');
-  withTemporaryErrors(path, () => writeFileSync(path, JSON.stringify(json)));
+  withTemporaryErrors(path, () => {
+    writeFileSync(path, JSON.stringify(json));
+    writeFileSync(join(directory, SENTINEL), 'export const sentinel: never = 0;');
+  });
   return path;
 }
 

@@ -1,6 +1,6 @@
 // Which of the compiler's errors are the user's.
 import { expect, test } from 'vitest';
-import { parseDiagnostics, stopsCompiler, userErrors } from './diagnostics.ts';
+import { parseDiagnostics, userErrors } from './diagnostics.ts';
 
 const codesOf = (...lines: string[]): number[] =>
   userErrors(parseDiagnostics(lines.join('\n'), '/tmp')).map(({ code }) => code);
@@ -31,18 +31,5 @@ test('libraries, missing declarations and their consequences are no errors', () 
 test('without a missing declaration, an implicit any and an unknown name are errors', () => {
   expect(codesOf(UNTYPED, "job.ts(2,1): error TS2304: Cannot find name 'prise'.")).toEqual([
     7006, 2304,
-  ]);
-});
-
-test('an error in the options or in the syntax of a library means that nothing was checked', () => {
-  const printed = [
-    "error TS2688: Cannot find type definition file for 'node'.",
-    "node_modules/lib/index.d.ts(1,1): error TS1005: ';' expected.",
-    MISSPELLED,
-  ];
-  expect(parseDiagnostics(printed.join('\n'), '/tmp').map(stopsCompiler)).toEqual([
-    true,
-    true,
-    false,
   ]);
 });

@@ -9,10 +9,6 @@ export interface Diagnostic {
   readonly message: string;
 }
 
-/** The parser's errors have lower codes. Those of imports and exports start here. */
-const FIRST_SEMANTIC_CODE = 1192;
-/** The parser's errors with higher codes, such as "Unexpected keyword or identifier". */
-const LATER_SYNTAX_ERRORS: ReadonlySet<number> = new Set([1434, 1435, 1436, 1440, 1472]);
 const DIAGNOSTIC = /^(?:(.+)\((\d+),(\d+)\): )?error TS(\d+): (.*(?:\n .*)*)/gm;
 
 const UNRESOLVED_IMPORT: ReadonlySet<number> = new Set([2307, 2732, 2792, 2882, 7016]);
@@ -52,15 +48,6 @@ export function parseListedFiles(printed: string): string[] {
 /** Returns the specifier of the import for which the compiler has found no declarations, if any. */
 export function unresolvedImport({ code, message }: Diagnostic): string | undefined {
   return UNRESOLVED_IMPORT.has(code) ? /'(.+?)'/.exec(message)?.[1] : undefined;
-}
-
-/**
- * Whether an error is in the configuration or in the syntax of a file. The compiler then checks no
- * types.
- */
-export function stopsCompiler({ at, code }: Diagnostic): boolean {
-  const isSyntax = code < FIRST_SEMANTIC_CODE || LATER_SYNTAX_ERRORS.has(code);
-  return at === undefined || at.file.endsWith('.json') || isSyntax;
 }
 
 /** Leaves out the errors in libraries, and those that only come from missing declarations. */
