@@ -105,7 +105,6 @@ async function toScript(chunk) {
     }
     source = source.slice(0, start) + text + source.slice(end);
   }
-  source = restoreClassNames(source);
   // Keep the comments that give each module's path.
   source = source.replaceAll(/^\/\/(?= \S+\.[cm]?js$)/gm, '//!');
   const { code } = await transform(source, {
@@ -114,12 +113,12 @@ async function toScript(chunk) {
     banner: "(function (module, require, $load, $import, $importMeta) {\n'use strict';",
     footer: '})',
   });
-  return code;
+  return restoreClassNames(code);
 }
 
 /**
  * esbuild writes a class that names itself as `Dataset = class _Dataset`, and stack traces would
- * show the second name.
+ * show the second name. This must be the last step, or esbuild would rename the class again.
  */
 function restoreClassNames(source) {
   const names = Array.from(source.matchAll(/\b(\w+) = class _\1\b/g), ([, name]) => name);
