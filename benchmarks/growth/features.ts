@@ -112,7 +112,10 @@ function byColumns(
   const at = (columns: number): Workload => {
     const names = wideColumns(columns);
     const wide = Object.fromEntries(names.map((name) => [name, 'int'] as const));
-    const program = describe(read('wide', csv({ schema: wide, header: true })), names);
+    const program = describe(
+      read<Record<string, number>>('wide', csv({ schema: wide, header: true })),
+      names,
+    );
     return { input: { kind: 'wide', rows: FEW_ROWS, columns }, program, rows: FEW_ROWS };
   };
   return { size: 500, unit: 'columns', at };

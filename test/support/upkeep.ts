@@ -23,7 +23,7 @@ export const rowsWith = (...ids: number[]) =>
 export async function rowsOf(input: string, columns: Schema = { id: 'int' }): Promise<unknown[]> {
   const rows: unknown[] = [];
   for await (const row of await run(
-    read('t', parquet({ schema: columns })).sortBy((each) => Number(each['id'])),
+    read('t', parquet({ schema: columns })).sortBy(({ id }: { id: unknown }) => Number(id)),
     { input },
   ))
     rows.push(row);

@@ -4,20 +4,14 @@ import { beforeAll, expect, test } from 'vitest';
 import type ts from 'typescript';
 import { createProgram, errorsIn } from './type-check.ts';
 
-const PRELUDE = `import { avro, csv, jsonLines, parquet, read } from 'lisping';
+const PRELUDE = `import { csv, parquet, read } from 'lisping';
 const format = parquet({ schema: { id: 'int', price: 'decimal(9,2)' } });
 const sales = read('sales', format);
-const widened = { id: 'int' };
 `;
-const LOST = 'The type of the column id is lost: write the schema with `as const`';
 
 const MISTAKES = [
   ["sales.lookup(sales, 'id', 'id', ['prize'])", `Type '"prize"' is not assignable to type`],
   ["sales.lookup(sales, 'id', 'id', { id: 'price' })", "as in { other: 'price' }"],
-  ['csv({ header: true, schema: widened })', LOST],
-  ['parquet({ schema: widened })', LOST],
-  ['jsonLines({ schema: widened })', LOST],
-  ['avro({ schema: widened })', LOST],
   [
     "csv({ header: true, schema: { id: 'integer' } })",
     'The column id has the unknown type integer: use string, int,',

@@ -1,5 +1,5 @@
 // Type tests: `map` receives the record type of the job's input format.
-import { type Decimal, job } from '@lisping/core';
+import { type Decimal, job, type Untyped } from '@lisping/core';
 import {
   bytes,
   csv,
@@ -26,7 +26,7 @@ job({
 job({
   input: csv({ header: true }),
   map(row) {
-    expectSame<typeof row, Record<string, string>>(true);
+    expectSame<typeof row, Untyped>(true);
   },
 });
 job({

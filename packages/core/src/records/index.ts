@@ -426,3 +426,4 @@ export {
   type ProgramOperator,
 } from './plan/row-counts.ts';
 export { guards, withGuards, type GuardListener } from './task/guard-listener.ts';
+export type { Untyped } from './job/untyped.ts';

@@ -45,7 +45,10 @@ const load = (path: string): Buffer =>
   readFileSync(new URL(`../../../core/testdata/formats/${path}`, import.meta.url));
 
 /** Returns the case of a file that another tool wrote, with the schema that `head` suggests. */
-async function withOwnSchema(create: typeof parquet | typeof orc | typeof avro, path: string) {
+async function withOwnSchema(
+  create: (options: { schema: formats.Schema }) => InputFormat<unknown>,
+  path: string,
+) {
   const content = load(path);
   const { options } = await previewSources(createSource(content));
   return [path, create({ ...options, schema: options.schema ?? {} }), content] satisfies Case;

@@ -1,5 +1,5 @@
 // The types of keys, and of the ways to get a key from a row.
-import type { Decimal } from '@lisping/core';
+import type { Decimal, Untyped } from '@lisping/core';
 
 export type Numeric = number | bigint | Decimal;
 export type Scalar = string | Numeric | boolean | Date | null;
@@ -101,3 +101,9 @@ export type SortKey = Scalar | Descending | readonly SortKey[];
 export type Order<T> = (
   Column<T, OrderedKey> | Descending<Column<T, OrderedKey>> | ((row: T) => SortKey)
 )[];
+
+/**
+ * Intersected with a type that is derived from the rows `T`, it leaves rows without a type as they
+ * are. No row is a symbol, so only `any` takes the first branch.
+ */
+export type UnlessUntyped<T> = T extends symbol ? Untyped : unknown;

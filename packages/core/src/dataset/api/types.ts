@@ -3,7 +3,7 @@ import type { ColumnsOfSchema, OutputFormat } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
 import type { RejectedRow } from '../logical/rejected.ts';
 import type { RowContext } from './context-types.ts';
-import type { Column, Key, Listed, Order, OtherKey } from './key-types.ts';
+import type { Column, Key, Listed, Order, OtherKey, UnlessUntyped } from './key-types.ts';
 import type {
   AsOfColumns,
   FreeNames,
@@ -217,7 +217,7 @@ export interface Dataset<out T> {
    * fromRows([{ amount: 5 }, { amount: 15 }]).filter((sale) => sale.amount > 10);
    * // => { amount: 15 }
    */
-  filter(f: (row: T, context: RowContext) => boolean): Dataset<T>;
+  filter(f: (row: T, context: RowContext) => Condition): Dataset<T>;
   /**
    * Removes the rows in which any of these columns is null or undefined, as SQL's
    * `WHERE … IS NOT NULL` and Spark's `dropna` do. It is a `filter` that also removes null from the
@@ -231,7 +231,7 @@ export interface Dataset<out T> {
   dropNulls<C extends Name<T, unknown>>(
     column: C,
     ...others: C[]
-  ): Dataset<Flat<T & Record<C, {}>>>;
+  ): Dataset<Flat<T & Record<C, {}>> & UnlessUntyped<T>>;
   /**
    * Keeps these columns, in this order. Directly after a `read` with a schema, no others are
    * parsed.
@@ -251,7 +251,7 @@ export interface Dataset<out T> {
    */
   drop<C extends Name<T, unknown>>(
     ...columns: C[]
-  ): Dataset<{ [N in keyof T as Exclude<N, C>]: T[N] }>;
+  ): Dataset<{ [N in keyof T as Exclude<N, C>]: T[N] } & UnlessUntyped<T>>;
   /**
    * Returns the same rows, and fails the run with `LISPING_E_EXPECTATION` if `test` is false for
    * more than the fraction `maxFailed` of them, which is 0 by default. Nothing is then committed.
@@ -525,7 +525,7 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K>,
     columns: C & FreeNames<T, U, C>,
     options?: JoinOptions & { required?: Required; asOf?: AsOfColumns<T, U, At> },
-  ): Dataset<WithLookup<T, U, C, Required>>;
+  ): Dataset<WithLookup<T, U, C, Required> & UnlessUntyped<T>>;
   /**
    * Applies changes by key, as SQL's MERGE does. A change replaces each row with its key, or is
    * added if there is none. All other rows stay. Keys are given as for `join`.
@@ -782,3 +782,6 @@ export interface SortedGroups<K, T, Empty = never> extends Groups<K, T, KeyColum
     f: (w: WindowFunctions<T>) => W,
   ): Dataset<T & WindowResults<W>>;
 }
+
+/** The result of a test. An object is left out, since even a promise or a Decimal of 0 is true. */
+type Condition = boolean | string | number | null | undefined;

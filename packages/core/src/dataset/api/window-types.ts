@@ -20,7 +20,11 @@ export type WindowColumns = Record<string, WindowColumn<unknown>>;
  * one in a generic function.
  */
 export type NewNames<T> = (T extends readonly unknown[]
-  ? { names: Record<string, 'The row must be an object: map() the pairs of a join first'> }
+  ? {
+      names: unknown extends T
+        ? unknown
+        : Record<string, 'The row must be an object: map() the pairs of a join first'>;
+    }
   : { names: { [N in keyof T]?: 'This name is already a column of the row' } })['names'];
 export type WindowResults<W> = {
   [N in keyof W]: W[N] extends WindowColumn<infer R> ? R : never;

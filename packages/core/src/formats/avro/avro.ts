@@ -1,5 +1,5 @@
 // The input format for Avro's object container files.
-import type { InputFormat, RangeReader } from '@lisping/core';
+import type { InputFormat, RangeReader, Untyped } from '@lisping/core';
 import type { Cursor } from '../binary/cursor.ts';
 import { unsupported, type Describe } from '../binary/description.ts';
 import { STANDARD_DIALECT, type Dialect } from '../binary/dialect.ts';
@@ -84,14 +84,14 @@ interface Header {
 export function avro<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,
 ): InputFormat<RowOf<S>>;
-export function avro<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
+export function avro<T = Untyped>(options?: ColumnsOption): InputFormat<T>;
 /**
- * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
- * names the mistake.
+ * @hidden Takes a schema without `as const`, whose rows have no type. It is the last overload, so
+ * that the type error for an invalid schema names the mistake.
  */
 export function avro<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & MalformedOption,
-): never;
+): InputFormat<Untyped>;
 export function avro(
   options: ColumnsOption & MalformedOption & Partial<SchemaOptions> = {},
 ): InputFormat<unknown> {

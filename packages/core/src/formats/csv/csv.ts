@@ -7,6 +7,7 @@ import {
   type FileSchema,
   type InputFormat,
   type OutputFormat,
+  type Untyped,
 } from '@lisping/core';
 import {
   checkCsvOptions,
@@ -107,23 +108,23 @@ export function csv<const C extends string = string>(
       | { readonly header: true; readonly optional?: readonly string[] }
       | { readonly columns: readonly C[] }
     ),
-): InputFormat<Partial<Record<C, string>>>;
+): InputFormat<string extends C ? Untyped : Partial<Record<C, string>>>;
 export function csv(
   options: CsvDialect & { readonly header: true; readonly optional?: readonly string[] },
-): InputFormat<Record<string, string>> & OutputFormat;
+): InputFormat<Untyped> & OutputFormat;
 export function csv<const C extends string>(
   options: CsvDialect & { readonly columns: readonly C[] },
-): InputFormat<Record<C, string>> & OutputFormat;
+): InputFormat<string extends C ? Untyped : Record<C, string>> & OutputFormat;
 export function csv(
   options?: CsvDialect & { readonly header?: false },
 ): InputFormat<string[]> & OutputFormat;
 /**
- * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
- * names the mistake.
+ * @hidden Takes a schema without `as const`, whose rows have no type. It is the last overload, so
+ * that the type error for an invalid schema names the mistake.
  */
 export function csv<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & CsvTableOptions & CsvDialect,
-): never;
+): Table<Schema>;
 export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputFormat<never> {
   const checked = checkCsvOptions(options);
   const { table } = checked;

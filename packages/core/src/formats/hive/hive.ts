@@ -56,15 +56,15 @@ interface HiveOptions<S extends Schema = Schema> extends SchemaOptions<S>, Malfo
  */
 export function hive<const S extends Schema>(options: HiveOptions<S>): Table<S>;
 /**
- * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
- * names the mistake.
+ * @hidden Takes a schema without `as const`, whose rows have no type. It is the last overload, so
+ * that the type error for an invalid schema names the mistake.
  */
 export function hive<const S extends DiagnosedSchema<S>>(
   options: Omit<HiveOptions, 'schema' | 'optional'> & {
     readonly schema: S;
     readonly optional?: readonly string[];
   },
-): never;
+): Table<Schema>;
 export function hive(
   options: Partial<HiveOptions> = {},
 ): InputFormat<unknown> & OutputFormat<never> {

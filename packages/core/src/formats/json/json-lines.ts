@@ -5,6 +5,7 @@ import {
   parseJson,
   type InputFormat,
   type OutputFormat,
+  type Untyped,
 } from '@lisping/core';
 import { lineFormat, type LineReader } from '../lines/line-format.ts';
 import { readLineLimit, withLineLimit } from '../lines/line-limit.ts';
@@ -59,19 +60,19 @@ const LINES: Framing = { readsWholeFile: false, currentLine: () => undefined, pa
 export function jsonLines<const S extends Schema>(
   options: SchemaOptions<S> & Omit<JsonLinesOptions, 'bigints'>,
 ): Table<S>;
-export function jsonLines<T = unknown>(
+export function jsonLines<T = Untyped>(
   options?: JsonLinesOptions,
 ): InputFormat<T> & OutputFormat<T>;
 /**
- * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
- * names the mistake.
+ * @hidden Takes a schema without `as const`, whose rows have no type. It is the last overload, so
+ * that the type error for an invalid schema names the mistake.
  */
 export function jsonLines<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & Omit<
       JsonLinesOptions,
       'bigints'
     >,
-): never;
+): Table<Schema>;
 export function jsonLines(
   options: JsonLinesOptions & Partial<SchemaOptions> = {},
 ): InputFormat<unknown> & OutputFormat<never> {

@@ -6,6 +6,7 @@ import {
   type FormatContext,
   type InputFormat,
   type RecordParser,
+  type Untyped,
 } from '@lisping/core';
 import { malformedError, type MalformedRecord } from '../malformed.ts';
 import {
@@ -64,21 +65,21 @@ const LONG_RECORD = {
  * read('users', json({ schema: { id: 'int' } })); // `[{"id": 1}, {"id": 2}]` gives two rows
  * job({ value: json<{ stop: string }>(), map(line, emit) { emit(line, { stop: line }); } });
  */
-export function json<T = unknown>(): InputFormat<T> & Codec<T>;
+export function json<T = Untyped>(): InputFormat<T> & Codec<T>;
 export function json<const S extends Schema>(
   options: SchemaOptions<S> & Omit<JsonLinesOptions, 'bigints'>,
 ): InputFormat<RowOf<S>>;
-export function json<T = unknown>(options?: JsonLinesOptions): InputFormat<T>;
+export function json<T = Untyped>(options?: JsonLinesOptions): InputFormat<T>;
 /**
- * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
- * names the mistake.
+ * @hidden Takes a schema without `as const`, whose rows have no type. It is the last overload, so
+ * that the type error for an invalid schema names the mistake.
  */
 export function json<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & Omit<
       JsonLinesOptions,
       'bigints'
     >,
-): never;
+): InputFormat<Untyped>;
 export function json(options?: JsonLinesOptions & Partial<SchemaOptions>): InputFormat<unknown> {
   if (options === undefined) return { ...json({}), ...jsonCodec() };
   const schema = checkJsonOptions('json', options);

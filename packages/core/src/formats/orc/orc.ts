@@ -1,5 +1,5 @@
 // The input format for ORC.
-import type { InputFormat } from '@lisping/core';
+import type { InputFormat, Untyped } from '@lisping/core';
 import { tableInput, type ColumnsOption } from '../binary/table-input.ts';
 import type { MalformedOption } from '../malformed.ts';
 import type { DiagnosedSchema, RowOf, Schema, SchemaOptions } from '../schema/schema.ts';
@@ -35,14 +35,14 @@ import { orcInput } from './reader.ts';
 export function orc<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,
 ): InputFormat<RowOf<S>>;
-export function orc<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
+export function orc<T = Untyped>(options?: ColumnsOption): InputFormat<T>;
 /**
- * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
- * names the mistake.
+ * @hidden Takes a schema without `as const`, whose rows have no type. It is the last overload, so
+ * that the type error for an invalid schema names the mistake.
  */
 export function orc<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & MalformedOption,
-): never;
+): InputFormat<Untyped>;
 export function orc(
   options: ColumnsOption & MalformedOption & Partial<SchemaOptions> = {},
 ): InputFormat<unknown> {

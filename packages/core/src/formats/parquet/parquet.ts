@@ -1,5 +1,5 @@
 // The Parquet format.
-import type { InputFormat, OutputFormat } from '@lisping/core';
+import type { InputFormat, OutputFormat, Untyped } from '@lisping/core';
 import { tableInput, type ColumnsOption } from '../binary/table-input.ts';
 import type { MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
@@ -47,14 +47,14 @@ import { parquetOutput } from './writer.ts';
 export function parquet<const S extends Schema>(
   options: SchemaOptions<S> & MalformedOption,
 ): Table<S>;
-export function parquet<T = Record<string, unknown>>(options?: ColumnsOption): InputFormat<T>;
+export function parquet<T = Untyped>(options?: ColumnsOption): InputFormat<T>;
 /**
- * @hidden An overload that no call matches. It exists so that the type error for an invalid schema
- * names the mistake.
+ * @hidden Takes a schema without `as const`, whose rows have no type. It is the last overload, so
+ * that the type error for an invalid schema names the mistake.
  */
 export function parquet<const S extends DiagnosedSchema<S>>(
   options: Omit<SchemaOptions, 'schema'> & { readonly schema: S } & MalformedOption,
-): never;
+): Table<Schema>;
 export function parquet(
   options: ColumnsOption & MalformedOption & Partial<SchemaOptions> = {},
 ): InputFormat<unknown> & OutputFormat<never> {

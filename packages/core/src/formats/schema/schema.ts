@@ -11,6 +11,7 @@ import {
   type OutputFormat,
   type RecordParser,
   type TableInput,
+  type Untyped,
 } from '@lisping/core';
 import { skipsMalformed, type MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
@@ -48,25 +49,39 @@ export type Schema = Readonly<Record<string, Declaration>>;
  * const schema = { id: 'int', shop: 'string?' } as const;
  * type Sale = RowOf<typeof schema>; // { id: number; shop: string | null }
  */
-export type RowOf<S extends Schema> = { -readonly [C in keyof S]: ValueOf<S[C]> } & {}; // `& {}` makes errors show the plain row
+export type RowOf<S extends Schema> = string extends keyof S
+  ? Untyped
+  : { -readonly [C in keyof S]: ValueOf<S[C]> } & {}; // `& {}` makes errors show the plain row
 
 /** A format that reads and writes the rows of a schema. */
 export type Table<S extends Schema> = InputFormat<RowOf<S>> &
   OutputFormat<RowOf<S>> &
-  ColumnsOfSchema<keyof S>;
+  ColumnsOfSchema<keyof RowOf<S>>;
 
 /**
  * A schema in which the type of each invalid column is replaced by a text that names the mistake.
+ * A column whose type the compiler does not know counts as valid.
  */
 export type DiagnosedSchema<S> = {
-  readonly [C in keyof S]: S[C] extends Declaration ? S[C] : Diagnosis<C & string, S[C]>;
+  readonly [C in keyof S]: S[C] extends Declaration
+    ? S[C]
+    : true extends HasLostType<S[C]>
+      ? S[C]
+      : Diagnosis<C & string, S[C]>;
 };
 
-type Diagnosis<Column extends string, Declared> = string extends Declared
-  ? `The type of the column ${Column} is lost: write the schema with \`as const\``
-  : Declared extends string
-    ? `The column ${Column} has the unknown type ${Declared}: use string, int, int32, bigint, number, float32, decimal(15,2), boolean, day, timestamp, datetime, date, bytes or json`
-    : `The column ${Column} has an invalid type, or its schema lacks \`as const\``;
+/** Without `as const`, the type of `'int'` is just `string`, also in a list or a struct. */
+type HasLostType<D> = string extends D
+  ? true
+  : D extends readonly (infer Item)[]
+    ? HasLostType<Item>
+    : D extends object
+      ? { [F in keyof D]: HasLostType<D[F]> }[keyof D]
+      : false;
+
+type Diagnosis<Column extends string, Declared> = Declared extends string
+  ? `The column ${Column} has the unknown type ${Declared}: use string, int, int32, bigint, number, float32, decimal(15,2), boolean, day, timestamp, datetime, date, bytes or json`
+  : `The column ${Column} has an invalid type`;
 
 /** The options of every format that has a schema. */
 export interface SchemaOptions<S extends Schema = Schema> {

@@ -1,5 +1,5 @@
 // How a schema declares a type. A declaration is plain data, so `lisping head --json` can print it.
-import type { Decimal, DeclaredColumns } from '@lisping/core';
+import type { Decimal, DeclaredColumns, Untyped } from '@lisping/core';
 import type { ColumnType, Field, ScalarType } from './column-type.ts';
 import { decimalType, isValidDecimalType } from './decimal.ts';
 import { JSON_TEXT } from './json.ts';
@@ -56,7 +56,7 @@ export type Declaration =
 
 /** The values of a declared type. */
 export type ValueOf<D> = Declaration extends D
-  ? unknown
+  ? Untyped
   : D extends string
     ? ScalarValueOf<D>
     : D extends readonly ['map', infer K, infer V]

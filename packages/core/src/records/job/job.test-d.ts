@@ -11,6 +11,7 @@ import { emitRange } from './emit-range.ts';
 import type { Emit } from './functions.ts';
 import { job, type Job } from './job.ts';
 import { pipeline } from './pipeline.ts';
+import type { Untyped } from './untyped.ts';
 
 type Same<A, B> =
   (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
@@ -118,11 +119,11 @@ const byDefault = job({
   },
   reduce(key, values, emit) {
     expectSame<typeof key, string>(true);
-    expectSame<typeof values, Iterable<unknown>>(true);
+    expectSame<typeof values, Iterable<Untyped>>(true);
     emit(key, count(values));
   },
 });
-expectSame<TypesOf<typeof byDefault>, [string, string, unknown]>(true);
+expectSame<TypesOf<typeof byDefault>, [string, string, Untyped]>(true);
 
 // Records come from the format or from the source.
 job({
@@ -143,7 +144,7 @@ const mapOnly = job({
     emit(line);
   },
 });
-expectSame<TypesOf<typeof mapOnly>, [string, string, unknown]>(true);
+expectSame<TypesOf<typeof mapOnly>, [string, string, Untyped]>(true);
 
 // With sortValues, values are strings unless there is a codec.
 const sorted = job({

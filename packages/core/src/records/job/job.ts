@@ -14,6 +14,7 @@ import type { CombineFunction } from './functions.ts';
 import { partitionByValue, rejectingEqualKeys } from './numeric-keys.ts';
 import { validateDefinition, type ValidDefinition } from './validate.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
+import type { Untyped } from './untyped.ts';
 
 declare const types: unique symbol;
 
@@ -24,7 +25,7 @@ declare const types: unique symbol;
 export interface Job<
   R = unknown,
   K = unknown,
-  V = unknown,
+  V = Untyped,
   Out = unknown,
   Input = unknown,
 > extends AnyJob {
@@ -58,7 +59,7 @@ type MaybeFormat = InputFormat<unknown> | undefined;
  * See {@link JobProperties}, {@link ReduceProperties} and {@link ReduceJob} for each property.
  *
  * The key and value types are inferred from the fold in `combine`, the `key` and `value` codecs, or
- * an annotated `emit: Emit<K, V>`. They default to `string` and `unknown`.
+ * an annotated `emit: Emit<K, V>`. By default, keys are strings and values have any type.
  *
  * @throws `LISPING_E_JOB_SHAPE` for an unknown, missing or invalid property.
  * @example
@@ -88,15 +89,15 @@ export function job<
 export function job<
   R = string,
   K = string,
-  V = unknown,
+  V = Untyped,
   OK = unknown,
   OV = unknown,
   I extends MaybeFormat = undefined,
 >(definition: ReduceJob<R, K, V, OK, OV> & WithInput<I>): Job<R, K, V, [OK, OV], I>;
-export function job<K = string, V = unknown, A = V, OK = unknown, OV = unknown>(
+export function job<K = string, V = Untyped, A = V, OK = unknown, OV = unknown>(
   definition: ReduceOnlyJob<K, V, A, OK, OV>,
 ): Job<[K, V], K, V, [OK, OV], undefined>;
-export function job<R = string, K = string, V = unknown, I extends MaybeFormat = undefined>(
+export function job<R = string, K = string, V = Untyped, I extends MaybeFormat = undefined>(
   definition: MapOnlyJob<R, K, V> & WithInput<I>,
 ): Job<R, K, V, [K, V], I>;
 export function job(definition: unknown, ...surplus: unknown[]): Job {

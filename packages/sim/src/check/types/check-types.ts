@@ -9,7 +9,6 @@ import { compileUnlessUnchanged } from './cache.ts';
 import { findCompilers, type Compilation, type CompileOptions, type Compiler } from './compiler.ts';
 import { resolveConfig, type CompilerConfig, type Scope } from './config.ts';
 import { userErrors, type Diagnostic } from './diagnostics.ts';
-import { selectMistakes } from './mistakes.ts';
 
 interface TypesOptions extends CompileOptions {
   readonly running: RunningCopy;
@@ -17,10 +16,12 @@ interface TypesOptions extends CompileOptions {
 
 const ERRORS_LISTED_MAX = 5;
 
-/** The codes for a value that is possibly null. */
-const NULL_ERRORS: ReadonlySet<number> = new Set([2531, 2533, 18047, 18049]);
+/** The codes that a null may cause: it is used as a value, assigned, or passed to a function. */
+const NULL_ERRORS: ReadonlySet<number> = new Set([2322, 2345, 2531, 2533, 2769, 18047, 18049]);
 const NULL_HINT =
-  'Remove the rows with null by dropNulls(), or give a value with `??`. If the line is right, write `// @ts-expect-error` above it,';
+  ' If a value may be null, remove such rows with dropNulls(), or give a value with `??`.';
+const IF_RIGHT =
+  'If the line is right, write `// @ts-expect-error` above it, or pass `--no-types` to skip the compiler.';
 
 /**
  * Tests the property `types`. Returns null if the job file is not TypeScript, and a warning if the
@@ -34,14 +35,14 @@ export async function checkTypes(
 ): Promise<PropertyResult | null> {
   const job = findJobFile(path);
   if (!isTypeScript(job)) return null;
-  const finding = await examine(job, 'all', options);
+  const finding = await examine(job, 'check', options);
   // A file that does not compile has the same error in every command.
   if (finding.status === 'failed') await bundleJob(job, options.running);
   return { ...finding, name: 'types', pass: 0 };
 }
 
 /**
- * Returns the error that must stop a run of the job file: `LISPING_E_TYPES` for a mistake, or
+ * Returns the error that must stop a run of the job file: `LISPING_E_TYPES` for a type error, or
  * `LISPING_E_INCONCLUSIVE` if the compiler cannot finish. Otherwise it returns null.
  *
  * @throws `LISPING_E_NO_JOB` or `LISPING_E_JOB_COMPILE`.
@@ -52,7 +53,7 @@ export async function findTypeMistake(
 ): Promise<LispingError | null> {
   const job = findJobFile(path);
   if (!isTypeScript(job)) return null;
-  const { code, message, hint, where } = await examine(job, 'mistakes', options);
+  const { code, message, hint, where } = await examine(job, 'run', options);
   if (code === undefined) return null;
   // A file that does not compile has the same error in every command.
   await bundleJob(job, options.running);
@@ -79,7 +80,7 @@ async function examine(job: string, scope: Scope, options: TypesOptions): Promis
     const compilation = await compileUnlessUnchanged(compiler, config, options);
     finding = toFinding(compilation, compiler, scope);
     // A project's compiler may be too old for Lisping's declarations, which must not prevent a run.
-    if (scope === 'all' || compilation.hasCheckedTypes || compilation.crash !== null) break;
+    if (scope === 'check' || compilation.hasCheckedTypes || compilation.crash !== null) break;
   }
   return finding;
 }
@@ -89,9 +90,7 @@ function toFinding(
   { version }: Compiler,
   scope: Scope,
 ): Finding {
-  const errors = userErrors(diagnostics);
-  // Without a check of the types, the errors are the parser's, which would hide all others.
-  const [first, ...others] = scope === 'all' || !hasCheckedTypes ? errors : selectMistakes(errors);
+  const [first, ...others] = userErrors(diagnostics, scope);
   if (first !== undefined) return failure(first, others);
   if (crash?.signal !== undefined)
     return notChecked(
@@ -135,7 +134,7 @@ function failure({ at, code, message }: Diagnostic, others: readonly Diagnostic[
     status: 'failed',
     code: 'LISPING_E_TYPES',
     message: `${message.replace(/\.$/, '')} (TS${code})`,
-    hint: `${NULL_ERRORS.has(code) ? NULL_HINT : 'Correct the code,'} or pass \`--no-types\` to skip the compiler.${rest}${listed.join('')}`,
+    hint: `Correct the code.${NULL_ERRORS.has(code) ? NULL_HINT : ''} ${IF_RIGHT}${rest}${listed.join('')}`,
     ...(at && { where: { ...at, file: displayPath(at.file) } }),
   };
 }

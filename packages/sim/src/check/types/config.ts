@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
-import { findProject, type RunningCopy } from '@lisping/runtime/bundle';
+import { findProject, nullOnError, type RunningCopy } from '@lisping/runtime/bundle';
 import { assert } from '@lisping/core';
 import { withTemporaryErrors } from '@lisping/storage/io';
 import type { TsConfigJson, TsConfigResult } from 'get-tsconfig';
@@ -21,7 +21,9 @@ interface Manifest {
 const DEFAULTS = {
   strict: true,
   target: 'esnext',
-  lib: ['esnext'],
+  // Node's declarations lack some of its globals, such as `WebAssembly`.
+  lib: ['esnext', 'dom'],
+  moduleDetection: 'force',
   module: 'preserve',
   moduleResolution: 'bundler',
   resolveJsonModule: true,
@@ -52,10 +54,10 @@ const OVERRIDES = {
 };
 
 /**
- * Which errors count. `check` reports `all` that the project's options give. The commands that run
- * a program stop only at `mistakes`.
+ * What the types are checked for. `check` applies all of the project's options. A `run`, which is
+ * any command that runs the program, applies `strict`, and accepts a type that is only missing.
  */
-export type Scope = 'all' | 'mistakes';
+export type Scope = 'check' | 'run';
 
 /**
  * A file beside the configuration, with one type error. After an error in the options, or in the
@@ -89,8 +91,8 @@ export function resolveConfig(job: string, running: RunningCopy, scope: Scope): 
     modules.map((each) => join(each, '@types'));
   const isInstalled = (name: string): boolean =>
     [...typeRoots, ...modules].some((root) => existsSync(join(root, name.split('/')[0] ?? name)));
-  const types = project === null ? ['node'] : own.types;
-  const extendsProject = project !== null && scope === 'all';
+  const { types } = own;
+  const extendsProject = project !== null && scope === 'check';
   const compilerOptions = {
     ...(!extendsProject && { ...DEFAULTS, ...(project && selectMeaningfulOptions(own)) }),
     ...OVERRIDES,
@@ -112,7 +114,7 @@ export function resolveConfig(job: string, running: RunningCopy, scope: Scope): 
   const json = {
     extends: extendsProject ? project.path : undefined,
     compilerOptions,
-    files: [job, SENTINEL],
+    files: [job, SENTINEL, findNodeDeclarations(job, running)],
     include: declarationPatterns(project),
   };
   return { json, project, modules: modules[0] };
@@ -124,12 +126,20 @@ export function resolveConfig(job: string, running: RunningCopy, scope: Scope): 
  * a run.
  */
 function selectMeaningfulOptions(own: TsConfigJson.CompilerOptions): TsConfigJson.CompilerOptions {
-  const { customConditions, experimentalDecorators = false, jsx } = own;
+  const { customConditions, experimentalDecorators = false, jsx, lib } = own;
   return {
+    ...(lib && { lib: ['esnext', ...lib] }),
     experimentalDecorators,
     ...(customConditions && { customConditions }),
     ...(jsx && { jsx: 'preserve' }),
   };
+}
+
+/** Returns the path of Node's declarations: those of the job's project, or else Lisping's own. */
+function findNodeDeclarations(job: string, running: RunningCopy): string {
+  const findFrom = (importer: string): string =>
+    join(dirname(createRequire(importer).resolve('@types/node/package.json')), 'index.d.ts');
+  return nullOnError(() => findFrom(job)) ?? findFrom(running.lisping);
 }
 
 /** Writes the file into `directory`, and returns its path. */

@@ -1,9 +1,10 @@
 // Which of the compiler's errors are the user's.
 import { expect, test } from 'vitest';
+import type { Scope } from './config.ts';
 import { parseDiagnostics, userErrors } from './diagnostics.ts';
 
-const codesOf = (...lines: string[]): number[] =>
-  userErrors(parseDiagnostics(lines.join('\n'), '/tmp')).map(({ code }) => code);
+const codesOf = (scope: Scope, ...lines: string[]): number[] =>
+  userErrors(parseDiagnostics(lines.join('\n'), '/tmp'), scope).map(({ code }) => code);
 
 const MISSPELLED = "job.ts(4,28): error TS2551: Property 'staus' does not exist.";
 const UNTYPED = "job.ts(5,9): error TS7006: Parameter 'n' implicitly has an 'any' type.";
@@ -19,17 +20,16 @@ test('an error has its place, and all lines of its message', () => {
 test('libraries, missing declarations and their consequences are no errors', () => {
   expect(
     codesOf(
+      'check',
       "node_modules/lib/index.ts(1,1): error TS2322: Type 'string' is not assignable.",
       "job.ts(1,15): error TS7016: Could not find a declaration file for module 'lodash'.",
-      "job.ts(2,1): error TS2304: Cannot find name 'TextEncoder'.",
       UNTYPED,
       MISSPELLED,
     ),
   ).toEqual([2551]);
 });
 
-test('without a missing declaration, an implicit any and an unknown name are errors', () => {
-  expect(codesOf(UNTYPED, "job.ts(2,1): error TS2304: Cannot find name 'prise'.")).toEqual([
-    7006, 2304,
-  ]);
+test('otherwise an implicit any fails `check`, but does not stop a run', () => {
+  expect(codesOf('check', UNTYPED, MISSPELLED)).toEqual([7006, 2551]);
+  expect(codesOf('run', UNTYPED, MISSPELLED)).toEqual([2551]);
 });

@@ -1,6 +1,7 @@
 // Reads the errors that the compiler has printed, and tells those of the user's code from the
 // others.
 import { isAbsolute, resolve } from 'node:path';
+import type { Scope } from './config.ts';
 
 export interface Diagnostic {
   /** Absent for an error in the options. The path is absolute. */
@@ -13,14 +14,12 @@ const DIAGNOSTIC = /^(?:(.+)\((\d+),(\d+)\): )?error TS(\d+): (.*(?:\n .*)*)/gm;
 
 const UNRESOLVED_IMPORT: ReadonlySet<number> = new Set([2307, 2732, 2792, 2882, 7016]);
 /**
- * A module, or a global of Node or the web, that exists when the job runs, but has no declaration.
+ * The codes that only say that a type is missing: `this` has none, or a value is `unknown`, as a
+ * caught error is. The codes from 7000 to 7999 are those of an implicit `any`.
  */
-const MISSING_DECLARATION: ReadonlySet<number> = new Set([...UNRESOLVED_IMPORT, 2580, 2584, 2591]);
-const UNKNOWN_NAME: ReadonlySet<number> = new Set([2304, 2503, 2552]);
-/** A parameter, a variable or an index whose type is `any` by default. */
-const IMPLICIT_ANY: ReadonlySet<number> = new Set([7005, 7006, 7019, 7031, 7034, 7053]);
-/** A value that is `unknown`, as a generic function makes of an argument without a type. */
-const UNKNOWN_VALUE: ReadonlySet<number> = new Set([2571, 18046]);
+const MISSING_TYPE: ReadonlySet<number> = new Set([2571, 2683, 2698, 18046]);
+/** A `@ts-expect-error` without an error. The project's own options may give one on that line. */
+const UNUSED_DIRECTIVE = 2578;
 
 /** `directory` is the one in which the compiler ran. */
 export function parseDiagnostics(printed: string, directory: string): Diagnostic[] {
@@ -50,24 +49,20 @@ export function unresolvedImport({ code, message }: Diagnostic): string | undefi
   return UNRESOLVED_IMPORT.has(code) ? /'(.+?)'/.exec(message)?.[1] : undefined;
 }
 
-/** Leaves out the errors in libraries, and those that only come from missing declarations. */
-export function userErrors(diagnostics: readonly Diagnostic[]): Diagnostic[] {
+/** Returns the errors in the user's own files that count in this scope. */
+export function userErrors(diagnostics: readonly Diagnostic[], scope: Scope): Diagnostic[] {
   const own = diagnostics.filter(
     ({ at }) => at && !/[\\/]node_modules[\\/]|\.d\.[cm]?ts$|\.json$/.test(at.file),
   );
-  const lacksDeclarations = own.some(isMissingDeclaration);
+  // The bundler reports a module that does not exist, so such an import only lacks declarations.
+  const errors = own.filter(({ code }) => !UNRESOLVED_IMPORT.has(code));
+  if (scope === 'run')
+    return errors.filter((each) => !isMissingType(each) && each.code !== UNUSED_DIRECTIVE);
   // What comes from a module without declarations has no type, and neither have the callbacks that
   // it takes.
-  const isConsequence = ({ code }: Diagnostic): boolean =>
-    lacksDeclarations && (IMPLICIT_ANY.has(code) || UNKNOWN_VALUE.has(code));
-  return own.filter((each) => !isMissingDeclaration(each) && !isConsequence(each));
+  return errors.length < own.length ? errors.filter((each) => !isMissingType(each)) : errors;
 }
 
-function isMissingDeclaration({ code, message }: Diagnostic): boolean {
-  if (MISSING_DECLARATION.has(code) || message.includes("type 'ImportMeta'")) return true;
-  const [, name = ''] = /'(.+?)'/.exec(message) ?? [];
-  return (
-    UNKNOWN_NAME.has(code) &&
-    (name in globalThis || ['NodeJS', '__dirname', '__filename'].includes(name))
-  );
+function isMissingType({ code }: Diagnostic): boolean {
+  return MISSING_TYPE.has(code) || (code >= 7000 && code < 8000);
 }
