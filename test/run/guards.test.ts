@@ -157,10 +157,13 @@ export default ${rows}.flatMap((row) => [row]).map((row) => ({ value: pick(row) 
     expect(await findStop(read)).toMatch(/^read\.mjs:2 reads the property "sta\w+".* "status"\?/);
   });
 
-  test('stops the run if it is like a column that was pruned', async () => {
-    const rows = "read('t', jsonLines({ schema: { status: 'string' } }))";
-    expect(await findStop('row.staus', rows)).toContain('Did you mean "status"?');
-  });
+  test.each(['row.staus', "(({ staus }) => staus === 'paid')(row)"])(
+    'stops the run if %s is like a column that was pruned',
+    async (read) => {
+      const rows = "read('t', jsonLines({ schema: { status: 'string' } }))";
+      expect(await findStop(read, rows)).toContain('Did you mean "status"?');
+    },
+  );
 
   test.each([
     'row.tags',

@@ -23,7 +23,7 @@ export const BINARY = {
 
 /**
  * `plus` is the unary operator. `operand` passes on the right side of an assignment such as `*=`.
- * `read` and `peek` are `.` and `?.`.
+ * `read` and `peek` are `.` and `?.`. `variable` passes on a destructured property.
  */
 export type Kind =
   | (typeof BINARY)[keyof typeof BINARY]
@@ -32,7 +32,8 @@ export type Kind =
   | 'includes'
   | 'indexOf'
   | 'read'
-  | 'peek';
+  | 'peek'
+  | 'variable';
 
 /** The variable that holds the functions of host/guards/hook.ts. */
 export const HOOK: string = `${GUARD_PREFIX}hook`;
@@ -56,6 +57,7 @@ export function writeGuard(kind: Kind, name: string, site: string, property = ''
   // V8 inlines only so much code into a loop, so the test for two numbers is a function of its own.
   const binary = (test: string, call: string): string =>
     `${site}_slow=${guard('a,b', operation, test, call)},${name}=(a,b)=>typeof a==="number"&&typeof b==="number"?${operation}:${site}_slow(a,b)`;
+  const isWatched = `${site}.foundBy!==${HOOK}.guards.listener`;
   switch (kind) {
     case 'is':
     case 'eq':
@@ -80,10 +82,11 @@ export function writeGuard(kind: Kind, name: string, site: string, property = ''
     case 'indexOf':
       return `${name}=${guard('value,a', `value.${kind}(a)`, 'r===false||r===-1', `judgeAbsent(${site},value,a)`)}`;
     case 'read':
-    case 'peek': {
-      const isWatched = `${site}.foundBy!==${HOOK}.guards.listener`;
+    case 'peek':
       return `${name}=${guard('a', `a${kind === 'peek' ? '?.' : '.'}${property}`, isWatched, `watchRead(${site},a,r)`)}`;
-    }
+    case 'variable':
+      // The object is no longer at hand, so only a declared name can be the right spelling.
+      return `${name}=${guard('a', 'a', isWatched, `watchRead(${site},{},r)`)}`;
   }
 }
 
@@ -99,7 +102,7 @@ export function removeGuard(node: Node): Node {
   const operator = findOperator(kind);
   const { range } = node;
   if (operator !== undefined) return { type: 'BinaryExpression', operator, left, right, range };
-  if (kind === 'operand') return left;
+  if (kind === 'operand' || kind === 'variable') return left;
   if (kind === 'plus')
     return { type: 'UnaryExpression', operator: '+', prefix: true, argument: left, range };
   const property = { type: 'Identifier', name } as const;

@@ -1,6 +1,6 @@
 // Finds the reads of properties that may be misspelled: those whose name the program never defines.
 // With a schema, that is hardly any, since the schema names the columns.
-import type { AnyNode, MemberExpression } from 'acorn';
+import type { AnyNode, AssignmentProperty, MemberExpression, Property } from 'acorn';
 import { isTypoOf } from '@lisping/core';
 import { WATCHED_NAME, type ReadSite } from '@lisping/runtime/host';
 import { mayShortCircuit, type Guarded } from './operators.ts';
@@ -13,6 +13,14 @@ const NAMES_MAX = 16;
 const BUILT_IN =
   /^(length|size|message|stack|groups|index|done|prototype|constructor|byteLength|default|exports)$/;
 
+/** The nodes in which a variable is only read, and is neither declared nor assigned. */
+const READS_OPERANDS =
+  /^(?:(?:Binary|Logical|Unary|Conditional|Call|Array)Expression|TemplateLiteral|(?:If|Return)Statement)$/;
+
+interface Read extends Omit<Guarded<ReadSite>, 'site'> {
+  readonly name: string;
+}
+
 /** `nodes` are those of the user's own files. */
 export function findReads(tree: Tree, nodes: readonly AnyNode[]): Guarded<ReadSite>[] {
   const keys = new Set(nodes.flatMap((node) => findKey(tree, node) ?? []));
@@ -22,15 +30,16 @@ export function findReads(tree: Tree, nodes: readonly AnyNode[]): Guarded<ReadSi
   );
   // A name in a string may be that of `'name' in row`, or of a column without a schema.
   const strings = new Set(nodes.flatMap((node) => (isFreeString(tree, node) ? [node.value] : [])));
-  const reads = nodes
-    .filter((node) => node.type === 'MemberExpression')
-    .flatMap((node) => {
-      const name = nameOf(node) ?? '';
-      const isDefined = keys.has(name) || strings.has(name) || BUILT_IN.test(name);
-      return isDefined || !WATCHED_NAME.test(name) || !isSilentRead(tree, node)
-        ? []
-        : [{ node, name }];
-    });
+  const isUndefinedName = (name: string): boolean =>
+    WATCHED_NAME.test(name) && !keys.has(name) && !strings.has(name) && !BUILT_IN.test(name);
+  const reads = nodes.flatMap((node): Read[] => {
+    if (node.type === 'Property') return listUses(tree, node, isUndefinedName);
+    if (node.type !== 'MemberExpression') return [];
+    const name = nameOf(node) ?? '';
+    if (!isUndefinedName(name) || !isSilentRead(tree, node)) return [];
+    const edits = [{ start: node.object.end, end: node.end, text: '' }];
+    return [{ node, name, kind: node.optional ? 'peek' : 'read', edits }];
+  });
   const names = [...new Set(reads.map(({ name }) => name))];
   const findTypo = (name: string, known: Iterable<string>): string | undefined =>
     [...known].find((each) => /^[\w$]+$/.test(each) && isTypoOf(name, each));
@@ -38,12 +47,27 @@ export function findReads(tree: Tree, nodes: readonly AnyNode[]): Guarded<ReadSi
   const watched = [...new Set([...suspects, ...names])].slice(0, NAMES_MAX);
   return reads
     .filter(({ name }) => watched.includes(name))
-    .map(({ node, name }) => ({
-      node,
-      kind: node.optional ? 'peek' : 'read',
+    .map(({ name, ...read }) => ({
+      ...read,
       site: { name, declared: findTypo(name, columns), foundBy: null },
-      edits: [{ start: node.object.end, end: node.end, text: '' }],
-    }));
+    }))
+    .filter(({ kind, site }) => kind !== 'variable' || site.declared !== undefined);
+}
+
+/** Returns the uses of the variable that a pattern such as `{ staus }` binds. */
+function listUses(
+  tree: Tree,
+  property: Property | AssignmentProperty,
+  isWanted: (name: string) => boolean,
+): Read[] {
+  const { key, value, computed } = property;
+  if (tree.parentOf(property)?.type !== 'ObjectPattern' || computed) return [];
+  if (key.type !== 'Identifier' || value.type !== 'Identifier' || !isWanted(key.name)) return [];
+  return tree
+    .listNeighbors(property)
+    .filter((node) => node.type === 'Identifier' && node.name === value.name)
+    .filter((node) => READS_OPERANDS.test(tree.parentOf(node)?.type ?? ''))
+    .map((node) => ({ node, name: key.name, kind: 'variable', edits: [] }));
 }
 
 /** Returns the name of a property that an object literal, a class or an assignment defines. */
