@@ -43,7 +43,7 @@ import {
 } from './analysis.ts';
 import type { MethodCall } from './logical/call.ts';
 import { listCarriedInputs } from './logical/carried-inputs.ts';
-import { mergeWarnings } from './logical/gravest-warning.ts';
+import { mergeWarnings } from './logical/merge-warnings.ts';
 import { identityWarningsOf } from './logical/identity-comparisons.ts';
 import { listOperators } from './logical/program-operators.ts';
 import { describeNode, nameOfJoin } from './logical/describe.ts';

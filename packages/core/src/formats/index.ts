@@ -37,7 +37,7 @@ export {
   explainSpelling,
   findTimeType,
   isWellSpelled,
-  judgeOrder,
+  isMisordered,
   TIME_SPELLINGS,
   TIME_TYPES,
   type TimeType,

@@ -1,5 +1,5 @@
 import { compileProgram } from '@lisping/core';
-import { csv, datetime, day, timestamp, judgeOrder } from '@lisping/core/formats';
+import { csv, datetime, day, timestamp, isMisordered } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
 import { read, type Dataset } from '../../src/dataset/index.ts';
 import { analyzer, HOST_WITHOUT_FILES } from './support/run-in-memory.ts';
@@ -102,23 +102,23 @@ function severitiesOf(program: unknown, given: Record<string, string> = {}): str
 }
 
 test.each([
-  ['timestamp', '>=', '2026-03-01T00:00:00Z', 'differs'],
-  ['timestamp', '>=', '2026-03-31 12:00:00', 'differs'],
-  ['timestamp', '<', '2026-03-01T00:00:00.000000+01:00', 'differs'],
-  ['timestamp', '>', '2026-02-15', 'differs'],
-  ['timestamp', '===', '9999-12-31', 'differs'],
-  ['timestamp', '<=', '9999-12-31', 'agrees'],
-  ['timestamp', '>=', 'all', 'agrees'],
-  ['timestamp', '>', '1970-01-01', 'unknown'],
-  ['timestamp', '<=', '2026-03-31~', 'unknown'],
-  ['datetime', '<=', '2026-03-01T08:00:00.000000Z', 'agrees'],
-  ['day', '<=', '2026-03-31T23:59:59Z', 'agrees'],
-  ['day', '>=', '2026-03-01T00:00:00Z', 'differs'],
-  ['day', '>=', '20260301', 'differs'],
-  ['day', '>=', '2026-3-1', 'differs'],
-  ['day', '<', '03/01/2026', 'differs'],
-] as const)('the order of a %s %s %j as text: %s', (type, operator, text, expected) => {
-  expect(judgeOrder(text, operator, type)).toBe(expected);
+  ['timestamp', '>=', '2026-03-01T00:00:00Z', true],
+  ['timestamp', '>=', '2026-03-31 12:00:00', true],
+  ['timestamp', '<', '2026-03-01T00:00:00.000000+01:00', true],
+  ['timestamp', '>', '2026-02-15', true],
+  ['timestamp', '===', '9999-12-31', true],
+  ['timestamp', '<=', '9999-12-31', false],
+  ['timestamp', '>=', 'all', false],
+  ['timestamp', '>', '1970-01-01', false],
+  ['timestamp', '<=', '2026-03-31~', false],
+  ['datetime', '<=', '2026-03-01T08:00:00.000000Z', false],
+  ['day', '<=', '2026-03-31T23:59:59Z', false],
+  ['day', '>=', '2026-03-01T00:00:00Z', true],
+  ['day', '>=', '20260301', true],
+  ['day', '>=', '2026-3-1', true],
+  ['day', '<', '03/01/2026', true],
+] as const)('the spelling decides a %s %s %j: %s', (type, operator, text, expected) => {
+  expect(isMisordered(text, operator, type)).toBe(expected);
 });
 
 test('a parameter counts as a constant', () => {
@@ -134,12 +134,7 @@ test('a comparison that a setting turns off is no stop', () => {
   expect(severitiesOf(month)).toEqual(['stop']);
   expect(severitiesOf(month, { all: 'yes' })).toEqual([]);
   const limit = 7;
-  expect(severitiesOf(events.filter((e) => limit > 9 && e.on === '2026-03'))).toEqual(['doubt']);
-});
-
-test('a doubt does not hide a later stop', () => {
-  const both = events.filter((e) => e.at > '1970-01-01').filter((e) => e.at > '2026-03');
-  expect(severitiesOf(both)).toEqual(['stop']);
+  expect(severitiesOf(events.filter((e) => limit > 9 && e.on === '2026-03'))).toEqual([]);
 });
 
 test('join keys whose schemas can never agree are a stop, and a string may spell a day', () => {

@@ -12,7 +12,6 @@ import {
   type Warning,
 } from '@lisping/core';
 import { ColumnTypes, type ComparedType } from './column-types.ts';
-import { gravestOf } from './gravest-warning.ts';
 import type { Node, Plan } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
 import { nodesOf } from './traverse.ts';
@@ -21,9 +20,6 @@ type Path = readonly string[];
 
 const PROBLEM = 'using === or !==, which compare objects and not their values';
 
-const FOR_NULLS = 'If they may be null, test for that first.';
-const DECIMAL_HINT = `Use compare(), as in \`a.compare(b) === 0\`. ${FOR_NULLS}`;
-const DATE_HINT = `Compare their times, as in \`a.getTime() === b.getTime()\`. ${FOR_NULLS}`;
 const DECIMAL_ZERO_HINT =
   'Put `decimal(total).compare(0)` in place of the sum, and keep your `=== 0` or `!== 0`. That also works for the sum of no values.';
 const BIGINT_ZERO_HINT =
@@ -40,9 +36,7 @@ const TYPE_NAMES: Partial<Record<ComparedType, string>> = {
 export function identityWarningsOf(plan: Plan, { analyzer, parameter }: ProgramHost): Warning[] {
   if (analyzer === undefined) return [];
   const types = new ColumnTypes(analyzer);
-  return nodesOf(plan).flatMap(
-    (node) => gravestOf(checkNode(node, types, analyzer, parameter)) ?? [],
-  );
+  return nodesOf(plan).flatMap((node) => checkNode(node, types, analyzer, parameter)[0] ?? []);
 }
 
 function checkNode(
@@ -72,15 +66,14 @@ function checkNode(
 function checkComparison(
   method: string,
   type: ComparedType,
-  { path, operator, other, isStrict, mayNotRun }: Comparison,
+  { path, operator, other, isStrict }: Comparison,
 ): Warning[] {
   // The analyzer reports `!==` as `===` too.
   if (operator !== '===') return [];
   const name = TYPE_NAMES[type];
-  const warn = (problem: string, hint: string): Warning[] => {
+  const warn = (problem: string, hint?: string): Warning[] => {
     const message = `${method}() compares the ${name} "${path.at(-1)}" with ${problem}`;
-    const kind = mayNotRun ? 'LISPING_W_DECIMAL_EQUALITY.possible' : 'LISPING_W_DECIMAL_EQUALITY';
-    return [createWarning(kind, message, hint)];
+    return [createWarning('LISPING_W_DECIMAL_EQUALITY', message, hint)];
   };
   if (other.kind === 'text') {
     // A test for another text, such as '', may belong to code that also handles unparsed rows.
@@ -104,5 +97,5 @@ function checkComparison(
   // Beside a test of the values, `===` is there for two nulls, as in `a === b || isEqual(a, b)`.
   if (other.kind === 'part' && other.hasValueTest) return [];
   const operand = other.kind === 'part' ? `"${other.path.at(-1)}"` : 'a computed value';
-  return warn(`${operand} ${PROBLEM}`, type === 'date' ? DATE_HINT : DECIMAL_HINT);
+  return warn(`${operand} ${PROBLEM}`);
 }

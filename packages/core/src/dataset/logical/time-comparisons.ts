@@ -6,8 +6,8 @@
 import { createWarning, type Comparison, type ProgramHost, type Warning } from '@lisping/core';
 import {
   explainSpelling,
+  isMisordered,
   isWellSpelled,
-  judgeOrder,
   TIME_SPELLINGS,
   type TimeType,
 } from '@lisping/core/formats';
@@ -53,25 +53,19 @@ function withoutAlternatives(comparisons: readonly Comparison[]): Comparison[] {
 function checkComparison(
   method: string,
   typeOf: (path: Place) => TimeType | undefined,
-  { path, operator, other, mayNotRun }: Comparison,
+  { path, operator, other }: Comparison,
 ): Warning[] {
   const type = typeOf(path);
   if (type === undefined || other.kind === 'number') return [];
-  const warn = (operand: string, remedy: string | undefined, isDoubt = mayNotRun): Warning[] => {
+  const warn = (operand: string, remedy?: string): Warning[] => {
     const message = `${method}() compares the ${type} "${path.at(-1)}" with ${operand}, which is not spelled like it`;
-    const kind = isDoubt ? 'LISPING_W_TIME_SPELLING.possible' : 'LISPING_W_TIME_SPELLING';
-    return [createWarning(kind, message, explainSpelling(type, remedy))];
+    return [createWarning('LISPING_W_TIME_SPELLING', message, explainSpelling(type, remedy))];
   };
   if (other.kind === 'new-object')
     return other.isDate ? warn('a Date', `Convert the Date with ${type}(…).`) : [];
   if (other.kind === 'text') {
-    const order = judgeOrder(other.text, operator, type);
-    if (order === 'agrees') return [];
-    return warn(
-      other.call === undefined ? `'${other.text}'` : `the result of ${other.call}()`,
-      undefined,
-      mayNotRun || order === 'unknown',
-    );
+    if (!isMisordered(other.text, operator, type)) return [];
+    return warn(other.call === undefined ? `'${other.text}'` : `the result of ${other.call}()`);
   }
   // A comparison of two columns is found once from each side. It is judged from the side with the
   // longer text, of which the other is a prefix.

@@ -18,16 +18,11 @@ export type TimeType = keyof typeof TIME_SPELLINGS;
 
 type Operator = Comparison['operator'];
 
-/** `unknown` is for a text that may or may not be meant as a time. */
-export type TimeOrder = 'agrees' | 'differs' | 'unknown';
-
 /** A year, and then as much as is given of a month, a day, a time and a zone. */
 const TIME =
   /^(\d{4})(?:[-/.]?(\d\d?)(?:[-/.]?(\d\d?)(?:[T ](\d\d?)(?::?(\d\d))?(?::?(\d\d))?(\.\d+)? ?(Z|UTC|[+-][\d:]+)?)?)?)?$/;
 /** A day such as 03/01/2026, whose text has no order. */
 const YEAR_LAST = /^\d\d?[-/.]\d\d?[-/.]\d{4}/;
-/** A bound in one of these years stands for no bound. */
-const OPEN_BOUND = /^(?:000[01]|9999)/;
 /** A bound outside this period may stand for no bound, or for a placeholder in the data. */
 const LIKELY_PERIOD = { from: '1970-01-02', until: '2099' } as const;
 
@@ -67,23 +62,24 @@ function toSpelling(text: string): string {
   return text.replaceAll(/\d/g, '0');
 }
 
-/** Judges `value OPERATOR text` for all values of a type. */
-export function judgeOrder(text: string, operator: Operator, type: TimeType): TimeOrder {
-  if (isWellSpelled(text, operator, type)) return 'agrees';
+/**
+ * Returns true if the spelling decides `value OPERATOR text` for some value of a type. It returns
+ * false for a text that may not be meant as a time.
+ */
+export function isMisordered(text: string, operator: Operator, type: TimeType): boolean {
+  if (isWellSpelled(text, operator, type)) return false;
   const isBound = operator !== '===' && operator !== 'startsWith';
-  if (!/\d/.test(text) || (isBound && OPEN_BOUND.test(text))) return 'agrees';
-  if (YEAR_LAST.test(text)) return 'differs';
+  if (YEAR_LAST.test(text)) return true;
   const time = parseMicroseconds(text, type);
-  if (time === undefined) return 'unknown';
+  if (time === undefined) return false;
   // A text of another spelling is neither one of the column's values nor the start of one.
-  if (!isBound) return 'differs';
+  if (!isBound) return true;
   const step = type === 'day' ? MICROSECONDS_PER_DAY : 1n;
   const nearest = roundDown(time, step);
   const agrees = [nearest - step, nearest, nearest + step].every(
     (value) => compare(spell(value, type), operator, text) === compare(value, operator, time),
   );
-  if (agrees) return 'agrees';
-  return text >= LIKELY_PERIOD.from && text < LIKELY_PERIOD.until ? 'differs' : 'unknown';
+  return !agrees && text >= LIKELY_PERIOD.from && text < LIKELY_PERIOD.until;
 }
 
 /** Returns the start of the period that a text names. Only a timestamp has a zone to compare. */

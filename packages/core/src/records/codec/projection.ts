@@ -57,8 +57,6 @@ export interface Comparison {
   readonly other: ComparedText | ComparedPart | ComparedNewObject | ComparedNumber;
   /** True for `===` and `!==`, which convert neither operand. */
   readonly isStrict: boolean;
-  /** True if it is in a branch that depends on a setting whose value is not known. */
-  readonly mayNotRun: boolean;
 }
 
 interface ComparedPart {

@@ -62,7 +62,7 @@ export const WARNINGS = {
     severity: 'stop',
     isCertain: true,
     summary: 'A Decimal, a Date or a sum is tested with === or !==, which do not compare its value',
-    hint: 'Use compare(), as in `row.vat.compare(0) === 0`. For Dates, compare the results of getTime(). To test a sum for zero, write `decimal(total).compare(0) === 0`.',
+    hint: 'Use compare(), as in `a.compare(b) === 0`. For Dates, write `a.getTime() === b.getTime()`. If they may be null, test for that first. If you do mean the same object, use Object.is(a, b).',
   },
   LISPING_W_DECORATOR_METADATA: {
     severity: 'stop',
@@ -374,13 +374,6 @@ export const VARIANTS = {
     summary: 'The output has an old day or time that Apache Hive 3.1 shows as another',
     hint: 'Hive 2 and Spark show the right value. For Hive 3.1, replace it in map() with null or a value after 1900, or load it as a string into another table, and copy that with `INSERT` in Hive.',
   },
-  'LISPING_W_DECIMAL_EQUALITY.possible': {
-    code: 'LISPING_W_DECIMAL_EQUALITY',
-    severity: 'doubt',
-    summary:
-      'A Decimal, a Date or a sum is tested with === or !== in a branch that a setting may turn off',
-    hint: 'Use compare(), as in `row.vat.compare(0) === 0`. For Dates, compare the results of getTime(). To test a sum for zero, write `decimal(total).compare(0) === 0`.',
-  },
   'LISPING_W_DUPLICATE_INPUT.copy': {
     code: 'LISPING_W_DUPLICATE_INPUT',
     severity: 'stop',
@@ -501,13 +494,6 @@ export const VARIANTS = {
     summary:
       'The order of a sortBy() does not reach the next step, which depends on the order of its rows',
     hint: 'To order the rows of a group, write `groupBy(...).sortBy(...).flatMapGroups(...)`, or pass the order to `a.first(n, ...)`. If the order does not matter, remove the sortBy().',
-  },
-  'LISPING_W_TIME_SPELLING.possible': {
-    code: 'LISPING_W_TIME_SPELLING',
-    severity: 'doubt',
-    summary:
-      'A day, timestamp or datetime is compared with a text that may be a time of another spelling, or in a branch that may not run',
-    hint: "Such a column is text, so its spelling decides the comparison. Convert the string, as in `row.at >= timestamp('2026-03-01T00:00:00Z')`.",
   },
   'LISPING_W_UNBUNDLED.file': {
     code: 'LISPING_W_UNBUNDLED',

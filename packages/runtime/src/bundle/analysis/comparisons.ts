@@ -3,7 +3,9 @@
 // `(row) => '2026-03-01' <= row.order.at`, the result is `{ path: ['order', 'at'], operator: '>=',
 // other: { kind: 'text', text: '2026-03-01' } }`.
 //
-// The search omits any doubtful case, to avoid false warnings.
+// The search omits any doubtful case, and gains no further patterns: the guards in ../guards judge
+// the values themselves. It remains because it stops a run before the first task, and because a
+// program that is passed as an object has no guards.
 import { types } from 'node:util';
 import { isDecimal, type Comparison } from '@lisping/core';
 import type { Node } from 'estree';
@@ -11,7 +13,7 @@ import { impliesNull, isInTest, visitWithGuards, type Guard } from './guards.ts'
 import {
   createConstantOf,
   exampleOf,
-  judgeSettings,
+  settingsAllow,
   type ConstantOf,
   type ReadParameter,
 } from './known-values.ts';
@@ -86,15 +88,8 @@ export function comparisonsIn(
     const { path, operator, guards } = found;
     if (path === undefined || !isWanted(path)) return [];
     const other = describeOther(found, path);
-    const runs = other && scan.judgeGuards(guards);
-    if (other === undefined || runs === 'never') return [];
-    return {
-      path,
-      operator,
-      other,
-      isStrict: isStrictEquality(found.node),
-      mayNotRun: runs === 'unknown',
-    };
+    if (other === undefined || !scan.canRun(guards)) return [];
+    return { path, operator, other, isStrict: isStrictEquality(found.node) };
   });
 }
 
@@ -153,7 +148,7 @@ interface Scan {
   /** The names by which it calls other functions. */
   readonly callees: Node[];
   readonly constantOf: ConstantOf;
-  readonly judgeGuards: (guards: readonly Guard[]) => ReturnType<typeof judgeSettings>;
+  readonly canRun: (guards: readonly Guard[]) => boolean;
 }
 
 function scanFunction(f: object, rowAt: number, parameter?: ReadParameter): Scan {
@@ -165,7 +160,7 @@ function scanFunction(f: object, rowAt: number, parameter?: ReadParameter): Scan
       valueTests: [],
       callees: [],
       constantOf: () => undefined,
-      judgeGuards: () => 'unknown',
+      canRun: () => false,
     };
   const parts = new RowParts(parsed.script);
   const row = parsed.node.params[rowAt];
@@ -181,7 +176,7 @@ function scanFunction(f: object, rowAt: number, parameter?: ReadParameter): Scan
     valueTests: [],
     callees: [],
     constantOf,
-    judgeGuards: (guards) => judgeSettings(guards, parsed, rowAt, constantOf),
+    canRun: (guards) => settingsAllow(guards, parsed, rowAt, constantOf),
   };
   visitWithGuards(parsed.node.body, (node, guards) => {
     const initial =

@@ -84,16 +84,16 @@ export function exampleOf(node: Node, constantOf: ConstantOf): { value?: unknown
 }
 
 /**
- * Returns whether the run's settings let the code under `guards` run. In
+ * Returns true if the run's settings are known to let the code under `guards` run. In
  * `day === 'all' || row.day === day`, the second comparison never runs if `day` is 'all'. A test of
  * the row may go either way, so it counts as passed.
  */
-export function judgeSettings(
+export function settingsAllow(
   guards: readonly Guard[],
   { node, script }: SourceFunction,
   rowAt: number,
   constantOf: ConstantOf,
-): 'runs' | 'never' | 'unknown' {
+): boolean {
   const context = node.params[rowAt + 1];
   const isInContext = (name: Node): boolean =>
     context !== undefined && listNames(context).some((each) => isSameVariable(each, name, script));
@@ -101,22 +101,16 @@ export function judgeSettings(
     listNames(test).some(
       (name) => script.variables.has(name) && !isInContext(name) && constantOf(name) === undefined,
     );
-  const judge = ({ test, isTrue }: Guard): 'runs' | 'never' | 'unknown' => {
+  const passes = ({ test, isTrue }: Guard): boolean => {
     if (test.type === 'UnaryExpression' && test.operator === '!')
-      return judge({ test: test.argument, isTrue: !isTrue });
+      return passes({ test: test.argument, isTrue: !isTrue });
     // If `a && b` is true, or `a || b` is false, the same holds for both sides.
     if (test.type === 'LogicalExpression' && test.operator === (isTrue ? '&&' : '||'))
-      return judgeAll(childrenOf(test).map((side) => ({ test: side, isTrue })));
+      return childrenOf(test).every((side) => passes({ test: side, isTrue }));
     const outcome = evaluateTest(test, constantOf);
-    if (outcome !== undefined) return outcome === isTrue ? 'runs' : 'never';
-    return usesRow(test) ? 'runs' : 'unknown';
+    return outcome === undefined ? usesRow(test) : outcome === isTrue;
   };
-  const judgeAll = (all: readonly Guard[]): 'runs' | 'never' | 'unknown' => {
-    const verdicts = all.map(judge);
-    if (verdicts.includes('never')) return 'never';
-    return verdicts.includes('unknown') ? 'unknown' : 'runs';
-  };
-  return judgeAll(guards);
+  return guards.every(passes);
 }
 
 /** Returns undefined unless the test is a known value, or compares two for strict equality. */

@@ -3,7 +3,7 @@
 //
 // A test here must not read a property of an object, which may be a proxy that notices the read.
 import { Decimal, describeValue, guards, type WarningKind } from '@lisping/core';
-import { explainSpelling, findTimeType, judgeOrder } from '@lisping/core/formats';
+import { explainSpelling, findTimeType, isMisordered } from '@lisping/core/formats';
 import type { OperatorSite, Ordering } from './site.ts';
 
 /** A day, with or without a time of day. */
@@ -15,9 +15,6 @@ const PASSES_MAX = 16;
 
 const MIRRORED = { '<': '>', '<=': '>=', '>': '<', '>=': '<=', '===': '===' } as const;
 
-const IF_IDENTITY = 'If you do mean the same object, use Object.is(a, b).';
-const DECIMAL_HINT = `Use compare(), as in \`a.compare(b) === 0\`. ${IF_IDENTITY}`;
-const DATE_HINT = `Compare their times, as in \`a.getTime() === b.getTime()\`. ${IF_IDENTITY}`;
 const AS_NUMBER_HINT =
   'A day, a datetime and a timestamp are text. Get the milliseconds with Date.parse(), or convert the other side with day(), datetime() or timestamp().';
 
@@ -32,7 +29,6 @@ export function judgeUnequal(site: OperatorSite, a: unknown, b: unknown): void {
     site,
     [a, b],
     'which compares two objects, and not their values',
-    areDecimals ? DECIMAL_HINT : DATE_HINT,
   );
 }
 
@@ -84,10 +80,9 @@ function judgeNulls(site: OperatorSite, ...operands: unknown[]): void {
 function judgeTypes(site: OperatorSite, a: unknown, b: unknown): void {
   if (typeof a === typeof b || !isScalar(a) || !isScalar(b)) return;
   if (String(a) !== String(b)) return;
-  const problem = 'but they differ only in their types';
-  if (a instanceof Decimal || b instanceof Decimal)
-    report('LISPING_W_DECIMAL_EQUALITY', site, [a, b], problem, DECIMAL_HINT);
-  else report('LISPING_W_OPERAND_TYPES', site, [a, b], problem);
+  const hasDecimal = a instanceof Decimal || b instanceof Decimal;
+  const kind = hasDecimal ? 'LISPING_W_DECIMAL_EQUALITY' : 'LISPING_W_OPERAND_TYPES';
+  report(kind, site, [a, b], 'but they differ only in their types');
 }
 
 /** Finds a time in a column's spelling that is compared with one in another spelling. */
@@ -112,7 +107,7 @@ function judgeTimes(
   const type = isLeft ? typeOfA : typeOfB;
   if (
     type === undefined ||
-    judgeOrder(isLeft ? b : a, isLeft ? operator : MIRRORED[operator], type) !== 'differs'
+    !isMisordered(isLeft ? b : a, isLeft ? operator : MIRRORED[operator], type)
   ) {
     passesByLengths.set(lengths, passes + 1);
     return;
