@@ -157,13 +157,18 @@ export default ${rows}.flatMap((row) => [row]).map((row) => ({ value: pick(row) 
     expect(await findStop(read)).toMatch(/^read\.mjs:2 reads the property "sta\w+".* "status"\?/);
   });
 
-  test.each(['row.staus', "(({ staus }) => staus === 'paid')(row)"])(
+  test.each(['row.staus', "(({ staus }) => staus === 'paid')(row)", '(({ staus }) => staus)(row)'])(
     'stops the run if %s is like a column that was pruned',
     async (read) => {
       const rows = "read('t', jsonLines({ schema: { status: 'string' } }))";
       expect(await findStop(read, rows)).toContain('Did you mean "status"?');
     },
   );
+
+  test('passes as one of two destructured spellings', async () => {
+    const rows = "read('t', jsonLines({ schema: { status: 'string' } }))";
+    expect(await findStop('(({ statut, status }) => statut ?? status)(row)', rows)).toBeNull();
+  });
 
   test.each([
     'row.tags',

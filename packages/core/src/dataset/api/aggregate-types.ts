@@ -2,6 +2,7 @@
 import type { Decimal } from '@lisping/core';
 import type {
   Column,
+  Condition,
   Key,
   Listed,
   Numeric,
@@ -31,9 +32,11 @@ export type KeyColumns<K> = [K] extends [Scalar | readonly Key[]]
     : K;
 /**
  * Rejects an aggregate that has the name of a key column. The string appears in the compiler's
- * error.
+ * error. If the compiler does not know the names of the key, only the run checks them.
  */
-export type Unused<K> = { [N in keyof K]?: 'This name is already a column of the key' };
+export type Unused<K> = {
+  [N in keyof K]?: string extends N ? unknown : 'This name is already a column of the key';
+};
 /**
  * A row of the result of `aggregate()`: the key columns `K`, and the value of each aggregate in
  * `A`.
@@ -85,7 +88,7 @@ export interface Aggregators<T, Empty> {
    * }));
    * // => { all: 3, large: 1 }
    */
-  count(where?: (row: T) => boolean): Aggregator<number>;
+  count(where?: (row: T) => Condition): Aggregator<number>;
   /**
    * The exact sum, in the type of the values, or the number 0 if there are none. A sum of
    * fractional numbers is rounded once. A sum of safe integers that would be rounded fails the run

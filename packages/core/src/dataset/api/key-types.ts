@@ -106,4 +106,17 @@ export type Order<T> = (
  * Intersected with a type that is derived from the rows `T`, it leaves rows without a type as they
  * are. No row is a symbol, so only `any` takes the first branch.
  */
-export type UnlessUntyped<T> = T extends symbol ? Untyped : unknown;
+export type AnyIfUntyped<T> = T extends symbol ? Untyped : unknown;
+
+/**
+ * The result of a test, which passes if it is truthy. A promise and a Decimal are refused, because
+ * they are always truthy, even a Decimal of 0.
+ */
+export type Condition =
+  | string
+  | number
+  | bigint
+  | boolean
+  | null
+  | undefined
+  | (object & { readonly then?: never; readonly dividedBy?: never });

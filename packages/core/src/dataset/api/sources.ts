@@ -5,6 +5,7 @@ import {
   isLispingError,
   withSite,
   type InputFormat,
+  type Untyped,
 } from '@lisping/core';
 import { withRowFiles } from '@lisping/core/formats';
 import { currentCall, restateInvalid, type MethodCall } from '../logical/call.ts';
@@ -102,7 +103,7 @@ function asTable(call: MethodCall, format: InputFormat<unknown>): InputFormat<un
  *   { currency: 'USD', rate: 1 },
  * ]);
  */
-export function fromRows<T>(rows: Iterable<T & ValidRow<T>>): TypedDataset<T> {
+export function fromRows<T = Untyped>(rows: Iterable<T & ValidRow<T>>): TypedDataset<T> {
   const call = currentCall('fromRows');
   const isIterable = typeof rows === 'object' && rows !== null && Symbol.iterator in rows;
   expectArgument(call, isIterable, 'an array', rows);

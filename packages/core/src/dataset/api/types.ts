@@ -1,9 +1,9 @@
 // The interface of datasets, after FlumeJava (Chambers et al., PLDI 2010) and Spark.
-import type { ColumnsOfSchema, OutputFormat } from '@lisping/core';
+import type { ColumnsOfSchema, OutputFormat, Untyped } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
 import type { RejectedRow } from '../logical/rejected.ts';
 import type { RowContext } from './context-types.ts';
-import type { Column, Key, Listed, Order, OtherKey, UnlessUntyped } from './key-types.ts';
+import type { Column, Condition, Key, Listed, Order, OtherKey, AnyIfUntyped } from './key-types.ts';
 import type {
   AsOfColumns,
   FreeNames,
@@ -141,7 +141,7 @@ export interface Dataset<out T> {
    * // => { amount: 0 }
    */
   updateWhere(
-    test: (row: T, context: RowContext) => boolean,
+    test: (row: T, context: RowContext) => boolean | null | undefined,
     change: (row: T, context: RowContext) => T,
   ): Dataset<T>;
   /**
@@ -156,7 +156,7 @@ export interface Dataset<out T> {
    * sales.deleteWhere((sale) => sale.shop === 2);
    * // => { shop: 1, amount: 5 }
    */
-  deleteWhere(test: (row: T, context: RowContext) => boolean): Dataset<T>;
+  deleteWhere(test: (row: T, context: RowContext) => boolean | null | undefined): Dataset<T>;
   /**
    * Removes the rows that have a match in `other`, as SQL's `DELETE … WHERE key IN (…)` does. It
    * gives the rows of `antiJoin`, so a row with a null in its key stays. `--update` accepts it, and
@@ -187,7 +187,7 @@ export interface Dataset<out T> {
    * // => 'to'
    * // => 'be'
    */
-  flatMap<U>(
+  flatMap<U = Untyped>(
     f: (row: T, context: RowContext) => Iterable<U & ValidIntermediateRow<U, T>> & object,
   ): Dataset<U>;
   /**
@@ -210,8 +210,8 @@ export interface Dataset<out T> {
   /** With a type guard, the result has the narrower type. */
   filter<U extends T>(f: (row: T, context: RowContext) => row is U): Dataset<U>;
   /**
-   * Keeps the rows for which `f` is true. To test for null, use `dropNulls`, which also narrows the
-   * type.
+   * Keeps the rows for which `f` is truthy. To test for null, use `dropNulls`, which also narrows
+   * the type.
    *
    * @example
    * fromRows([{ amount: 5 }, { amount: 15 }]).filter((sale) => sale.amount > 10);
@@ -231,7 +231,7 @@ export interface Dataset<out T> {
   dropNulls<C extends Name<T, unknown>>(
     column: C,
     ...others: C[]
-  ): Dataset<Flat<T & Record<C, {}>> & UnlessUntyped<T>>;
+  ): Dataset<Flat<T & Record<C, {}>> & AnyIfUntyped<T>>;
   /**
    * Keeps these columns, in this order. Directly after a `read` with a schema, no others are
    * parsed.
@@ -251,7 +251,7 @@ export interface Dataset<out T> {
    */
   drop<C extends Name<T, unknown>>(
     ...columns: C[]
-  ): Dataset<{ [N in keyof T as Exclude<N, C>]: T[N] } & UnlessUntyped<T>>;
+  ): Dataset<{ [N in keyof T as Exclude<N, C>]: T[N] } & AnyIfUntyped<T>>;
   /**
    * Returns the same rows, and fails the run with `LISPING_E_EXPECTATION` if `test` is false for
    * more than the fraction `maxFailed` of them, which is 0 by default. Nothing is then committed.
@@ -267,7 +267,7 @@ export interface Dataset<out T> {
    */
   expect(
     name: string,
-    test: (row: T, context: RowContext) => boolean,
+    test: (row: T, context: RowContext) => Condition,
     options?: { maxFailed?: number },
   ): Dataset<T>;
   /**
@@ -525,7 +525,7 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K>,
     columns: C & FreeNames<T, U, C>,
     options?: JoinOptions & { required?: Required; asOf?: AsOfColumns<T, U, At> },
-  ): Dataset<WithLookup<T, U, C, Required> & UnlessUntyped<T>>;
+  ): Dataset<WithLookup<T, U, C, Required> & AnyIfUntyped<T>>;
   /**
    * Applies changes by key, as SQL's MERGE does. A change replaces each row with its key, or is
    * added if there is none. All other rows stay. Keys are given as for `join`.
@@ -733,7 +733,7 @@ export interface Groups<K, T, Taken = KeyColumns<K>, Empty = never> {
    *   });
    * // => { user: 1, path: ['home', 'cart'] }
    */
-  flatMapGroups<U>(
+  flatMapGroups<U = Untyped>(
     f: (
       key: K,
       rows: Iterable<T>,
@@ -782,6 +782,3 @@ export interface SortedGroups<K, T, Empty = never> extends Groups<K, T, KeyColum
     f: (w: WindowFunctions<T>) => W,
   ): Dataset<T & WindowResults<W>>;
 }
-
-/** The result of a test. An object is left out, since even a promise or a Decimal of 0 is true. */
-type Condition = boolean | string | number | null | undefined;

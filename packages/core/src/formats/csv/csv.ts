@@ -109,15 +109,15 @@ export function csv<const C extends string = string>(
       | { readonly columns: readonly C[] }
     ),
 ): InputFormat<string extends C ? Untyped : Partial<Record<C, string>>>;
-export function csv(
-  options: CsvDialect & { readonly header: true; readonly optional?: readonly string[] },
-): InputFormat<Untyped> & OutputFormat;
 export function csv<const C extends string>(
   options: CsvDialect & { readonly columns: readonly C[] },
 ): InputFormat<string extends C ? Untyped : Record<C, string>> & OutputFormat;
 export function csv(
   options?: CsvDialect & { readonly header?: false },
 ): InputFormat<string[]> & OutputFormat;
+export function csv(
+  options: CsvDialect & { readonly header: boolean; readonly optional?: readonly string[] },
+): InputFormat<Untyped> & OutputFormat;
 /**
  * @hidden Takes a schema without `as const`, whose rows have no type. It is the last overload, so
  * that the type error for an invalid schema names the mistake.

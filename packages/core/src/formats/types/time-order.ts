@@ -64,7 +64,7 @@ function toSpelling(text: string): string {
 
 /**
  * Returns true if the spelling decides `value OPERATOR text` for some value of a type. It returns
- * false for a text that may not be meant as a time.
+ * false for a text that might not be meant as a time, such as a bound outside the likely period.
  */
 export function isMisordered(text: string, operator: Operator, type: TimeType): boolean {
   if (isWellSpelled(text, operator, type)) return false;

@@ -35,7 +35,7 @@ export const ERRORS = {
   LISPING_E_TYPES: {
     exit: 1,
     title: 'The compiler found a type error in the job file',
-    hint: 'Correct the code, or pass `--no-types` to skip the compiler.',
+    hint: 'Correct the code. If the line is right, write `// @ts-expect-error` above it, or pass `--no-types` to skip the compiler.',
   },
   LISPING_E_JOB_LOAD: {
     exit: 2,

@@ -3,9 +3,9 @@
 // `(row) => '2026-03-01' <= row.order.at`, the result is `{ path: ['order', 'at'], operator: '>=',
 // other: { kind: 'text', text: '2026-03-01' } }`.
 //
-// The search omits any doubtful case, and gains no further patterns: the guards in ../guards judge
-// the values themselves. It remains because it stops a run before the first task, and because a
-// program that is passed as an object has no guards.
+// The search omits any doubtful case, since the guards in ../guards judge the values themselves. It
+// exists because it stops a run before the first task, and because a program that is passed as an
+// object has no guards. Do not add patterns to it.
 import { types } from 'node:util';
 import { isDecimal, type Comparison } from '@lisping/core';
 import type { Node } from 'estree';

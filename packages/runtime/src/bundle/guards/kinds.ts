@@ -23,7 +23,7 @@ export const BINARY = {
 
 /**
  * `plus` is the unary operator. `operand` passes on the right side of an assignment such as `*=`.
- * `read` and `peek` are `.` and `?.`. `variable` passes on a destructured property.
+ * `read` and `peek` are `.` and `?.`. `variable` wraps a use of a destructured variable.
  */
 export type Kind =
   | (typeof BINARY)[keyof typeof BINARY]

@@ -13,9 +13,9 @@ const NAMES_MAX = 16;
 const BUILT_IN =
   /^(length|size|message|stack|groups|index|done|prototype|constructor|byteLength|default|exports)$/;
 
-/** The nodes in which a variable is only read, and is neither declared nor assigned. */
-const READS_OPERANDS =
-  /^(?:(?:Binary|Logical|Unary|Conditional|Call|Array)Expression|TemplateLiteral|(?:If|Return)Statement)$/;
+/** The nodes that read each of their children. None declares or assigns a variable. */
+const READING_PARENTS =
+  /^(?:(?:Binary|Unary|Conditional|Call|Array)Expression|TemplateLiteral|(?:If|Return|Switch)Statement)$/;
 
 interface Read extends Omit<Guarded<ReadSite>, 'site'> {
   readonly name: string;
@@ -30,13 +30,13 @@ export function findReads(tree: Tree, nodes: readonly AnyNode[]): Guarded<ReadSi
   );
   // A name in a string may be that of `'name' in row`, or of a column without a schema.
   const strings = new Set(nodes.flatMap((node) => (isFreeString(tree, node) ? [node.value] : [])));
-  const isUndefinedName = (name: string): boolean =>
+  const isNeverDefined = (name: string): boolean =>
     WATCHED_NAME.test(name) && !keys.has(name) && !strings.has(name) && !BUILT_IN.test(name);
   const reads = nodes.flatMap((node): Read[] => {
-    if (node.type === 'Property') return listUses(tree, node, isUndefinedName);
+    if (node.type === 'Property') return listUses(tree, node, isNeverDefined);
     if (node.type !== 'MemberExpression') return [];
     const name = nameOf(node) ?? '';
-    if (!isUndefinedName(name) || !isSilentRead(tree, node)) return [];
+    if (!isNeverDefined(name) || !isSilentRead(tree, node)) return [];
     const edits = [{ start: node.object.end, end: node.end, text: '' }];
     return [{ node, name, kind: node.optional ? 'peek' : 'read', edits }];
   });
@@ -61,13 +61,40 @@ function listUses(
   isWanted: (name: string) => boolean,
 ): Read[] {
   const { key, value, computed } = property;
-  if (tree.parentOf(property)?.type !== 'ObjectPattern' || computed) return [];
+  const pattern = tree.parentOf(property);
+  if (pattern?.type !== 'ObjectPattern' || computed) return [];
   if (key.type !== 'Identifier' || value.type !== 'Identifier' || !isWanted(key.name)) return [];
+  // A row is a parameter or a variable. `process.env`, or options with a default, are no rows.
+  const owner = tree.parentOf(pattern);
+  if (owner?.type === 'AssignmentPattern') return [];
+  if (owner?.type === 'VariableDeclarator' && owner.init && owner.init.type !== 'Identifier')
+    return [];
   return tree
     .listNeighbors(property)
-    .filter((node) => node.type === 'Identifier' && node.name === value.name)
-    .filter((node) => READS_OPERANDS.test(tree.parentOf(node)?.type ?? ''))
+    .filter((node) => node.type === 'Identifier' && node.name === value.name && isUse(tree, node))
     .map((node) => ({ node, name: key.name, kind: 'variable', edits: [] }));
+}
+
+/** Returns true if an identifier reads a variable, and not just as one of two spellings. */
+function isUse(tree: Tree, node: AnyNode): boolean {
+  const parent = tree.parentOf(node);
+  // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- the default handles others
+  switch (parent?.type) {
+    case 'ArrowFunctionExpression':
+      return parent.body === node;
+    case 'MemberExpression':
+      return parent.computed || parent.object === node;
+    case 'Property':
+      return (
+        parent.value === node &&
+        !parent.shorthand &&
+        tree.parentOf(parent)?.type === 'ObjectExpression'
+      );
+    case 'LogicalExpression':
+      return parent.operator === '&&' || parent.left.type !== parent.right.type;
+    default:
+      return READING_PARENTS.test(parent?.type ?? '');
+  }
 }
 
 /** Returns the name of a property that an object literal, a class or an assignment defines. */

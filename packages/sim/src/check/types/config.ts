@@ -38,6 +38,8 @@ const OVERRIDES = {
   noEmit: true,
   noCheck: false,
   strictNullChecks: true,
+  // The null checks would turn this on, but a library often assigns the fields of a class.
+  strictPropertyInitialization: false,
   allowImportingTsExtensions: true,
   skipLibCheck: true,
   composite: false,
@@ -95,6 +97,8 @@ export function resolveConfig(job: string, running: RunningCopy, scope: Scope): 
   const extendsProject = project !== null && scope === 'check';
   const compilerOptions = {
     ...(!extendsProject && { ...DEFAULTS, ...(project && selectMeaningfulOptions(own)) }),
+    // A caught error has no type, and those of a JavaScript file would be the compiler's guesses.
+    ...(scope === 'run' && { useUnknownInCatchVariables: false, allowJs: own.allowJs ?? false }),
     ...OVERRIDES,
     rootDir: ancestorsOf(job).at(-1),
     ...(own.isolatedDeclarations && { isolatedDeclarations: false }),

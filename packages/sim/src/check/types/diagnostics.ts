@@ -14,8 +14,8 @@ const DIAGNOSTIC = /^(?:(.+)\((\d+),(\d+)\): )?error TS(\d+): (.*(?:\n .*)*)/gm;
 
 const UNRESOLVED_IMPORT: ReadonlySet<number> = new Set([2307, 2732, 2792, 2882, 7016]);
 /**
- * The codes that only say that a type is missing: `this` has none, or a value is `unknown`, as a
- * caught error is. The codes from 7000 to 7999 are those of an implicit `any`.
+ * The codes that only say that a type is missing: `this` has none, or a value is `unknown`.
+ * The codes from 7000 to 7999 are those of an implicit `any`.
  */
 const MISSING_TYPE: ReadonlySet<number> = new Set([2571, 2683, 2698, 18046]);
 /** A `@ts-expect-error` without an error. The project's own options may give one on that line. */

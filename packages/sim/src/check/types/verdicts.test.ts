@@ -21,7 +21,8 @@ declare const line: string;
 const RIGHT = [
   // Types that are only missing.
   'const out = []; out.push(1); let last = null; for (const n of out) last = n; last?.toFixed();',
-  'try {} catch (e) { e.message; ({ ...e }); }',
+  'try {} catch (e) { e.message; e?.code; new Error(e); }',
+  'class Order { id: number; }',
   "const names = { a: 'A' }; names[line]; function f() { return this.n; }",
   "orders.map(untyped).groupBy('status').aggregate((a) => ({ n: a.sum('id') })).map((r) => r.status);",
   "import lodash from 'lodash'; import data from './data.json'; lodash.map(data.ids, (id) => id); data[line];",
@@ -46,6 +47,9 @@ const RIGHT = [
   "read('t', csv({ header: true })).filter((r) => r.n > 1 && r.n == 2).map((r) => r.n * 2);",
   "read('t', csv({ header: true })).map((r) => ({ ...r, n: Number(r.n) })).filter((r) => r.page);",
   'job({ input: jsonLines(), map(row, emit) { emit(row.key, row.n); }, reduce(key, values, emit) { emit(key, Math.max(...values)); } });',
+  "events.flatMap((e) => e.text.split(' ')).groupBy((w) => w).aggregate((a) => ({ n: a.count() }));",
+  'events.groupBy(line).aggregate((a) => ({ n: a.count() })).map((r) => r.n + 1);',
+  "const options = { header: true }; read('t', csv(options)).map((r) => r.id);",
   // Schemas without `as const`.
   'visits.filter((v) => v.id > 1 && v.page.startsWith("/")).map((v) => Math.round(v.id + 1) + v.page.length);',
   "visits.map((v) => ({ ...v, n: 1 })).groupBy('page').aggregate((a) => ({ n: a.sum('id') })).map((r) => r.page);",
@@ -55,6 +59,7 @@ const RIGHT = [
   "const schema: Record<string, string> = {}; read('t', csv({ header: true, schema })).map((r) => r.a + 1);",
   "const schema: Schema = { a: 'int' }; read('t', jsonLines({ schema })).map((r) => ({ ...r, n: 1 })).map((r) => r.a + 1);",
   // Tests that give no boolean.
+  'orders.filter((o) => o.status.match(/a/)).aggregate((a) => ({ n: a.count((o) => o.price && o.at) }));',
   "orders.filter((o) => o.note).filter((o) => o.price).filter((o) => o.note?.includes('a'));",
 ];
 
