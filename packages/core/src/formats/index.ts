@@ -30,7 +30,15 @@ export { isRow } from './types/convert.ts';
 export { mapOf, nullable, type Declaration } from './types/declaration.ts';
 export { wholeFiles } from './whole-file/whole-files.ts';
 export { createRowCodec } from './lines/rows.ts';
-export { datetime, day, timestamp } from './types/time-functions.ts';
+export {
+  countMicroseconds,
+  readDuration,
+  type Duration,
+  type Interval,
+} from './types/time-arithmetic.ts';
+export { addTime, datetime, day, startOf, timeBetween, timestamp } from './types/time-functions.ts';
+export type { Time } from './types/time-values.ts';
+export type { ZoneOptions } from './types/time-zones.ts';
 export { parseTime, printTime } from './types/time-text.ts';
 export { partitionerOf } from './tables/target.ts';
 export {

@@ -197,7 +197,7 @@ export const dayAt: (days: number) => string | undefined = cached((days: number)
  * Memoizes `compute` for up to `DAYS_CACHED_MAX` keys. That pays for days, since tables repeat few
  * in many rows.
  */
-function cached<K, V>(compute: (key: K) => V | undefined): (key: K) => V | undefined {
+export function cached<K, V>(compute: (key: K) => V): (key: K) => V {
   const known = new Map<K, V>();
   return (key) => {
     const found = known.get(key);

@@ -16,7 +16,7 @@ const PASSES_MAX = 16;
 const MIRRORED = { '<': '>', '<=': '>=', '>': '<', '>=': '<=', '===': '===' } as const;
 
 const AS_NUMBER_HINT =
-  'A day, a datetime and a timestamp are text. Get the milliseconds with Date.parse(), or convert the other side with day(), datetime() or timestamp().';
+  "A day, a datetime and a timestamp are text. Subtract two with `timeBetween(from, to, 'seconds')`, and move one with `addTime(time, { days: 1 })`. To compare one with a Date, convert that with day(), datetime() or timestamp().";
 
 /** Judges two values that `===` or `==` has found to be different. */
 export function judgeUnequal(site: OperatorSite, a: unknown, b: unknown): void {

@@ -1,0 +1,151 @@
+// The functions for times, compared with DuckDB and with Temporal.
+import { addTime, datetime, day, startOf, timeBetween, timestamp } from '@lisping/core/formats';
+import { caseCount } from '@lisping/test-support/cases';
+import { duckdb } from '@lisping/test-support/duckdb';
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+
+const zone = 'America/New_York';
+/** The clocks of these change by an hour, by half an hour, at midnight, and not at all. */
+const ZONES = [zone, 'Australia/Lord_Howe', 'America/Santiago', 'Asia/Kathmandu', 'UTC'];
+const UNITS = ['year', 'quarter', 'month', 'week', 'day', 'hour', 'minute', 'second'] as const;
+
+/** A timestamp and a zone. Half of the timestamps lie within two days of a change of the clocks. */
+const zonedTime = fc
+  .record({
+    zone: fc.constantFrom(...ZONES),
+    days: fc.integer({ min: 7000, max: 20_000 }),
+    isNearChange: fc.boolean(),
+    minutes: fc.oneof(fc.integer({ min: -150, max: 150 }), fc.integer({ min: -2880, max: 2880 })),
+    microseconds: fc.nat(59_999_999),
+  })
+  .map(({ zone, days, isNearChange, minutes, microseconds }) => {
+    const start = Temporal.Instant.fromEpochMilliseconds(days * 86_400_000).toZonedDateTimeISO(
+      zone,
+    );
+    const near = (isNearChange && start.getTimeZoneTransition('next')) || start;
+    return { zone, at: timestamp(near.add({ minutes }).add({ microseconds })) };
+  });
+
+const durations = fc.record({
+  months: fc.integer({ min: -30, max: 30 }),
+  days: fc.integer({ min: -3, max: 3 }),
+  minutes: fc.integer({ min: -3000, max: 3000 }),
+  microseconds: fc.integer({ min: -2000, max: 2000 }),
+});
+
+const spelled = (sql: string): string => `strftime(${sql}, '%Y-%m-%dT%H:%M:%S.%f')`;
+
+test('local times, periods, sums and differences are those of DuckDB', () =>
+  fc.assert(
+    fc.asyncProperty(zonedTime, durations, async ({ at, zone }, duration) => {
+      const { months, days, minutes, microseconds } = duration;
+      const local = datetime(at, { zone });
+      const later = addTime(local, duration);
+      const ours = [
+        local,
+        day(at, { zone }),
+        later,
+        timeBetween(local, later, 'microseconds'),
+        ...UNITS.map((unit) => startOf(local, unit)),
+      ];
+      const interval = `to_months(${months}) + to_days(${days}) + to_minutes(${minutes}) + to_microseconds(${microseconds})`;
+      const columns = [
+        spelled('l'),
+        "strftime(l, '%Y-%m-%d')",
+        spelled(`l + (${interval})`),
+        `date_diff('microseconds', l, l + (${interval}))::double`,
+        ...UNITS.map((unit) => spelled(`date_trunc('${unit}', l)`)),
+      ];
+      const sql = `select ${columns.join()} from (select timestamptz '${at}' at time zone '${zone}' l)`;
+      expect([ours]).toEqual(await duckdb(sql));
+    }),
+    { numRuns: caseCount(600, { quick: 40 }) },
+  ));
+
+// DuckDB takes the later of two equal local times, whereas Temporal and Spark take the earlier.
+test('in a zone, periods and sums are those of Temporal', () =>
+  fc.assert(
+    fc.property(zonedTime, durations, ({ at, zone }, { months, days, minutes }) => {
+      const time = Temporal.Instant.from(at).toZonedDateTimeISO(zone);
+      const local = time.toPlainDateTime();
+      expect(timestamp(local, { zone })).toBe(timestamp(local.toZonedDateTime(zone)));
+      expect(startOf(at, 'day', { zone })).toBe(timestamp(time.startOfDay()));
+      expect(startOf(at, 'month', { zone })).toBe(timestamp(time.with({ day: 1 }).startOfDay()));
+      const hour = time.round({ smallestUnit: 'hour', roundingMode: 'floor' });
+      expect(startOf(at, 'hour', { zone })).toBe(timestamp(hour));
+      expect(addTime(at, { months }, { zone })).toBe(timestamp(time.add({ months })));
+      const sum = time.add({ days }).add({ minutes });
+      expect(addTime(at, { days, minutes }, { zone })).toBe(timestamp(sum));
+    }),
+    { numRuns: caseCount(5000, { quick: 300 }) },
+  ));
+
+const inOslo = Temporal.ZonedDateTime.from('2026-03-01T00:30[Europe/Oslo]');
+
+test.each<[string, () => unknown, unknown]>([
+  ['a day never moves', () => day('2026-03-01', { zone }), '2026-03-01'],
+  ['a datetime never moves', () => day('2026-03-01 00:30', { zone }), '2026-03-01'],
+  [
+    'a day starts in its zone',
+    () => timestamp('2026-03-01', { zone }),
+    '2026-03-01T05:00:00.000000Z',
+  ],
+  [
+    'a callback',
+    () => ['2026-03-01T10:00Z', '2026-03-02T10:00Z'].map(day),
+    ['2026-03-01', '2026-03-02'],
+  ],
+  ['the end of a month', () => addTime('2024-01-31', { months: 1 }), '2024-02-29'],
+  ['fields of both signs', () => addTime('2026-02-01', { months: 1, days: -1 }), '2026-02-28'],
+  [
+    'hours on a local clock',
+    () => addTime('2026-03-08 01:30', { hours: 1 }, { zone }),
+    '2026-03-08T03:30:00.000000',
+  ],
+  [
+    'a Date stays one',
+    () => startOf(new Date('2026-03-18T08:30Z'), 'week'),
+    new Date('2026-03-16'),
+  ],
+  [
+    'before 1970',
+    () => startOf('1969-12-31T23:59:59.999999Z', 'quarter'),
+    '1969-10-01T00:00:00.000000Z',
+  ],
+  [
+    'a PlainDate',
+    () =>
+      addTime(Temporal.PlainDate.from('2026-03-01[u-ca=hebrew]'), Temporal.Duration.from('P1W')),
+    '2026-03-08',
+  ],
+  [
+    "a ZonedDateTime's own zone",
+    () => [day(inOslo), day(inOslo, { zone: 'UTC' })],
+    ['2026-03-01', '2026-02-28'],
+  ],
+  ['a fraction', () => timeBetween('2026-03-02', new Date('2026-03-01T12:00Z'), 'days'), -0.5],
+])('%s', (_, compute, expected) => {
+  expect(compute()).toEqual(expected);
+});
+
+test.each<[() => unknown, string]>([
+  [() => startOf(null as never, 'day'), 'startOf() cannot convert null'],
+  [() => startOf('2026-03-01', 'days' as never), 'does not know the unit "days"'],
+  [() => timeBetween('2026-03-01', '2026-04-01', 'months' as never), 'does not know the unit'],
+  [() => day('2026-03-01', { zone: 'Oslo' }), 'does not know the zone "Oslo"'],
+  [() => day('2026-03-01', { zone: null as never }), 'does not know the zone null'],
+  [() => day('2026-03-01', { timeZone: zone } as never), 'has no option "timeZone"'],
+  [() => day('2026-03-01', zone as never), 'as options'],
+  [() => day(Temporal.PlainTime.from('08:30') as never), 'day() cannot convert'],
+  [() => timestamp(Temporal.Instant.fromEpochNanoseconds(1n)), 'finer than a microsecond'],
+  [() => addTime('2026-03-01', { day: 1 } as never), 'invalid duration: { day: 1 }'],
+  [() => addTime('2026-03-01', { days: 1.5 }), 'invalid duration'],
+  [() => addTime('2026-03-01', 30 as never), 'invalid duration: 30'],
+  [() => addTime('2026-03-01', { hours: 36 }), 'cannot add a part of a day'],
+  [() => addTime(new Date(0), { microseconds: 1 }), 'cannot add a part of a millisecond'],
+  [() => addTime('9999-12-31', { days: 1 }), 'outside the years 0 to 9999'],
+  [() => addTime('2026-03-01T00:00Z', { years: 1e9 }, { zone }), 'outside the years 0 to 9999'],
+])('%s fails', (compute, message) => {
+  expect(compute).toThrow(message);
+});
