@@ -174,3 +174,43 @@ export default read('t', csv({ header: true, schema: { id: 'int', gust: 'int?' }
   },
   JOB_TIMEOUT_MS,
 );
+
+test(
+  'windows and times in a zone have the bytes of a local run',
+  async () => {
+    const { cluster, hdfs, directory } = fixture();
+    const times = Array.from({ length: 300 }, (_, n) =>
+      new Date(Date.UTC(2026, 2, 5, n)).toISOString(),
+    );
+    const csv = ['site,at,n', ...times.map((at, n) => `${n % 3},${at},${n % 7 || ''}`)].join('\n');
+    writeFileSync(sandbox.file('readings.csv'), csv);
+    await hdfs.create(`${directory}/readings.csv`, Buffer.from(csv));
+    const program = `import { csv, read, startOf } from 'lisping';
+export default read('t', csv({ header: true, schema: { site: 'int', at: 'timestamp', n: 'int?' } }))
+  .groupBy('site').sortBy('at')
+  .window((w) => ({ mean: w.aggregate((a) => a.mean('n'), { range: { days: 2 } }), all: w.aggregate((a) => a.count('n'), 'all'), last: w.fill('n') }))
+  .map((row) => ({ ...row, at: startOf(row.at, 'day', { zone: 'America/New_York' }) }));`;
+    writeFileSync(sandbox.file('frames.mjs'), program);
+    const local = await sandbox.lisping(
+      'run',
+      'frames.mjs',
+      '--input=readings.csv',
+      '--output=frames',
+      '--reduces=2',
+      '--json',
+    );
+    const remote = await sandbox.lispingWithEnv(
+      environmentOf('http'),
+      'submit',
+      'frames.mjs',
+      `--input=${directory}/readings.csv`,
+      `--output=${directory}/frames`,
+      `--resource-manager=${cluster.resourceManager}`,
+      '--reduces=2',
+      '--json',
+    );
+    expect(parseJson(local)['parts']).toHaveLength(2);
+    expect(parseJson(remote)['parts']).toEqual(parseJson(local)['parts']);
+  },
+  JOB_TIMEOUT_MS,
+);

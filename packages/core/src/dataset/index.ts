@@ -17,5 +17,5 @@ export type {
   Sorted,
   SortedGroups,
 } from './api/types.ts';
-export type { WindowColumn, WindowFunctions } from './api/window-types.ts';
+export type { Frame, WindowColumn, WindowFunctions } from './api/window-types.ts';
 export type { WithLookup } from './api/lookup-types.ts';

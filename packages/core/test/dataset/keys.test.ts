@@ -76,7 +76,9 @@ test.each<[string, (table: Table) => Dataset<unknown>]>([
 
 test('collect refuses a struct, also in a list, with a hint of its own', async () => {
   const lists = tableOf(STRUCTS).aggregate((a) => ({ all: a.collect((row) => [scalar(row)]) }));
-  await expect(linesOf(lists)).rejects.toMatchObject({ hint: expect.stringContaining('a.first(') });
+  await expect(linesOf(lists)).rejects.toMatchObject({
+    hint: expect.stringContaining('give the rows an order'),
+  });
 });
 
 test('an object without a prototype is a row and a key', async () => {

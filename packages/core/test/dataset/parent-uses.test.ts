@@ -44,9 +44,10 @@ const ROW_FIRST: Place[] = [
   ...(['quantile', 'approxQuantile'] as const).map(
     (name): Place => [`a.${name}`, (f) => t.aggregate((a) => ({ v: a[name as 'quantile'](f, 1) }))],
   ),
-  ...(['lag', 'lead', 'sum'] as const).map(
+  ...(['lag', 'lead', 'fill', 'sum'] as const).map(
     (name): Place => [`w.${name}`, (f) => groups.window((w) => ({ v: w[name as 'lag'](f) }))],
   ),
+  ['w.aggregate', (f) => groups.window((w) => ({ v: w.aggregate((a) => a.max(f), 'all') }))],
   ['a.first', (f) => t.aggregate((a) => ({ v: a.first(1, f) }))],
   ['tryMap', (f) => t.tryMap(f).rows],
   ['the test of updateWhere', (f) => t.updateWhere(f, harmless)],

@@ -293,6 +293,9 @@ const OPERATORS = {
         before: w.lag('k'),
         after: w.lead((row) => [row.s], 2),
         total: w.sum('n'),
+        last: w.fill('k'),
+        peak: w.aggregate((a) => a.max('k'), { rows: 2 }),
+        size: w.aggregate((a) => a.count(), 'all'),
       }))
       .map((row) => rowFrom(row, row)),
   oneGroup: ({ rows, pick }) => {
@@ -777,7 +780,8 @@ describe('OPERATORS', () => {
       node.kind === 'flatMapGroups' && node.body.kind === 'window' ? [node.body.columns] : [],
     );
     groups.aggregate((a) => expectAllUsed(a, aggregates));
-    groups.window((w) => expectAllUsed(w, windows));
+    // `w.sum` is an aggregate over the rows so far.
+    groups.window((w) => expectAllUsed(w, [...windows, { sum: { kind: 'sum' } }]));
     expect.assertions(2);
   });
 

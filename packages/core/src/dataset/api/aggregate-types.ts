@@ -71,15 +71,17 @@ type QuantileRemedy =
  * SQL, nulls are ignored. No result depends on the order of the rows.
  *
  * @typeParam Empty - `null` if there may be no rows.
+ * @typeParam Collected - What `collect` takes. If the rows have an order, it is any value.
  * @example
  * sales.groupBy('shop').aggregate((a) => ({
  *   total: a.sum('amount'),
  *   best: a.first(3, desc('amount')),
  * }));
  */
-export interface Aggregators<T, Empty> {
+export interface Aggregators<T, Empty, Collected = OrderedKey> {
   /**
-   * The number of rows, or of those for which `where` is true.
+   * The number of rows. With the name of a column, it counts the values that are not null. With a
+   * function, it counts the rows for which that is true.
    *
    * @example
    * fromRows([5, 8, 15]).aggregate((a) => ({
@@ -88,7 +90,7 @@ export interface Aggregators<T, Empty> {
    * }));
    * // => { all: 3, large: 1 }
    */
-  count(where?: (row: T) => Condition): Aggregator<number>;
+  count(where?: Column<T, unknown> | ((row: T) => Condition)): Aggregator<number>;
   /**
    * The exact sum, in the type of the values, or the number 0 if there are none. A sum of
    * fractional numbers is rounded once. A sum of safe integers that would be rounded fails the run
@@ -151,9 +153,9 @@ export interface Aggregators<T, Empty> {
    */
   stddev<V extends Value<T, Numeric | null>>(value: V): Aggregator<number | null>;
   /**
-   * The values as an array, sorted as keys are, with duplicates. Those of one group must fit in
-   * memory, or the run fails with `LISPING_E_GROUP_MEMORY`. An object has no order, so collect a
-   * list of its fields. For whole rows, use `first`.
+   * The values as an array, with duplicates. After `groupBy().sortBy()`, they are in the order of
+   * their rows. Otherwise they are sorted as keys are, and so cannot be objects. Those of one group
+   * must fit in memory, or the run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
    * fromRows([{ x: 8 }, { x: 5 }, { x: null }, { x: 5 }]).aggregate((a) => ({
@@ -161,7 +163,7 @@ export interface Aggregators<T, Empty> {
    * }));
    * // => { all: [5, 5, 8] }
    */
-  collect<V extends Value<T, OrderedKey>>(value: V): Aggregator<NonNullable<TypeOf<T, V>>[]>;
+  collect<V extends Value<T, Collected>>(value: V): Aggregator<NonNullable<TypeOf<T, V>>[]>;
   /**
    * The smallest value in the order of keys, or null if there are none. If a number and a bigint
    * tie, as 1 and 1n do, the result is the number.
@@ -236,7 +238,8 @@ export interface Aggregators<T, Empty> {
     q: number,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
   /**
-   * The first `n` rows in this order, with ties as in `sortBy`.
+   * The first `n` rows in this order, with ties as in `sortBy`. The default is the order of
+   * `groupBy().sortBy()`.
    *
    * @example
    * fromRows([{ x: 5 }, { x: 15 }, { x: 8 }]).aggregate((a) => ({

@@ -1,7 +1,7 @@
 // The `a` of `aggregate()` and the `w` of `window()`. Their methods only describe columns.
 import { isDecimal, isPlainObject } from '@lisping/core';
 import { callError, type MethodCall } from '../logical/call.ts';
-import type { Aggregation, CustomFold, WindowColumn } from '../logical/expressions.ts';
+import type { Aggregation, CustomFold, Order, WindowColumn } from '../logical/expressions.ts';
 import type { Aggregators } from './aggregate-types.ts';
 import {
   asCount,
@@ -11,25 +11,34 @@ import {
   asSelector,
   expectArgument,
 } from './arguments.ts';
+import { asFrame } from './frames.ts';
 import type { WindowFunctions } from './window-types.ts';
 
 type Methods<Names extends string, Column> = Record<Names, (...args: unknown[]) => Column>;
 
 /**
  * Calls the function that the user passed to `aggregate()`, and returns its aggregations by column
- * name.
+ * name. `order` is that of the rows in each group.
  */
-export function asAggregations(call: MethodCall, describe: unknown): Record<string, Aggregation> {
+export function asAggregations(
+  call: MethodCall,
+  describe: unknown,
+  order?: Order,
+): Record<string, Aggregation> {
   const wording = { example: '(a) => ({ n: a.count() })', column: 'aggregate' };
-  return describeColumns(call, describe, createAggregators(call), wording);
+  return describeColumns(call, describe, createAggregators(call, order), wording);
 }
 
 /**
  * Calls the function that the user passed to `window()`, and returns its window columns by name.
  */
-export function asWindowColumns(call: MethodCall, describe: unknown): Record<string, WindowColumn> {
+export function asWindowColumns(
+  call: MethodCall,
+  describe: unknown,
+  order: Order | undefined,
+): Record<string, WindowColumn> {
   const wording = { example: '(w) => ({ n: w.rowNumber() })', column: 'window function' };
-  return describeColumns(call, describe, createWindowFunctions(call), wording);
+  return describeColumns(call, describe, createWindowFunctions(call, order), wording);
 }
 
 /**
@@ -81,9 +90,10 @@ function describeColumns<Column>(
 
 function createAggregators(
   call: MethodCall,
+  groupOrder: Order | undefined,
 ): Methods<keyof Aggregators<unknown, never>, Aggregation> {
   const ofValue =
-    (kind: 'min' | 'max' | 'stddev' | 'collect' | 'countDistinct' | 'approxCountDistinct') =>
+    (kind: 'min' | 'max' | 'stddev' | 'countDistinct' | 'approxCountDistinct') =>
     (value: unknown): Aggregation => ({ kind, value: asSelector(call, value) });
   const ofQuantile =
     (kind: 'quantile' | 'approxQuantile') =>
@@ -95,7 +105,7 @@ function createAggregators(
   return {
     count: (where) => ({
       kind: 'count',
-      where: where === undefined ? null : asFunction(call, where),
+      where: where === undefined ? null : asSelector(call, where),
     }),
     sum: (value, zero) => asSum(call, value, zero),
     mean: (value, places) => ({
@@ -105,20 +115,29 @@ function createAggregators(
         places === undefined ? null : asCount(call, places, 'the places of mean() as an integer'),
     }),
     stddev: ofValue('stddev'),
-    collect: ofValue('collect'),
+    collect: (value) => ({
+      kind: 'collect',
+      value: asSelector(call, value),
+      order: groupOrder ?? null,
+    }),
     min: ofValue('min'),
     max: ofValue('max'),
     countDistinct: ofValue('countDistinct'),
     approxCountDistinct: ofValue('approxCountDistinct'),
     quantile: ofQuantile('quantile'),
     approxQuantile: ofQuantile('approxQuantile'),
-    first: (n, ...order) => ({ kind: 'first', n: asCount(call, n), order: asOrder(call, order) }),
+    first: (n, ...order) => ({
+      kind: 'first',
+      n: asCount(call, n),
+      order: (order.length === 0 ? groupOrder : undefined) ?? asOrder(call, order),
+    }),
     fold: (fold) => asFold(call, fold),
   };
 }
 
 function createWindowFunctions(
   call: MethodCall,
+  order: Order | undefined,
 ): Methods<keyof WindowFunctions<unknown>, WindowColumn> {
   const ofOtherRow =
     (kind: 'lag' | 'lead') =>
@@ -127,17 +146,35 @@ function createWindowFunctions(
       value: asSelector(call, value),
       offset: asCount(call, offset),
     });
+  const over = (aggregation: Aggregation, frame?: unknown): WindowColumn => ({
+    kind: 'aggregate',
+    aggregation,
+    frame: asFrame(call, frame, order),
+  });
   return {
     rowNumber: () => ({ kind: 'rowNumber' }),
     rank: () => ({ kind: 'rank' }),
     denseRank: () => ({ kind: 'denseRank' }),
     lag: ofOtherRow('lag'),
     lead: ofOtherRow('lead'),
-    sum: (value, zero) => asSum(call, value, zero),
+    fill: (value) => ({ kind: 'fill', value: asSelector(call, value) }),
+    sum: (value, zero) => over(asSum(call, value, zero)),
+    aggregate(describe, frame) {
+      const f = asFunction(call, describe, "a function such as `(a) => a.sum('n')` in aggregate()");
+      const wording = {
+        example: "(w) => ({ n: w.aggregate((a) => a.sum('n')) })",
+        column: 'aggregate',
+      };
+      const describeOne = (a: unknown): object => ({ 'w.aggregate()': f(a) });
+      const [aggregation] = Object.values(
+        describeColumns(call, describeOne, createAggregators(call, order), wording),
+      );
+      return over(aggregation!, frame);
+    },
   };
 }
 
-function asSum(call: MethodCall, value: unknown, zero: unknown): Aggregation & WindowColumn {
+function asSum(call: MethodCall, value: unknown, zero: unknown): Aggregation {
   const isDecimalZero = isDecimal(zero) && zero.compare(0) === 0;
   expectArgument(
     call,

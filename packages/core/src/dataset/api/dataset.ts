@@ -468,7 +468,7 @@ class Grouped {
 
   aggregate(describe: unknown): Dataset {
     const call = currentCall('aggregate');
-    const columns = asAggregations(call, describe);
+    const columns = asAggregations(call, describe, this.#group.groupOrders.at(-1));
     // An aggregate without a key gives a row even for an empty input.
     const key = isEmptyKey(this.#group.key) ? null : this.#group.key;
     return new Dataset({ kind: 'aggregate', call, ...this.#group, key, columns });
@@ -490,8 +490,13 @@ class Grouped {
   }
 
   window(describe: unknown): Dataset {
-    const call = this.#expectOrder(currentCall('window'), 'window((w) => ({ n: w.rowNumber() }))');
-    return this.#stream(call, { kind: 'window', columns: asWindowColumns(call, describe) });
+    const call = currentCall('window');
+    const columns = asWindowColumns(call, describe, this.#group.groupOrders.at(-1));
+    const needsOrder = Object.values(columns).some(
+      (column) => column.kind !== 'aggregate' || column.frame.kind !== 'all',
+    );
+    if (needsOrder) this.#expectOrder(call, 'window((w) => ({ n: w.rowNumber() }))');
+    return this.#stream(call, { kind: 'window', columns });
   }
 
   #stream(call: MethodCall, body: GroupBody): Dataset {
@@ -505,7 +510,7 @@ class Grouped {
       'LISPING_E_JOB_SHAPE',
       `${call.method}() needs the order of the rows in each group`,
       {
-        hint: `Write it as in \`groupBy('customer').sortBy(desc('day')).${example}\`. To give each row a total instead, join it with the result of aggregate().`,
+        hint: `Write it as in \`groupBy('customer').sortBy(desc('day')).${example}\`. Only the frame 'all' needs no order.`,
       },
     );
   }

@@ -3,7 +3,16 @@ import type { ColumnsOfSchema, OutputFormat, Untyped } from '@lisping/core';
 import type { Aggregates, Aggregators, KeyColumns, Results, Unused } from './aggregate-types.ts';
 import type { RejectedRow } from '../logical/rejected.ts';
 import type { RowContext } from './context-types.ts';
-import type { Column, Condition, Key, Listed, Order, OtherKey, AnyIfUntyped } from './key-types.ts';
+import type {
+  AnyIfUntyped,
+  Column,
+  Condition,
+  Key,
+  Listed,
+  Order,
+  OrderedKey,
+  OtherKey,
+} from './key-types.ts';
 import type {
   AsOfColumns,
   FreeNames,
@@ -12,7 +21,13 @@ import type {
   WithLookup,
 } from './lookup-types.ts';
 import type { ValidIntermediateRow, ValidRow } from './row-types.ts';
-import type { NewNames, WindowColumns, WindowFunctions, WindowResults } from './window-types.ts';
+import type {
+  NewNames,
+  UnsortedWindowFunctions,
+  WindowColumns,
+  WindowFunctions,
+  WindowResults,
+} from './window-types.ts';
 
 declare const RESULTS: unique symbol;
 
@@ -686,7 +701,7 @@ type GroupsBy<T, K, C> = [Extract<C, string>] extends [never]
  * what `min` or `mean` adds to its type for an empty group: null without a key, and otherwise
  * nothing.
  */
-export interface Groups<K, T, Taken = KeyColumns<K>, Empty = never> {
+export interface Groups<K, T, Taken = KeyColumns<K>, Empty = never, Collected = OrderedKey> {
   /**
    * Gives one row per key: `{ ...key, ...aggregates }` if the key is an object, or else
    * `{ key, ...aggregates }`.
@@ -699,7 +714,7 @@ export interface Groups<K, T, Taken = KeyColumns<K>, Empty = never> {
    * // => { shop: 2, n: 1 }
    */
   aggregate<A extends Aggregates & Unused<Taken>>(
-    f: (a: Aggregators<T, Empty>) => A,
+    f: (a: Aggregators<T, Empty, Collected>) => A,
   ): Dataset<Results<KeyColumns<K>, A>>;
   /**
    * Orders the rows within each group, which `aggregate` does not use. A second call replaces the
@@ -717,8 +732,24 @@ export interface Groups<K, T, Taken = KeyColumns<K>, Empty = never> {
    */
   sortBy<O extends Order<T>>(...order: O): SortedGroups<K, T, Empty>;
   /**
-   * Calls `f` for each key. `rows` can be iterated once, in the order of `sortBy` and then of the
-   * encoded bytes.
+   * Adds aggregates of the whole group to each of its rows. All other window columns need `sortBy`.
+   *
+   * @example
+   * fromRows([
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 8 },
+   * ])
+   *   .groupBy('shop')
+   *   .window((w) => ({ total: w.aggregate((a) => a.sum('amount'), 'all') }));
+   * // => { shop: 1, amount: 5, total: 13 }
+   * // => { shop: 1, amount: 8, total: 13 }
+   */
+  window<W extends WindowColumns & NewNames<T>>(
+    f: (w: UnsortedWindowFunctions<T>) => W,
+  ): Dataset<T & WindowResults<W>>;
+  /**
+   * Calls `f` for each key. `rows` is an iterator, with helpers such as `toArray()`. It can be
+   * iterated once, in the order of `sortBy` and then of the encoded bytes.
    *
    * @example
    * const visits = fromRows([
@@ -729,21 +760,27 @@ export interface Groups<K, T, Taken = KeyColumns<K>, Empty = never> {
    *   .groupBy('user')
    *   .sortBy('at')
    *   .flatMapGroups(function* ({ user }, rows) {
-   *     yield { user, path: Array.from(rows, (visit) => visit.page) };
+   *     yield { user, path: rows.map((visit) => visit.page).toArray() };
    *   });
    * // => { user: 1, path: ['home', 'cart'] }
    */
   flatMapGroups<U = Untyped>(
     f: (
       key: K,
-      rows: Iterable<T>,
+      rows: IteratorObject<T, undefined>,
       context: RowContext,
     ) => Iterable<U & ValidIntermediateRow<U, T>> & object,
   ): Dataset<U>;
 }
 
 /** The result of `groupBy().sortBy()`. A group may be larger than memory. */
-export interface SortedGroups<K, T, Empty = never> extends Groups<K, T, KeyColumns<K>, Empty> {
+export interface SortedGroups<K, T, Empty = never> extends Groups<
+  K,
+  T,
+  KeyColumns<K>,
+  Empty,
+  unknown
+> {
   /**
    * Keeps the first `n` rows of each group. Their encoded bytes break ties.
    *

@@ -1,6 +1,7 @@
 // The types of windows.
 import type { Decimal } from '@lisping/core';
-import type { SumOf } from './aggregate-types.ts';
+import type { Duration } from '@lisping/core/formats';
+import type { Aggregator, Aggregators, SumOf } from './aggregate-types.ts';
 import type { Numeric, TypeOf, Value } from './key-types.ts';
 import type { ValidRow } from './row-types.ts';
 
@@ -29,6 +30,23 @@ export type NewNames<T> = (T extends readonly unknown[]
 export type WindowResults<W> = {
   [N in keyof W]: W[N] extends WindowColumn<infer R> ? R : never;
 } & {};
+
+/**
+ * The rows of its group over which `w.aggregate()` computes the value of a row.
+ *
+ * - `{ rows: 6 }` is the row and the six before it.
+ * - `{ range: { days: 6 } }` or `{ range: 100 }` is the rows whose sort key is at most that much
+ *   before the row's. It includes the later rows with the same key, as SQL's `RANGE` does. It needs
+ *   one sort key, and counts days and months in UTC. The rows whose key is null form one frame.
+ * - `{ range: Infinity }` is the rows so far and the later rows with the same key, for any order.
+ * - `'all'` is the whole group, which may be larger than memory.
+ */
+export type Frame = { readonly rows: number } | { readonly range: Duration | Numeric } | 'all';
+
+/** What `window()` can add to the rows of a group that has no order. */
+export interface UnsortedWindowFunctions<T> {
+  aggregate<R>(f: (a: Aggregators<T, never>) => Aggregator<R>, frame: 'all'): WindowColumn<R>;
+}
 
 /**
  * What `window()` can add to each row of a sorted group. A `value` is the name of a column or a
@@ -140,6 +158,47 @@ export interface WindowFunctions<T> {
     value: V & ValidResult<T, V>,
     offset?: number,
   ): WindowColumn<TypeOf<T, V> | null>;
+  /**
+   * The last value so far that is not null, or null if there is none.
+   *
+   * @example
+   * const readings = fromRows([
+   *   { hour: 1, temp: 5 },
+   *   { hour: 2, temp: null },
+   * ]);
+   * readings
+   *   .groupBy()
+   *   .sortBy('hour')
+   *   .window((w) => ({ last: w.fill('temp') }));
+   * // => { hour: 1, temp: 5, last: 5 }
+   * // => { hour: 2, temp: null, last: 5 }
+   */
+  fill<V extends Value<T, unknown>>(value: V & ValidResult<T, V>): WindowColumn<TypeOf<T, V>>;
+  /**
+   * Any aggregate over a frame. The default frame is the rows so far, as for `sum`.
+   *
+   * The time for a row does not grow with the frame, except for `collect`, `countDistinct` and
+   * `quantile`. If a frame of `rows` or a `range` does not fit in memory, the run fails with
+   * `LISPING_E_GROUP_MEMORY`.
+   *
+   * @example
+   * const sales = fromRows([
+   *   { day: '2026-03-01', amount: 5 },
+   *   { day: '2026-03-02', amount: 8 },
+   *   { day: '2026-03-08', amount: 2 },
+   * ]);
+   * sales
+   *   .groupBy()
+   *   .sortBy('day')
+   *   .window((w) => ({ week: w.aggregate((a) => a.sum('amount'), { range: { days: 6 } }) }));
+   * // => { day: '2026-03-01', amount: 5, week: 5 }
+   * // => { day: '2026-03-02', amount: 8, week: 13 }
+   * // => { day: '2026-03-08', amount: 2, week: 10 }
+   */
+  aggregate<R>(
+    f: (a: Aggregators<T, never, unknown>) => Aggregator<R>,
+    frame?: Frame,
+  ): WindowColumn<R>;
   /**
    * The sum over the rows up to and including this one, as exact as that of `aggregate`. Later rows
    * with the same sort key are left out, as with `ROWS UNBOUNDED PRECEDING` in SQL. With

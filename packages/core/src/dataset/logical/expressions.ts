@@ -1,4 +1,5 @@
 // The arguments of operators, as data. The user's functions are the only code in a plan.
+import type { Duration } from '@lisping/core/formats';
 import type { MethodCall } from './call.ts';
 
 /** A user-defined function of a row. The plan does not know its parameter types. */
@@ -54,9 +55,13 @@ export interface CustomFold {
 
 /** One column of an `aggregate`, such as `a.sum('price')`. */
 export type Aggregation =
-  | { readonly kind: 'count'; readonly where: RowFunction | null }
-  | SumExpression
-  | { readonly kind: 'min' | 'max' | 'stddev' | 'collect'; readonly value: Selector }
+  /** A column counts where it is not null, and a function where it is true. */
+  | { readonly kind: 'count'; readonly where: Selector | null }
+  /** With `isDecimal`, the user has passed `decimal(0)`, so even an empty sum is a Decimal. */
+  | { readonly kind: 'sum'; readonly value: Selector; readonly isDecimal: boolean }
+  | { readonly kind: 'min' | 'max' | 'stddev'; readonly value: Selector }
+  /** `order` is that of the group's rows. Without one, the values themselves are sorted. */
+  | { readonly kind: 'collect'; readonly value: Selector; readonly order: Order | null }
   /** With `places`, the mean is a Decimal. */
   | { readonly kind: 'mean'; readonly value: Selector; readonly places: number | null }
   | { readonly kind: 'countDistinct' | 'approxCountDistinct'; readonly value: Selector }
@@ -72,13 +77,22 @@ export type Aggregation =
 export type WindowColumn =
   | { readonly kind: 'rowNumber' | 'rank' | 'denseRank'; readonly value?: never }
   | { readonly kind: 'lag' | 'lead'; readonly value: Selector; readonly offset: number }
-  | SumExpression;
+  | { readonly kind: 'fill'; readonly value: Selector }
+  | { readonly kind: 'aggregate'; readonly aggregation: Aggregation; readonly frame: WindowFrame };
 
-interface SumExpression {
-  readonly kind: 'sum';
-  readonly value: Selector;
-  /** The user has passed `decimal(0)`, so even the sum of no values is a Decimal. */
-  readonly isDecimal: boolean;
+/** The rows of its group that a window column aggregates for a row. */
+export type WindowFrame =
+  | { readonly kind: 'all' }
+  /** The rows up to this one. With `hasTies`, also the later rows that have its sort key. */
+  | { readonly kind: 'soFar'; readonly hasTies: boolean }
+  | { readonly kind: 'rows'; readonly preceding: number }
+  | RangeFrame;
+
+export interface RangeFrame {
+  readonly kind: 'range';
+  readonly key: SortColumn;
+  /** A duration, or the text of a number, which keeps a bigint or a Decimal exact. */
+  readonly width: Duration | string;
 }
 
 /** The columns of a lookup as of a time. `at` belongs to the row, and the others to its match. */

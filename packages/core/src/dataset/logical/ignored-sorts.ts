@@ -1,5 +1,5 @@
 // Finds the calls of `sortBy` that have no effect, in a plan as the API has built it. An order is
-// used only by an output, by `limit`, or by sorted groups.
+// used only by an output, by `limit`, or by sorted groups, which includes their `collect`.
 //
 // For example, in `sales.sortBy('day').groupBy('shop').flatMapGroups(f)`, the shuffle loses the
 // order before `f` runs.
@@ -55,6 +55,10 @@ function groupOrdersOf(node: Node): readonly Order[] {
 
 function ordersUsedBy(node: Node): readonly Order[] {
   if (groupsOf(node) === 'streamed') return groupOrdersOf(node).slice(-1);
+  if (node.kind === 'aggregate')
+    return Object.values(node.columns).flatMap(
+      (each) => ('order' in each ? each.order : null) ?? [],
+    );
   return usesOrderOfRows(node) ? ordersReceivedBy(node) : [];
 }
 

@@ -234,7 +234,7 @@ interface AggregateNode extends UnaryNode<'aggregate'> {
    * input.
    */
   readonly key: GroupKey | null;
-  /** The calls of `sortBy` on the groups, which have no effect here. */
+  /** The calls of `sortBy` on the groups. Only `collect` and `first` may use the last of them. */
   readonly groupOrders: readonly Order[];
   readonly columns: Readonly<Record<string, Aggregation>>;
 }

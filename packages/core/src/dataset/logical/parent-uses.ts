@@ -57,7 +57,7 @@ const ALL_COLUMNS: Trace = (path) => path;
 const NO_COLUMNS: Trace = () => null;
 
 /** The aggregations and window columns whose result has the type of their values. */
-const KEEP_TYPE: readonly string[] = ['min', 'max', 'sum', 'lag', 'lead'];
+const KEEP_TYPE: readonly string[] = ['min', 'max', 'sum', 'lag', 'lead', 'fill'];
 
 type NodeByKind = { [Each in Node as Each['kind']]: Each };
 
@@ -149,8 +149,9 @@ function withComputedColumns(
   others: Trace,
 ): Trace {
   return ([name = '', ...rest]) => {
-    const column = columns[name];
-    if (column === undefined) return others([name, ...rest]);
+    const added = columns[name];
+    if (added === undefined) return others([name, ...rest]);
+    const column = added.kind === 'aggregate' ? added.aggregation : added;
     const keepsType = 'value' in column && KEEP_TYPE.includes(column.kind);
     return keepsType && column.value !== undefined ? placeIn(column.value, rest) : null;
   };
@@ -182,6 +183,8 @@ function inExpectation(expectation: Expectation): Argument {
 function inAggregation(aggregation: Aggregation): Argument {
   if (aggregation.kind === 'count') return aggregation.where;
   if (aggregation.kind === 'first') return inOrder(aggregation.order);
+  if (aggregation.kind === 'collect')
+    return [aggregation.value, aggregation.order && inOrder(aggregation.order)];
   if (aggregation.kind !== 'fold') return aggregation.value;
   const { start, add, merge } = aggregation.unbound;
   return [{ f: start }, { f: add, rowAt: 1 }, { f: merge }];
@@ -197,7 +200,9 @@ function useOfGroups({ parent, key, groupOrders, body }: FlatMapGroupsNode): Par
     case 'limit':
       return use(parent, 'drops', ALL_COLUMNS, keys);
     case 'window': {
-      const values = Object.values(body.columns).map(({ value }) => value);
+      const values = Object.values(body.columns).map((column) =>
+        column.kind === 'aggregate' ? inAggregation(column.aggregation) : column.value,
+      );
       return use(parent, 'keeps', withComputedColumns(body.columns, ALL_COLUMNS), keys, values);
     }
   }

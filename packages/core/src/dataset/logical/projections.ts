@@ -246,13 +246,17 @@ export class Projections {
   #ofAggregation(aggregation: Aggregation, parent: Node): Projection {
     switch (aggregation.kind) {
       case 'count':
-        return aggregation.where ? this.#projectionOf(aggregation.where, NOTHING) : NOTHING;
+        return typeof aggregation.where === 'function'
+          ? this.#projectionOf(aggregation.where, NOTHING)
+          : this.#ofKey(aggregation.where ?? [], parent);
+      case 'collect':
+        // The bytes of the whole row break the ties of an order.
+        return aggregation.order === null ? this.#ofKey(aggregation.value, parent) : WHOLE;
       case 'sum':
       case 'mean':
       case 'min':
       case 'max':
       case 'stddev':
-      case 'collect':
       case 'countDistinct':
       case 'approxCountDistinct':
       case 'quantile':

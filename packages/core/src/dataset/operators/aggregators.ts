@@ -17,7 +17,7 @@ import {
   WHOLE,
   type RowCodec,
 } from '@lisping/core';
-import type { Aggregation, CustomFold } from '../logical/expressions.ts';
+import type { Aggregation, CustomFold, Selector } from '../logical/expressions.ts';
 import type { Aggregate, NumericPacking } from './aggregate.ts';
 import {
   compareUtf8,
@@ -49,7 +49,9 @@ export function createAggregate(
 ): Aggregate {
   switch (aggregation.kind) {
     case 'count':
-      return count(aggregation.where && operator.bind(aggregation.where));
+      return count(
+        aggregation.where === null ? null : createCountTest(operator, aggregation.where),
+      );
     case 'sum':
       return sumAggregate(
         getterOf(operator, aggregation.value),
@@ -62,7 +64,11 @@ export function createAggregate(
     case 'stddev':
       return stddev(getterOf(operator, aggregation.value));
     case 'collect':
-      return collect(codec, getterOf(operator, aggregation.value));
+      return collect(
+        codec,
+        getterOf(operator, aggregation.value),
+        aggregation.order && createSortKey(operator, aggregation.order.columns),
+      );
     case 'min':
       return extreme(getterOf(operator, aggregation.value), -1);
     case 'max':
@@ -92,7 +98,13 @@ function selectorsOf(aggregation: Exclude<Aggregation, { kind: 'fold' }>): unkno
   if (aggregation.kind === 'count') return [aggregation.where];
   if (aggregation.kind === 'first')
     return aggregation.order.columns.map(({ selector }) => selector);
-  return [aggregation.value];
+  const order = aggregation.kind === 'collect' ? (aggregation.order?.columns ?? []) : [];
+  return [aggregation.value, ...order.map(({ selector }) => selector)];
+}
+
+function createCountTest(operator: Operator, where: Selector): Getter {
+  const get = getterOf(operator, where);
+  return typeof where === 'function' ? get : (row) => get(row) !== null;
 }
 
 export function count(where: Getter | null): Aggregate {
@@ -250,27 +262,37 @@ export function first(codec: RowCodec, n: number, sortKey: WriteSortKey): Aggreg
 }
 
 const COLLECT_FIELDS =
-  "collect() sorts its values, so collect a list of the fields, as in `a.collect((row) => [row.item, row.price])`. For whole rows, use `a.first(n, 'item')`, where n is at least the size of the largest group.";
+  "collect() sorts its values. To collect objects, give the rows an order, as in `groupBy('shop').sortBy('day').aggregate(…)`.";
 
 /** The accumulator of `collect`: the values as sortable rows, and their memory. */
 type Collected = [values: string[], bytes: number];
 
 /**
- * Returns the aggregate that lists the values other than null, in the ascending order of
- * `sortBy()`.
+ * Returns the aggregate that lists the values other than null. They are in the order of their rows
+ * by `sortKey`, or else in their own ascending order.
  */
-function collect(codec: RowCodec, select: Getter): Aggregate<Collected> {
+function collect(codec: RowCodec, get: Getter, sortKey: WriteSortKey | null): Aggregate<Collected> {
   const writer = codec.createWriter();
   const out = new ByteWriter();
   const bytesOf = ([, bytes]: Collected): number => bytes;
   return {
-    select,
+    select(row) {
+      const value = get(row);
+      if (value === null) return null;
+      if (sortKey === null) {
+        assertOrdered(value, COLLECT_FIELDS);
+        writeSortable(out, writeAscending, writer, value);
+      } else {
+        // The row breaks ties, so that the lists of several columns agree in their order.
+        writeSortable(out, sortKey, writer, row);
+        out.writeByte(SEPARATOR_BYTE);
+        writer.write(out, value);
+      }
+      return textOf(out);
+    },
     start: () => [[], 0],
-    add(total, value) {
-      if (value === null) return total;
-      assertOrdered(value, COLLECT_FIELDS);
-      writeSortable(out, writeAscending, writer, value);
-      const sortable = textOf(out);
+    add(total, sortable) {
+      if (typeof sortable !== 'string') return total;
       total[0].push(sortable);
       total[1] += textBytesOf(sortable);
       return total;

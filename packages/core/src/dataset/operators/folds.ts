@@ -123,9 +123,16 @@ export function addingToTable<K>(
   };
 }
 
-function groupTooLargeError(operator: Operator, key: string, memoryBytes: number): Error {
-  const message = `The values of the group ${key} need more than the ${Math.round(memoryBytes / 2 ** 20)} MiB of a task, for collect(), or an exact countDistinct() or quantile()`;
-  return operator.error('LISPING_E_GROUP_MEMORY', message);
+/** `purpose` names what keeps the values. */
+export function groupTooLargeError(
+  operator: Operator,
+  key: string,
+  memoryBytes: number,
+  purpose = 'collect(), or an exact countDistinct() or quantile()',
+  hint?: string,
+): Error {
+  const message = `The values of the group ${key} need more than the ${Math.round(memoryBytes / 2 ** 20)} MiB of a task, for ${purpose}`;
+  return operator.error('LISPING_E_GROUP_MEMORY', message, hint);
 }
 
 export function aggregate(

@@ -120,7 +120,7 @@ export function endOfSortKey({ block: { bytes }, start }: Span): number {
   return at;
 }
 
-/** Decodes a sortable row that has been converted to a string. */
+/** Decodes the last field of a sortable row that has been converted to a string. */
 export function rowOfSortable(codec: RowCodec, sortable: string): unknown {
-  return codec.fromText(sortable.slice(sortable.indexOf(SEPARATOR) + 1));
+  return codec.fromText(sortable.slice(sortable.lastIndexOf(SEPARATOR) + 1));
 }

@@ -30,7 +30,7 @@ import { type Grouping } from './grouping.ts';
 import { showRow, type Operator, type Push } from './operator.ts';
 import { endOfSortKey, writeSortable, type WriteSortKey } from './sort-keys.ts';
 import type { MapSide, Shuffle, Task } from './task.ts';
-import { createWindow, type SortedRow } from './window.ts';
+import { createWindow, type SortedRow } from './window/index.ts';
 
 /**
  * Returns a shuffle that sorts the rows within each group (a secondary sort), and applies `body` to
@@ -51,7 +51,7 @@ export function sortedGroups(
     const value = keyColumn !== undefined && isStruct(key) ? key[keyColumn] : null;
     return { key, keyString: typeof value === 'string' ? value : '', codec, head, rest };
   };
-  const callOnGroup = createBody(operator, body, toGroup);
+  const callOnGroup = createBody(operator, codec, body, toGroup);
   const writer = codec.createWriter({ keyColumn });
   const out = new ByteWriter();
   const open: MapSide['open'] = (emit) => (row) => {
@@ -96,7 +96,12 @@ function firstOf(values: Group['rest']): Span {
   return value;
 }
 
-function createBody(operator: Operator, body: GroupBody, toGroup: ToGroup): CallOnGroup {
+function createBody(
+  operator: Operator,
+  codec: RowCodec,
+  body: GroupBody,
+  toGroup: ToGroup,
+): CallOnGroup {
   switch (body.kind) {
     case 'function':
       return bindToGroups(operator, body.f, toGroup);
@@ -113,8 +118,8 @@ function createBody(operator: Operator, body: GroupBody, toGroup: ToGroup): Call
     case 'duplicates':
       return (group, _, push) => findDuplicates(group.key, new RowIterator(group), push);
     case 'window': {
-      const addColumns = createWindow(operator, body.columns);
-      return (group, _, push) => addColumns(sortedRowsOf(group), push);
+      const addColumns = createWindow(operator, codec, body.columns);
+      return (group, task, push) => addColumns(group.key, sortedRowsOf(group), task, push);
     }
   }
 }
@@ -245,27 +250,41 @@ function concat(held: readonly string[], spilled: SpillFile): Iterable<string> {
 }
 
 /**
- * The rows of a group, which can be iterated once. A second iteration throws, where a generator
- * would look empty.
+ * The rows of a group, which can be iterated once. A second loop or helper throws, where a
+ * generator would look empty.
  */
-class Rows implements Iterable<unknown> {
+class Rows extends Iterator<unknown> {
   static {
+    for (const name of Object.getOwnPropertyNames(Iterator.prototype)) {
+      const helper: unknown = Reflect.get(Iterator.prototype, name);
+      if (name === 'constructor' || typeof helper !== 'function') continue;
+      Reflect.set(this.prototype, name, function (this: Rows, ...args: unknown[]): unknown {
+        return Reflect.apply(helper, this[Symbol.iterator](), args);
+      });
+    }
     rejectArrayUse(this.prototype, 'The rows of a group', 'rows');
   }
 
   readonly #operator: Operator;
-  #group: Group | undefined;
+  readonly #rows: RowIterator;
+  #isIterated = false;
 
   constructor(operator: Operator, group: Group) {
+    super();
     this.#operator = operator;
-    this.#group = group;
+    this.#rows = new RowIterator(group);
   }
 
-  [Symbol.iterator](): Iterator<unknown> {
-    const group = this.#group;
-    this.#group = undefined;
-    if (group !== undefined) return new RowIterator(group);
-    const hint = 'They are streamed. To reuse them, copy them first: `const all = [...rows]`.';
+  next(): IteratorResult<unknown> {
+    return this.#rows.next();
+  }
+
+  override [Symbol.iterator](): RowIterator {
+    if (!this.#isIterated) {
+      this.#isIterated = true;
+      return this.#rows;
+    }
+    const hint = 'They are streamed. To reuse them, copy them first: `const all = rows.toArray()`.';
     throw this.#operator.error(
       'LISPING_E_VALUES_TWICE',
       'The rows of a group were iterated twice',

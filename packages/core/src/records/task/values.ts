@@ -15,21 +15,15 @@ export function rejectArrayUse(prototype: object, what: string, name: string): v
       `${what} are not an array, and do not support ${use}. Loop with for...of, or copy them with [...${name}].`,
     );
   };
-  const last = new Proxy(
-    {},
-    {
-      ownKeys: () => reject('for...in'),
-      get(target, key, receiver): unknown {
-        if (key === Symbol.toPrimitive || key === 'toJSON')
-          reject('conversion to text or a number');
-        if (typeof key === 'string' && /^-?\d+$/.test(key)) reject(`[${key}]`);
-        const isOfArrays = typeof key === 'string' && key in Array.prototype && !(key in target);
-        return isOfArrays || key === 'size'
-          ? reject(`.${key}`)
-          : Reflect.get(target, key, receiver);
-      },
+  const last = new Proxy(Object.create(Reflect.getPrototypeOf(prototype)) as object, {
+    ownKeys: () => reject('for...in'),
+    get(target, key, receiver): unknown {
+      if (key === Symbol.toPrimitive || key === 'toJSON') reject('conversion to text or a number');
+      if (typeof key === 'string' && /^-?\d+$/.test(key)) reject(`[${key}]`);
+      const isOfArrays = typeof key === 'string' && key in Array.prototype && !(key in target);
+      return isOfArrays || key === 'size' ? reject(`.${key}`) : Reflect.get(target, key, receiver);
     },
-  );
+  });
   Object.setPrototypeOf(prototype, last);
 }
 

@@ -239,6 +239,17 @@ function windowOf(group: unknown[], order: Selector[]) {
       (selector: Selector): WindowColumn =>
       (at) =>
         AGGREGATORS.sum(selector)(group.slice(0, at + 1)),
+    fill:
+      (selector: Selector): WindowColumn =>
+      (at) =>
+        group
+          .slice(0, at + 1)
+          .map((row) => get(selector, row))
+          .findLast((value) => value !== null) ?? null,
+    aggregate:
+      (f: (a: typeof AGGREGATORS) => Aggregate, frame: 'all' | { rows: number }): WindowColumn =>
+      (at) =>
+        f(AGGREGATORS)(frame === 'all' ? group : group.slice(Math.max(0, at - frame.rows), at + 1)),
   };
 }
 

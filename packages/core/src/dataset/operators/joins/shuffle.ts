@@ -30,7 +30,7 @@ import {
   type Match,
 } from './matching.ts';
 import { mergerOf, type Merger } from './merge.ts';
-import { RowBuffer } from './row-buffer.ts';
+import { RowBuffer } from '../row-buffer.ts';
 
 /** The tags that prefix a shuffled row with its side. The rows of `other` sort first. */
 const OTHER = '0';

@@ -1,6 +1,6 @@
-// Holds the rows of one key for a shuffle join, however many there are.
+// Holds the rows of one key for a shuffle join or a window, however many there are.
 import { estimateBytes, type SpillFile } from '@lisping/core';
-import type { Task } from '../task.ts';
+import type { Task } from './task.ts';
 
 /**
  * The share of a task's memory that the buffer may use. The rest is for other buffers and

@@ -1,0 +1,235 @@
+// The frames of `w.aggregate()`, and the other uses of a group's order.
+import { decimal } from '@lisping/core';
+import { jsonLines } from '@lisping/core/formats';
+import { caseCount } from '@lisping/test-support/cases';
+import { duckdb } from '@lisping/test-support/duckdb';
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { desc, fromRows, read, type Frame } from '../../src/dataset/index.ts';
+import { runInMemory } from './support/run-in-memory.ts';
+
+async function rowsOf(...args: Parameters<typeof runInMemory>): Promise<unknown[]> {
+  const { parts } = await runInMemory(...args);
+  const lines = Object.values(parts).join('').trimEnd().split('\n');
+  return lines.map((line): unknown => JSON.parse(line));
+}
+
+const schema = { id: 'int', site: 'int?', k: 'int?', at: 'timestamp?', n: 'int?' } as const;
+const readings = read('t', jsonLines({ schema }));
+
+const smallInteger = (max: number) => fc.option(fc.nat(max), { freq: 6 });
+const tables = fc
+  .array(fc.record({ site: smallInteger(1), k: smallInteger(40), n: smallInteger(9) }), {
+    minLength: 1,
+    maxLength: 80,
+    size: 'max',
+  })
+  .map((rows) =>
+    rows.map((row, id) => {
+      const at = row.k === null ? null : new Date(Date.UTC(2026, 0, 27, 60 * row.k)).toISOString();
+      return { ...row, id, at };
+    }),
+  );
+
+/** A frame, its sort key, and its SQL. The frames of rows need a key without ties. */
+const frames = fc
+  .nat(12)
+  .chain((n) =>
+    fc.constantFrom<[Frame | undefined, 'id' | 'k' | 'at', string]>(
+      [undefined, 'id', 'rows unbounded preceding'],
+      [{ rows: n }, 'id', `rows ${n} preceding`],
+      [{ range: n }, 'k', `range ${n} preceding`],
+      [{ range: Infinity }, 'k', 'range unbounded preceding'],
+      [{ range: { days: n } }, 'at', `range interval ${n} days preceding`],
+      [{ range: { hours: 30 * n } }, 'at', `range interval ${30 * n} hours preceding`],
+      ['all', 'k', 'rows between unbounded preceding and unbounded following'],
+    ),
+  );
+
+/** Modifies its accumulator, and makes a part of the other one its own. */
+const tally = {
+  start: (): { inner: { total: number } | null } => ({ inner: null }),
+  add(sum: { inner: { total: number } | null }, row: { n: number | null }) {
+    (sum.inner ??= { total: 0 }).total += row.n ?? 0;
+    return sum;
+  },
+  merge(a: { inner: { total: number } | null }, b: { inner: { total: number } | null }) {
+    if (a.inner === null) a.inner = b.inner;
+    else a.inner.total += b.inner?.total ?? 0;
+    return a;
+  },
+};
+
+test('every frame gives the results of DuckDB', () =>
+  fc.assert(
+    fc.asyncProperty(
+      tables,
+      frames,
+      fc.boolean(),
+      async (rows, [frame, key, sql], isDescending) => {
+        const program = readings
+          .groupBy('site')
+          .sortBy(isDescending ? desc(key) : key)
+          .window((w) => ({
+            rows: w.aggregate((a) => a.count(), frame),
+            known: w.aggregate((a) => a.count('n'), frame),
+            sum: w.aggregate((a) => a.sum('n'), frame),
+            mean: w.aggregate((a) => a.mean('n'), frame),
+            max: w.aggregate((a) => a.max('n'), frame),
+            kinds: w.aggregate((a) => a.countDistinct('n'), frame),
+            roughly: w.aggregate((a) => a.approxCountDistinct('n'), frame),
+            median: w.aggregate((a) => a.quantile('n', 0.5), frame),
+            own: w.aggregate((a) => a.fold(tally), frame),
+          }))
+          .sortBy('id')
+          .map((r) => [
+            r.rows,
+            r.known,
+            r.sum,
+            r.mean,
+            r.max,
+            r.kinds,
+            r.roughly,
+            r.median,
+            r.own.inner?.total ?? null,
+          ]);
+        const lines = rows.map((row) => JSON.stringify(row));
+        const engine = { optimize: true, splitBytes: 700, memoryBytes: 2000, parallelism: 2 };
+        const ours = await rowsOf(program, { t: [lines.join('\n')] }, engine);
+
+        const values = rows.map(
+          ({ id, site, k, at, n }) =>
+            `(${id}, ${site}::int, ${k}::int, ${at && `'${at}'`}::timestamp, ${n}::int)`,
+        );
+        const sum = 'coalesce(sum(n) over w, 0)';
+        const kinds = 'count(distinct n) over w';
+        const columns = [
+          'count(*) over w',
+          'count(n) over w',
+          sum,
+          'avg(n) over w',
+          'max(n) over w',
+          kinds,
+          kinds,
+          'median(n) over w',
+          sum,
+        ];
+        const order = isDescending ? 'desc nulls last' : 'asc nulls first';
+        expect(ours).toEqual(
+          await duckdb(`select ${columns.map((each) => `(${each})::double`).join()}
+          from (values ${values.join()}) t(id, site, k, "at", n)
+          window w as (partition by site order by "${key}" ${order} ${sql}) order by id`),
+        );
+      },
+    ),
+    { numRuns: caseCount(400, { quick: 30 }) },
+  ));
+
+test('a range of Decimals is exact, and one of months follows the calendar', async () => {
+  const count = (keys: readonly (string | ReturnType<typeof decimal>)[], frame: Frame) =>
+    rowsOf(
+      fromRows(keys.map((key) => ({ key })))
+        .groupBy()
+        .sortBy('key')
+        .window((w) => ({ n: w.aggregate((a) => a.count(), frame) }))
+        .map(({ n }) => n),
+    );
+  expect(
+    await count(
+      ['0.1', '0.4', '0.41'].map((each) => decimal(each)),
+      { range: 0.3 },
+    ),
+  ).toEqual([1, 2, 2]);
+  expect(await count(['2026-02-27', '2026-02-28', '2026-03-31'], { range: { months: 1 } })).toEqual(
+    [1, 2, 2],
+  );
+  await expect(
+    count(['2026-03-01T10:00-09:00', '2026-03-01T11:00Z'], { range: { days: 1 } }),
+  ).rejects.toThrow('not in the order of its time');
+  await expect(count(['2026-03-01'], { range: 6 })).rejects.toThrow(
+    'needs a number as the sort key',
+  );
+});
+
+test("'all' spills a large group, and a sliding frame that does not fit fails", async () => {
+  const groups = fromRows(Array.from({ length: 3000 }, (_, id) => ({ id }))).groupBy();
+  const small = { hostMemoryBytes: 20_000 };
+  const all = groups.window((w) => ({ n: w.aggregate((a) => a.count(), 'all') }));
+  expect(await rowsOf(all.select('n').distinct(), {}, small)).toEqual([{ n: 3000 }]);
+  expect((await runInMemory(all, {}, small)).spilledRows).toBeGreaterThan(2000);
+  const sliding = (rows: number) =>
+    groups.sortBy('id').window((w) => ({ n: w.aggregate((a) => a.max('id'), { rows }) }));
+  expect(await rowsOf(sliding(20), {}, small)).toHaveLength(3000);
+  await expect(runInMemory(sliding(2999), {}, small)).rejects.toMatchObject({
+    code: 'LISPING_E_GROUP_MEMORY',
+  });
+});
+
+test('the calls of a fold do not grow with the frame', async () => {
+  const countCalls = async (rows: number): Promise<number> => {
+    let calls = 0;
+    const fold = { start: () => 0, add: () => ++calls, merge: () => ++calls };
+    const groups = fromRows(Array.from({ length: 1000 }, (_, id) => ({ id })))
+      .groupBy()
+      .sortBy('id');
+    await runInMemory(groups.window((w) => ({ n: w.aggregate((a) => a.fold(fold), { rows }) })));
+    return calls;
+  };
+  for (const rows of [3, 300]) expect(await countCalls(rows)).toBeLessThanOrEqual(4000);
+});
+
+test.each<[unknown, string]>([
+  [{ rows: -1 }, 'got -1'],
+  [{ rows: 1, range: 1 }, 'a frame such as'],
+  [6, 'a frame such as'],
+  [{ range: { day: 6 } }, 'invalid duration'],
+  [{ range: { days: -6 } }, 'not negative'],
+])('the frame %j is refused', (frame, message) => {
+  const groups = readings.groupBy('site').sortBy('at');
+  expect(() =>
+    groups.window((w) => ({ v: w.aggregate((a) => a.count(), frame as never) })),
+  ).toThrow(message);
+});
+
+test('a range needs one sort key', () => {
+  const groups = readings.groupBy('site').sortBy('k', 'id');
+  expect(() => groups.window((w) => ({ v: w.aggregate((a) => a.count(), { range: 1 }) }))).toThrow(
+    'exactly one sort key',
+  );
+});
+
+const visits = fromRows([
+  { at: 2, page: 'pay', cents: 1 },
+  { at: 3, page: null, cents: 4 },
+  { at: 1, page: 'shop', cents: 9 },
+  { at: 2, page: 'cart', cents: 5 },
+])
+  .groupBy()
+  .sortBy('at');
+
+test("collect and first keep the group's order, and agree on ties", async () => {
+  const program = visits.aggregate((a) => ({
+    pages: a.collect('page'),
+    prices: a.collect(({ cents }) => ({ cents })),
+    entry: a.first(1),
+  }));
+  expect((await runInMemory(program)).summary.warnings).toEqual([]);
+  expect(await rowsOf(program)).toEqual([
+    {
+      pages: ['shop', 'cart', 'pay'],
+      prices: [9, 5, 1, 4].map((cents) => ({ cents })),
+      entry: [{ at: 1, page: 'shop', cents: 9 }],
+    },
+  ]);
+});
+
+test('the rows of a group are an iterator, whose helpers also run only once', async () => {
+  const rest = visits.flatMapGroups((_, rows) => [
+    [rows.next().value?.at ?? 0, rows.map(({ at }) => at).toArray()],
+  ]);
+  expect(await rowsOf(rest)).toEqual([[1, [2, 2, 3]]]);
+  const twice = visits.flatMapGroups((_, rows) =>
+    rows.some(({ at }) => at > 1) ? rows.toArray() : [],
+  );
+  await expect(runInMemory(twice)).rejects.toMatchObject({ code: 'LISPING_E_VALUES_TWICE' });
+});
