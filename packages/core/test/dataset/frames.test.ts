@@ -42,6 +42,7 @@ const frames = fc
       [{ range: Infinity }, 'k', 'range unbounded preceding'],
       [{ range: { days: n } }, 'at', `range interval ${n} days preceding`],
       [{ range: { hours: 30 * n } }, 'at', `range interval ${30 * n} hours preceding`],
+      [{ range: { months: 1 } }, 'at', 'range interval 1 month preceding'],
       ['all', 'k', 'rows between unbounded preceding and unbounded following'],
     ),
   );
@@ -151,6 +152,28 @@ test('a range of Decimals is exact, and one of months follows the calendar', asy
   );
 });
 
+test('a row returns to a frame of months at the end of a longer month', async () => {
+  const times = ['02-28T00:30', '02-28T12:00', '03-30T23:00', '03-31T01:00', '04-02T00:00'];
+  const frame = { range: { months: 1 } };
+  const program = fromRows(times.map((time, id) => ({ id, at: `2026-${time}Z` })))
+    .groupBy()
+    .sortBy('at')
+    .window((w) => ({
+      min: w.aggregate((a) => a.min('id'), frame),
+      ids: w.aggregate((a) => a.collect('id'), frame),
+    }))
+    .map(({ min, ids }) => `${min}: ${ids.join()}`);
+  expect(await rowsOf(program)).toEqual(['0: 0', '0: 0,1', '2: 2', '1: 1,2,3', '2: 2,3,4']);
+});
+
+test('a frame in the wrong place is refused', () => {
+  const groups = readings.groupBy('site').sortBy('at');
+  // @ts-expect-error JavaScript has no such check.
+  expect(() => groups.window((w) => ({ v: w.aggregate((a) => a.max('n', { rows: 1 })) }))).toThrow(
+    'max() takes no frame',
+  );
+});
+
 test("'all' spills a large group, and a sliding frame that does not fit fails", async () => {
   const groups = fromRows(Array.from({ length: 3000 }, (_, id) => ({ id }))).groupBy();
   const small = { hostMemoryBytes: 20_000 };
@@ -179,11 +202,11 @@ test('the calls of a fold do not grow with the frame', async () => {
 });
 
 test.each<[unknown, string]>([
-  [{ rows: -1 }, 'got -1'],
-  [{ rows: 1, range: 1 }, 'a frame such as'],
-  [6, 'a frame such as'],
+  [{ rows: -1 }, 'Invalid frame'],
+  [{ rows: 1, range: 1 }, 'Invalid frame'],
+  [6, 'Invalid frame'],
   [{ range: { day: 6 } }, 'invalid duration'],
-  [{ range: { days: -6 } }, 'not negative'],
+  [{ range: { days: -6 } }, 'Invalid frame'],
 ])('the frame %j is refused', (frame, message) => {
   const groups = readings.groupBy('site').sortBy('at');
   expect(() =>
@@ -223,11 +246,20 @@ test("collect and first keep the group's order, and agree on ties", async () => 
   ]);
 });
 
+test('a fold stops a run beside a collect, since it does not follow the order', async () => {
+  const fold = { start: () => 0, add: (n: number) => n + 1, merge: Math.max };
+  const program = visits.aggregate((a) => ({ pages: a.collect('page'), n: a.fold(fold) }));
+  const { warnings } = (await runInMemory(program)).summary;
+  expect(warnings).toMatchObject([{ code: 'LISPING_W_SORT_IGNORED', severity: 'stop' }]);
+});
+
 test('the rows of a group are an iterator, whose helpers also run only once', async () => {
   const rest = visits.flatMapGroups((_, rows) => [
     [rows.next().value?.at ?? 0, rows.map(({ at }) => at).toArray()],
   ]);
   expect(await rowsOf(rest)).toEqual([[1, [2, 2, 3]]]);
+  const length = visits.flatMapGroups((_, rows) => [Reflect.get(rows.filter(Boolean), 'length')]);
+  await expect(runInMemory(length)).rejects.toThrow('not an array');
   const twice = visits.flatMapGroups((_, rows) =>
     rows.some(({ at }) => at > 1) ? rows.toArray() : [],
   );

@@ -124,6 +124,7 @@ test.each<[string, () => unknown, unknown]>([
     () => [day(inOslo), day(inOslo, { zone: 'UTC' })],
     ['2026-03-01', '2026-02-28'],
   ],
+  ['local times in a zone', () => timeBetween('2026-03-08', '2026-03-09', 'hours', { zone }), 23],
   ['a fraction', () => timeBetween('2026-03-02', new Date('2026-03-01T12:00Z'), 'days'), -0.5],
 ])('%s', (_, compute, expected) => {
   expect(compute()).toEqual(expected);

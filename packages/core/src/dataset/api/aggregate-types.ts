@@ -68,7 +68,7 @@ type QuantileRemedy =
 
 /**
  * What `aggregate()` can compute. A `value` is the name of a column or a function of the row. As in
- * SQL, nulls are ignored. No result depends on the order of the rows.
+ * SQL, nulls are ignored. No result depends on the order in which the rows arrive.
  *
  * @typeParam Empty - `null` if there may be no rows.
  * @typeParam Collected - What `collect` takes. If the rows have an order, it is any value.
@@ -251,7 +251,8 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
   /**
    * A fold of your own, such as a sketch. Its accumulator must be a valid row. `add` and `merge`
    * may modify their first argument. The order and grouping of rows must not matter, which
-   * `lisping check` tests.
+   * `lisping check` tests. In a window, the rows come in their order, only a frame of `rows` or a
+   * `range` calls `merge`, and `lisping check` does not test it.
    *
    * @example
    * fromRows(['to', 'question']).aggregate((a) => ({

@@ -1,5 +1,5 @@
 // The `a` of `aggregate()` and the `w` of `window()`. Their methods only describe columns.
-import { isDecimal, isPlainObject } from '@lisping/core';
+import { isDecimal, isPlainObject, isStruct } from '@lisping/core';
 import { callError, type MethodCall } from '../logical/call.ts';
 import type { Aggregation, CustomFold, Order, WindowColumn } from '../logical/expressions.ts';
 import type { Aggregators } from './aggregate-types.ts';
@@ -11,7 +11,7 @@ import {
   asSelector,
   expectArgument,
 } from './arguments.ts';
-import { asFrame } from './frames.ts';
+import { asFrame, FRAME_HINT } from './frames.ts';
 import type { WindowFunctions } from './window-types.ts';
 
 type Methods<Names extends string, Column> = Record<Names, (...args: unknown[]) => Column>;
@@ -55,6 +55,10 @@ function describeColumns<Column>(
   const isColumn = (value: unknown): value is Column => created.has(value);
   const recording = Object.entries(methods).map(([name, method]) => {
     const record = (...args: unknown[]): Column => {
+      if (name !== 'aggregate' && args.slice(1).some(isFrame))
+        throw callError(call, 'LISPING_E_JOB_SHAPE', `${name}() takes no frame`, {
+          hint: FRAME_HINT,
+        });
       const column = method(...args);
       created.add(column);
       return column;
@@ -66,7 +70,7 @@ function describeColumns<Column>(
       if (typeof name === 'symbol' || name in known) return Reflect.get(known, name);
       return () => {
         throw callError(call, 'LISPING_E_JOB_SHAPE', `Unknown ${wording.column} "${name}"`, {
-          hint: `Expected one of: ${Object.keys(known).join(', ')}.`,
+          hint: `Expected one of: ${Object.keys(known).join(', ')}.${'aggregate' in known ? ` ${FRAME_HINT}` : ''}`,
         });
       };
     },
@@ -86,6 +90,10 @@ function describeColumns<Column>(
     return [name, each] as const;
   });
   return Object.fromEntries(entries);
+}
+
+function isFrame(value: unknown): boolean {
+  return isStruct(value) && ('rows' in value || 'range' in value);
 }
 
 function createAggregators(

@@ -510,7 +510,7 @@ class Grouped {
       'LISPING_E_JOB_SHAPE',
       `${call.method}() needs the order of the rows in each group`,
       {
-        hint: `Write it as in \`groupBy('customer').sortBy(desc('day')).${example}\`. Only the frame 'all' needs no order.`,
+        hint: `Write it as in \`groupBy('customer').sortBy(desc('day')).${example}\`.`,
       },
     );
   }

@@ -717,7 +717,7 @@ export interface Groups<K, T, Taken = KeyColumns<K>, Empty = never, Collected = 
     f: (a: Aggregators<T, Empty, Collected>) => A,
   ): Dataset<Results<KeyColumns<K>, A>>;
   /**
-   * Orders the rows within each group, which `aggregate` does not use. A second call replaces the
+   * Orders the rows within each group. In `aggregate`, only `collect` and `first` use that order. A second call replaces the
    * first, with a warning.
    *
    * @example

@@ -175,7 +175,7 @@ export interface WindowFunctions<T> {
    */
   fill<V extends Value<T, unknown>>(value: V & ValidResult<T, V>): WindowColumn<TypeOf<T, V>>;
   /**
-   * Any aggregate over a frame. The default frame is the rows so far, as for `sum`.
+   * Any aggregate over a {@link Frame}. The default frame is the rows so far, as for `sum`.
    *
    * The time for a row does not grow with the frame, except for `collect`, `countDistinct` and
    * `quantile`. If a frame of `rows` or a `range` does not fit in memory, the run fails with

@@ -55,7 +55,8 @@ function groupOrdersOf(node: Node): readonly Order[] {
 
 function ordersUsedBy(node: Node): readonly Order[] {
   if (groupsOf(node) === 'streamed') return groupOrdersOf(node).slice(-1);
-  if (node.kind === 'aggregate')
+  // A fold does not follow the order, so it must still stop the run beside a `collect` that does.
+  if (node.kind === 'aggregate' && !mayDependOnOrder(node))
     return Object.values(node.columns).flatMap(
       (each) => ('order' in each ? each.order : null) ?? [],
     );

@@ -25,13 +25,14 @@ export class RowBuffer implements Iterable<unknown> {
     return this.#held.length === 0;
   }
 
-  add(row: unknown): void {
+  /** `bytes` is the row's memory, if the caller knows it. */
+  add(row: unknown, bytes?: number): void {
     if (this.#heldBytes > this.#task.memoryBytes * MEMORY_SHARE) {
       (this.#spilled ??= this.#task.createSpillFile()).append(this.#task.codec.toText(row));
       return;
     }
     // Most keys have a single row, which is not worth measuring.
-    if (this.#held.push(row) > 1) this.#heldBytes += estimateBytes(row);
+    if (this.#held.push(row) > 1) this.#heldBytes += bytes ?? estimateBytes(row);
   }
 
   [Symbol.iterator](): Iterator<unknown> {

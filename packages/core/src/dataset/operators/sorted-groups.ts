@@ -30,7 +30,7 @@ import { type Grouping } from './grouping.ts';
 import { showRow, type Operator, type Push } from './operator.ts';
 import { endOfSortKey, writeSortable, type WriteSortKey } from './sort-keys.ts';
 import type { MapSide, Shuffle, Task } from './task.ts';
-import { createWindow, type SortedRow } from './window/index.ts';
+import { createWindow, findsTies, type SortedRow } from './window/index.ts';
 
 /**
  * Returns a shuffle that sorts the rows within each group (a secondary sort), and applies `body` to
@@ -119,7 +119,9 @@ function createBody(
       return (group, _, push) => findDuplicates(group.key, new RowIterator(group), push);
     case 'window': {
       const addColumns = createWindow(operator, codec, body.columns);
-      return (group, task, push) => addColumns(group.key, sortedRowsOf(group), task, push);
+      const hasSortKeys = Object.values(body.columns).some(findsTies);
+      return (group, task, push) =>
+        addColumns(group.key, sortedRowsOf(group, hasSortKeys), task, push);
     }
   }
 }
@@ -175,12 +177,21 @@ function hasColumns(row: unknown): row is Record<string, unknown> {
   return typeof row === 'object' && row !== null && isPlainObject(row);
 }
 
-function* sortedRowsOf({ keyString, codec, head, rest }: Group): Generator<SortedRow> {
+/** Estimate the memory of a row from its encoding, which is faster than measuring it. */
+const ROW_BYTES = 128;
+const DECODING_GROWTH = 4;
+
+/** Decoding the sort keys takes a tenth of a window's time, so it is done only on request. */
+function* sortedRowsOf(
+  { keyString, codec, head, rest }: Group,
+  hasSortKeys = true,
+): Generator<SortedRow> {
   for (let value: Span | undefined = head; value !== undefined; value = rest.next().value) {
     const { block, start } = value;
     const end = endOfSortKey(value);
-    const sortKey = decodeLatin1(block.bytes, start, end);
-    yield { row: codec.read(block, end + 1, keyString), sortKey };
+    const sortKey = hasSortKeys ? decodeLatin1(block.bytes, start, end) : '';
+    const bytes = ROW_BYTES + DECODING_GROWTH * (value.end - start);
+    yield { row: codec.read(block, end + 1, keyString), sortKey, bytes };
   }
 }
 
@@ -206,7 +217,12 @@ const HELD_ROWS_MAX = 1000;
  */
 function bindToGroups(operator: Operator, f: GroupFunction, toGroup: ToGroup): CallOnGroup {
   const call = (group: Group, context: RowContext, push: Push): void =>
-    operator.each(() => f(group.key, new Rows(operator, group), context), group.key, context, push);
+    operator.each(
+      () => f(group.key, new Rows(operator, new RowIterator(group)), context),
+      group.key,
+      context,
+      push,
+    );
   const callOnKept = (
     key: unknown,
     values: Iterable<string>,
@@ -249,6 +265,11 @@ function concat(held: readonly string[], spilled: SpillFile): Iterable<string> {
   };
 }
 
+type RowSource = IteratorObject<unknown, undefined>;
+
+/** The helpers of an iterator that return another one. */
+const LAZY_HELPERS: readonly string[] = ['drop', 'filter', 'flatMap', 'map', 'take'];
+
 /**
  * The rows of a group, which can be iterated once. A second loop or helper throws, where a
  * generator would look empty.
@@ -259,27 +280,29 @@ class Rows extends Iterator<unknown> {
       const helper: unknown = Reflect.get(Iterator.prototype, name);
       if (name === 'constructor' || typeof helper !== 'function') continue;
       Reflect.set(this.prototype, name, function (this: Rows, ...args: unknown[]): unknown {
-        return Reflect.apply(helper, this[Symbol.iterator](), args);
+        const result: unknown = Reflect.apply(helper, this[Symbol.iterator](), args);
+        // `rows.filter(f).length` must throw too, and not be undefined.
+        return LAZY_HELPERS.includes(name) ? new Rows(this.#operator, result as RowSource) : result;
       });
     }
     rejectArrayUse(this.prototype, 'The rows of a group', 'rows');
   }
 
   readonly #operator: Operator;
-  readonly #rows: RowIterator;
+  readonly #rows: RowSource;
   #isIterated = false;
 
-  constructor(operator: Operator, group: Group) {
+  constructor(operator: Operator, rows: RowSource) {
     super();
     this.#operator = operator;
-    this.#rows = new RowIterator(group);
+    this.#rows = rows;
   }
 
   next(): IteratorResult<unknown> {
     return this.#rows.next();
   }
 
-  override [Symbol.iterator](): RowIterator {
+  override [Symbol.iterator](): RowSource {
     if (!this.#isIterated) {
       this.#isIterated = true;
       return this.#rows;

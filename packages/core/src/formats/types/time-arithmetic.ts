@@ -38,7 +38,7 @@ export function readDuration(name: string, value: unknown, sign: 1 | -1 = 1): In
   if (!isDuration(value))
     throw new InvalidValueError(
       `${name}() got an invalid duration: ${describeDuration(value)}`,
-      `Pass integers, as in \`{ days: 30 }\`, that add up to whole microseconds. The fields are ${DURATION_FIELDS.join(', ')}.`,
+      `Write it as in \`{ days: 30 }\`. The fields are ${DURATION_FIELDS.join(', ')}. Each is an integer, and the nanoseconds are a multiple of 1,000.`,
     );
   const { years = 0, months = 0, weeks = 0, days = 0, hours = 0, minutes = 0, seconds = 0 } = value;
   const { milliseconds = 0, microseconds = 0, nanoseconds = 0 } = value;

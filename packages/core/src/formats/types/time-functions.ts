@@ -17,7 +17,7 @@ import {
   type ParsedTime,
   type Time,
 } from './time-values.ts';
-import { readZone, type ZoneOptions } from './time-zones.ts';
+import { readZone, type Zone, type ZoneOptions } from './time-zones.ts';
 
 /** A Date for a Date, and otherwise text. Only `any` takes the first branch. */
 type SameType<T> = T extends symbol ? Untyped : T extends Date ? Date : string;
@@ -37,8 +37,7 @@ export function timestamp(time: Time, options?: ZoneOptions): string;
 export function timestamp(time: Time): string;
 export function timestamp(value: unknown, options?: unknown): string {
   const time = readTime('timestamp', value);
-  const zone = readZone('timestamp', options);
-  const instant = isInstant(time) ? time.milliseconds : zone.toInstant(time.milliseconds);
+  const instant = toInstant(time, readZone('timestamp', options));
   return spellTime('timestamp', 'timestamp', instant, time.microseconds);
 }
 
@@ -73,6 +72,10 @@ export function day(time: Time, options?: ZoneOptions): string;
 export function day(time: Time): string;
 export function day(value: unknown, options?: unknown): string {
   return spellTime('day', 'day', toLocal('day', readTime('day', value, true), options), 0);
+}
+
+function toInstant(time: ParsedTime, zone: Zone): number {
+  return isInstant(time) ? time.milliseconds : zone.toInstant(time.milliseconds);
 }
 
 function toLocal(name: string, time: ParsedTime, options: unknown): number {
@@ -123,8 +126,8 @@ export function addTime<T extends Time>(
 ): SameType<T>;
 export function addTime(value: unknown, duration: unknown, options?: unknown): unknown {
   const time = readTime('addTime', value);
-  const zone = readZone('addTime', options, time.zone);
-  const sum = addInterval(time, readDuration('addTime', duration), zone);
+  const interval = readDuration('addTime', duration);
+  const sum = addInterval(time, interval, readZone('addTime', options, time.zone));
   const result = toValue('addTime', sum);
   const isTooFine =
     (sum.type === 'day' && sum.milliseconds % DAY_MS !== 0) ||
@@ -147,7 +150,7 @@ const UNIT_MICROSECONDS = {
 
 /**
  * Returns the time that elapses between two times, with a fraction. It is negative if `to` is
- * earlier. A day has 24 hours, and a day or a datetime is taken as UTC.
+ * earlier. The unit `days` is 24 hours. A day or a datetime is taken as local to the zone.
  *
  * @throws `LISPING_E_VALUE` for anything but a time, and for one that is finer than a microsecond.
  * @example
@@ -157,11 +160,13 @@ export function timeBetween(
   from: Time,
   to: Time,
   unit: 'days' | 'hours' | 'minutes' | 'seconds' | 'milliseconds' | 'microseconds',
+  options?: ZoneOptions,
 ): number {
   assertUnit('timeBetween', unit, UNIT_MICROSECONDS);
   const start = readTime('timeBetween', from);
   const end = readTime('timeBetween', to);
-  const milliseconds = end.milliseconds - start.milliseconds;
+  const zone = readZone('timeBetween', options);
+  const milliseconds = toInstant(end, zone) - toInstant(start, zone);
   return (1000 * milliseconds + (end.microseconds - start.microseconds)) / UNIT_MICROSECONDS[unit];
 }
 

@@ -1,7 +1,7 @@
 // Reads the argument of a function such as `addTime()`, and spells its result.
 import { dateAt, describeValue, InvalidValueError, isDate } from '@lisping/core';
 import { DAY_MS, hasFourDigitYear, MICROSECOND_LENGTH, parseTime, printTime } from './time-text.ts';
-import { dayAt, TIMESTAMP } from './times.ts';
+import { cached, dayAt, TIMESTAMP } from './times.ts';
 
 /**
  * A time: the value of a `day`, `datetime`, `timestamp` or `date` column, another ISO 8601 string,
@@ -74,6 +74,9 @@ function invalidTimeError(name: string, value: unknown): InvalidValueError {
   );
 }
 
+/** The starts of days and months repeat in many rows. */
+const printMidnight = cached((days: number) => printTime(days * DAY_MS, 0));
+
 /** Returns the text that a column of this type has for the result of the function `name`. */
 export function spellTime(
   name: string,
@@ -83,7 +86,10 @@ export function spellTime(
 ): string {
   if (!hasFourDigitYear(milliseconds)) throw outOfRangeError(name);
   if (type === 'day') return dayAt(Math.floor(milliseconds / DAY_MS))!;
-  const text = printTime(milliseconds, microseconds);
+  const isMidnight = microseconds === 0 && milliseconds % DAY_MS === 0;
+  const text = isMidnight
+    ? printMidnight(milliseconds / DAY_MS)
+    : printTime(milliseconds, microseconds);
   return type === 'timestamp' ? text : text.slice(0, MICROSECOND_LENGTH);
 }
 

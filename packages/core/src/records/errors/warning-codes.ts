@@ -283,7 +283,7 @@ export const WARNINGS = {
   LISPING_W_SORT_IGNORED: {
     severity: 'doubt',
     summary: 'Nothing uses the order of a sortBy()',
-    hint: 'Sort last, or remove the call. The methods that keep an order are map(), flatMap(), filter(), select(), drop(), dropNulls(), sample(), updateWhere(), deleteWhere(), limit() and the expectations. Break ties in one call, as in `sortBy("day", "rank")`. To order the rows of a group, write `groupBy(...).sortBy(...).flatMapGroups(...)`, or pass the order to `a.first(n, ...)`.',
+    hint: 'Sort last, or remove the call. The methods that keep an order are map(), flatMap(), filter(), select(), drop(), dropNulls(), sample(), updateWhere(), deleteWhere(), limit() and the expectations. Break ties in one call, as in `sortBy("day", "rank")`. To order the rows of a group, write `groupBy(...).sortBy(...)`. Then flatMapGroups(), window(), a.collect() and a.first() follow that order, but a.fold() in aggregate() does not.',
   },
   LISPING_W_STALE_PARTITION: {
     severity: 'stop',
@@ -493,7 +493,7 @@ export const VARIANTS = {
     isCertain: true,
     summary:
       'The order of a sortBy() does not reach the next step, which depends on the order of its rows',
-    hint: 'To order the rows of a group, write `groupBy(...).sortBy(...).flatMapGroups(...)`, or pass the order to `a.first(n, ...)`. If the order does not matter, remove the sortBy().',
+    hint: 'To order the rows of a group, write `groupBy(...).sortBy(...)`. Then flatMapGroups(), window(), a.collect() and a.first() follow that order, but a.fold() in aggregate() does not. If the order does not matter, remove the sortBy().',
   },
   'LISPING_W_UNBUNDLED.file': {
     code: 'LISPING_W_UNBUNDLED',

@@ -17,7 +17,7 @@ const DEFAULTS: readonly (readonly [PropertyName, Finding])[] = [
   ['state', passed('No function keeps state that changes its results')],
   ['environment', passed('No function reads an environment variable without --env')],
   ['side-effects', passed('No function writes a file, or opens a socket or process')],
-  ['fold', skipped('No row reached an a.fold() of aggregate()')],
+  ['fold', skipped('No row reached an a.fold() outside a window')],
   ['key-equality', skipped('No rows were grouped')],
   ['optimizer', skipped('The optimizer is off')],
 ];

@@ -2,10 +2,10 @@
 //
 // An aggregate cannot take a value out again: the maximum of 9, 4 and 7 says nothing about that of
 // 4 and 7. So a sliding frame uses two stacks (Tangwongsan et al., "Low-Latency Sliding-Window
-// Aggregation in Worst-Case Constant Time", section 3). The newer rows share one accumulator. Each
-// older row has an accumulator of itself and the older rows after it, here 9, 7 and 7. The result
-// merges the oldest row's accumulator with that of the newer rows. When no older row is left, all
-// newer rows become older ones. So each row is added twice, whatever the size of the frame.
+// Aggregation in Worst-Case Constant Time"). Rows enter at the back, where they share one
+// accumulator. Each row of the front has an accumulator of itself and the rest of the front, here
+// 9, 7 and 7. The result merges the first row's accumulator with that of the back. When the front is
+// used up, all rows move to it. So each row is added twice, whatever the size of the frame.
 import { copyRow, estimateBytes, Queue, WHOLE } from '@lisping/core';
 import type { Aggregate } from '../aggregate.ts';
 import { ACCUMULATOR_BYTES } from '../group-table.ts';
@@ -38,24 +38,26 @@ export class GrowingTotal {
 
 /** The total of a frame that rows leave in the order in which they have entered. */
 export class SlidingTotal {
+  /** The number of oldest rows that the result leaves out, but that a later frame may include. */
+  skipped = 0;
   readonly #aggregate: Aggregate;
   readonly #checkMemory: CheckMemory;
   /**
-   * An accumulator that keeps its values, as that of `quantile` does, would make the older rows
+   * An accumulator that keeps its values, as that of `quantile` does, would make the front
    * take quadratic memory. Such a result is computed afresh from the values.
    */
   readonly #usesStacks: boolean;
   readonly #values = new Queue<unknown>();
   #valueBytes = 0;
-  /** The accumulators of the older rows. That of the oldest is last. */
-  readonly #older: unknown[] = [];
-  #newer: unknown;
+  /** The accumulators of the front. That of the oldest row is last. */
+  readonly #front: unknown[] = [];
+  #back: unknown;
 
   constructor(aggregate: Aggregate, checkMemory: CheckMemory) {
     this.#aggregate = aggregate;
     this.#checkMemory = checkMemory;
     this.#usesStacks = aggregate.groupBytesOf === undefined;
-    this.#newer = aggregate.start();
+    this.#back = aggregate.start();
   }
 
   get size(): number {
@@ -67,42 +69,46 @@ export class SlidingTotal {
     this.#values.push(value);
     this.#valueBytes += bytesOfValue(value);
     this.#checkMemory(this.#valueBytes);
-    if (this.#usesStacks) this.#newer = this.#addTo(this.#newer, value);
+    if (this.#usesStacks) this.#back = this.#addTo(this.#back, value);
   }
 
   removeOldest(): void {
-    if (this.#usesStacks && this.#older.length === 0) this.#makeAllOlder();
-    this.#older.pop();
+    if (this.#usesStacks && this.#front.length === 0) this.#moveAllToFront();
+    this.#front.pop();
     this.#valueBytes -= bytesOfValue(this.#values.shift());
   }
 
   result(): unknown {
     const aggregate = this.#aggregate;
+    const { skipped } = this;
     if (!this.#usesStacks) {
       let total = aggregate.start();
-      for (let at = 0; at < this.size; at++) total = aggregate.add(total, this.#values.at(at));
+      for (let at = skipped; at < this.size; at++)
+        total = aggregate.add(total, this.#values.at(at));
       return aggregate.result(total);
     }
-    const newer = protect(aggregate, this.#newer);
-    if (this.#older.length === 0) return aggregate.result(newer);
+    if (skipped > this.#front.length) this.#moveAllToFront();
+    const back = protect(aggregate, this.#back);
+    if (skipped === this.#front.length) return aggregate.result(back);
     // `merge` may modify its first argument, so it gets a copy.
-    const oldest = this.#older.at(-1);
-    const copy = aggregate.isCustom ? copyOf(oldest) : aggregate.merge(aggregate.start(), oldest);
-    return aggregate.result(aggregate.merge(copy, newer));
+    const front = this.#front.at(-1 - skipped);
+    const copy = aggregate.isCustom ? deepCopyOf(front) : aggregate.merge(aggregate.start(), front);
+    return aggregate.result(aggregate.merge(copy, back));
   }
 
-  #makeAllOlder(): void {
+  #moveAllToFront(): void {
     const aggregate = this.#aggregate;
     let bytes = this.#valueBytes;
     let later = aggregate.start();
+    this.#front.length = 0;
     for (let at = this.size - 1; at >= 0; at--) {
       const own = this.#addTo(aggregate.start(), this.#values.at(at));
       later = aggregate.merge(own, protect(aggregate, later));
-      this.#older.push(later);
+      this.#front.push(later);
       bytes += aggregate.isCustom ? estimateBytes(later) : (aggregate.bytesOf?.(later) ?? 0);
       this.#checkMemory(bytes);
     }
-    this.#newer = aggregate.start();
+    this.#back = aggregate.start();
   }
 
   #addTo(total: unknown, value: unknown): unknown {
@@ -115,14 +121,14 @@ export class SlidingTotal {
  * own. Such a fold may keep a part of its argument, and modify that later.
  */
 function protect(aggregate: Aggregate, value: unknown): unknown {
-  return aggregate.isCustom ? copyOf(value) : value;
+  return aggregate.isCustom ? deepCopyOf(value) : value;
 }
 
-export function copyOf(value: unknown): unknown {
+export function deepCopyOf(value: unknown): unknown {
   return typeof value === 'object' ? copyRow(value, WHOLE) : value;
 }
 
-/** Includes the accumulator that the value gets as an older row. */
+/** Includes the accumulator that the value gets in the front. */
 function bytesOfValue(value: unknown): number {
   return ACCUMULATOR_BYTES + (typeof value === 'number' ? 0 : estimateBytes(value));
 }

@@ -1,15 +1,17 @@
 // The columns of `w.aggregate()`, which decide the rows that enter and leave the frame of each row.
-import { estimateBytes } from '@lisping/core';
 import type { WindowFrame } from '../../logical/expressions.ts';
 import type { Aggregate } from '../aggregate.ts';
 import type { Operator } from '../operator.ts';
-import { copyOf, GrowingTotal, SlidingTotal, type CheckMemory } from './frame-totals.ts';
+import { deepCopyOf, GrowingTotal, SlidingTotal, type CheckMemory } from './frame-totals.ts';
 import { createRange } from './ranges.ts';
 
 /** A row of a group, with its encoded sort key. */
 export interface SortedRow {
   readonly row: unknown;
+  /** Empty unless a column needs it. */
   readonly sortKey: string;
+  /** An estimate of the row's memory. */
+  readonly bytes: number;
 }
 
 /** `ahead(0)` is the current row, and `ahead(n)` is the nth row after it. */
@@ -38,7 +40,7 @@ export function createFrameColumn(
         let result: unknown;
         return {
           preview: (row) => total.add(row),
-          next: () => copyOf((result ??= total.result())),
+          next: () => deepCopyOf((result ??= total.result())),
         };
       };
     case 'soFar':
@@ -57,10 +59,7 @@ export function createFrameColumn(
       const openRange = createRange(operator, frame);
       return (checkMemory) => {
         const total = new SlidingTotal(aggregate, checkMemory);
-        const advance = openRange();
-        return byTies(total, checkMemory, (row, ties) => {
-          for (let left = advance(row, ties); left > 0; left--) total.removeOldest();
-        });
+        return byTies(total, checkMemory, openRange(total));
       };
     }
   }
@@ -96,7 +95,7 @@ function byTies(
         for (let at = 0; at < waiting; at++) total.add(ahead(at)?.row);
         result = total.result();
       }
-      return --waiting === 0 ? result : copyOf(result);
+      return --waiting === 0 ? result : deepCopyOf(result);
     },
   };
 }
@@ -106,7 +105,7 @@ function countTies(ahead: Lookahead, checkMemory: CheckMemory): number {
   const sortKey = ahead(0)?.sortKey;
   let ties = 1;
   for (let bytes = 0; ahead(ties)?.sortKey === sortKey; ties++) {
-    bytes += estimateBytes(ahead(ties));
+    bytes += ahead(ties)?.bytes ?? 0;
     checkMemory(bytes);
   }
   return ties;

@@ -25,6 +25,13 @@ export type { SortedRow };
 const FRAME_HINT =
   'Use a smaller frame, aggregate the rows by day or by hour first, or give the tasks more memory. The approximate aggregates need less memory than collect(), countDistinct() and quantile().';
 
+/** Returns true if a column compares the sort keys of the rows. */
+export function findsTies(column: WindowColumn): boolean {
+  if (column.kind !== 'aggregate') return column.kind === 'rank' || column.kind === 'denseRank';
+  const { frame } = column;
+  return frame.kind === 'range' || (frame.kind === 'soFar' && frame.hasTies);
+}
+
 export function createWindow(
   operator: Operator,
   codec: RowCodec,
@@ -51,7 +58,7 @@ export function createWindow(
       buffer = new RowBuffer(task);
       for (const each of rows) {
         for (const { preview } of opened) preview?.(each.row);
-        buffer.add(each);
+        buffer.add(each, each.bytes);
       }
       // The cast is safe, since the buffer gives back what it has got.
       addColumns(operator, names, opened, buffer[Symbol.iterator]() as Iterator<SortedRow>, push);
