@@ -378,7 +378,8 @@ function inSplits(...pieces: string[]): string {
  * A quoted line break is the first byte of the second split. Others surround the next edge. A
  * tentative pass fails.
  */
-const EDGES = inSplits('id,note\n1,"~', '\n9,"\n2,b\n3,"~\n', '\r\n9,""c"" "\r\n4,d\n5,"e\n"');
+// The label `all` makes its task read the file a second time.
+const EDGES = inSplits('id,note\n1,"~', '\n9,"\n2,all\n3,"~\n', '\r\n9,""c"" "\r\n4,d\n5,"e\n"');
 /**
  * A quoted line break is the last byte of the first split, and no record starts in the second. A
  * tentative pass succeeds.

@@ -50,3 +50,4 @@ export {
   TIME_TYPES,
   type TimeType,
 } from './types/time-order.ts';
+export { markEnd } from './csv/non-rows.ts';

@@ -367,6 +367,7 @@ export type {
 export { adaptParsers } from './input/adapt-parsers.ts';
 export type { InputBytes } from './input/input-bytes.ts';
 export { type Compression, compressionOf } from './input/compression.ts';
+export { feedFile } from './input/feed-file.ts';
 export { HEADER_BYTES_MAX, headerOf, longHeaderError } from './input/header.ts';
 export { isUrl, splitPathList } from './input/paths/path-list.ts';
 export {

@@ -13,7 +13,16 @@ import { writeFile } from './support/write-file.ts';
 type Row = Record<string, unknown>;
 
 const WITHOUT_SCHEMA = ['bytes', 'keyValue', 'lines', 'sequenceFile', 'wholeFiles'];
-const NOT_FORMATS = ['datetime', 'day', 'mapOf', 'nullable', 'timestamp'];
+const NOT_FORMATS = [
+  'addTime',
+  'datetime',
+  'day',
+  'mapOf',
+  'nullable',
+  'startOf',
+  'timeBetween',
+  'timestamp',
+];
 const NAMES = new Set([
   ...Object.keys(SCHEMA_FORMATS).map((key) => key.replace(/ .*/, '')),
   ...WITHOUT_SCHEMA,

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import type { InputFormat, OutputFormat } from '@lisping/core';
 import { allRecords, readSplits } from './support/read-splits.ts';
-import { csv, type CsvDialect, type CsvTableOptions } from '../../src/formats/index.ts';
+import { csv, markEnd, type CsvDialect, type CsvTableOptions } from '../../src/formats/index.ts';
 
 const TEXT = { delimiter: '\t', quote: false, escape: '\\' } as const;
 const schema = { a: 'string?', b: 'string?' } as const;
@@ -92,7 +92,8 @@ test.each<CsvDialect & CsvTableOptions>([
   await fc.assert(
     fc.property(rows, fc.constantFrom(1, 3, 1000), (written, chunkBytes) => {
       const format = table(options);
-      expect(read(format, write(format, written), chunkBytes)).toEqual(written);
+      const file = write(format, written);
+      expect(read(format, file + markEnd(file), chunkBytes)).toEqual(written);
     }),
     { numRuns: caseCount(100, { quick: 15 }) },
   );

@@ -132,9 +132,27 @@ test('has no note on a last row with an empty field, or on a name that starts wi
   expect((await guess('farm,n\nTotal Oil,5\nElm,2\nAsh,\n')).notes).not.toContain('looks like a');
 });
 
-test.each([',,pcs', '--,----,-----'])('skips the row %s below the header', async (row) => {
-  const { options, checked } = await guess(ORDERS.replace('\n', `\n${row}\n`));
+test('skips a row of dashes below the header', async () => {
+  const { options, checked } = await guess(ORDERS.replace('\n', '\n--,----,-----\n'));
   expect([options, checked?.records]).toEqual([{ header: false, skipLines: 2, schema: SCHEMA }, 2]);
+});
+
+test.each([
+  ['code,result\nS1,negative\n102,3.5\n103,4.5\n', 3, '`skipLines: 2`'],
+  [',units,units\n,sum,max\nshop,,\nnorth,4,3\nsouth,14,9\n', 4, '`skipLines: 3`'],
+  ['name,score,\nAnn,absent,ill\nBob,3,\nCy,4,\n', 3, '`skipLines: 1`'],
+])('keeps the doubtful rows of %j, and says how to skip them', async (text, rows, option) => {
+  const { checked, notes } = await guess(text);
+  expect(checked?.records).toBe(rows);
+  expect(notes).toContain(option);
+});
+
+test.each([
+  ['"1,3"', '2', 'string'],
+  ['"0,5"', '2', 'number'],
+  ['"19,99"', '"4,50"', 'number'],
+])('with commas as delimiters, guesses %s and %s as %s', async (first, second, type) => {
+  expect((await guess(`id,a\n1,${first}\n2,${second}\n`)).options.schema?.['a']).toBe(type);
 });
 
 test('finds the header below blank rows if every column allows null', async () => {

@@ -149,13 +149,13 @@ describe.each([{}, { quotedNewlines: false }])('with %o', (dialect) => {
     expect(rowsOf('\n1\n', { schema, header: false, skipLines: 1 })).toEqual([{ a: 1 }]);
   });
 
-  test('a space after each delimiter needs `trim`, but one in the header alone does not', () => {
+  test('a space after each delimiter of the header settles `trim`, unless that is given', () => {
     const file = (HEADER + BODY).replaceAll(',', ', ');
+    expect(rowsOf(file)).toEqual(ROWS);
+    expect(rowsOf(file.replace('city', '"city"').replace('York', '"York"'))).toEqual(ROWS);
     const schema = { id: 'int', city: 'string' } as const;
-    expect(rowsOf(file, { schema })).toEqual(refusal('A space follows', '`trim: true`'));
-    expect(rowsOf(file, { trim: true })).toEqual(ROWS);
     expect(rowsOf(file, { schema, trim: false })).toMatchObject([{ city: ' Leeds' }, {}]);
-    expect(rowsOf(`id, city, units\n${BODY}`)).toEqual(ROWS);
+    expect(rowsOf(`${HEADER}1, Leeds,3\n`)).toMatchObject([{ city: ' Leeds' }]);
   });
 
   test('blank records are skipped and counted', () => {
@@ -170,7 +170,10 @@ describe.each([{}, { quotedNewlines: false }])('with %o', (dialect) => {
     expect(rowsOf('a,b\n"",\n', { schema: texts })).toEqual([{ a: '', b: '' }]);
     expect(rowsOf('a,b\n,\n', { schema: texts, quote: false })).toEqual([{ a: '', b: '' }]);
     const schema = { a: 'string?', b: 'int?', p: 'int' } as const;
-    expect(rowsOf('a,b\n,\n', { schema }, { path: 'p=1/f' })).toEqual([{ a: null, b: null, p: 1 }]);
+    expect(rowsOf('a,b\n,\nx,1\n', { schema }, { path: 'p=1/f' })).toMatchObject([
+      { a: null, b: null, p: 1 },
+      {},
+    ]);
   });
 
   test('an empty line in a single column is null, except at the end of the file', () => {
@@ -218,22 +221,14 @@ describe.each([{}, { quotedNewlines: false }])('with %o', (dialect) => {
     expect(rowsOf(file, { footerLines })).toEqual(ROWS);
   });
 
-  test('a total that fits the schema is refused if it has the sum of a column', () => {
-    const schema = { city: 'string', units: 'int' } as const;
-    const file = 'city,units\nLeeds,3\nYork,12\nTotal,15\n';
-    expect(rowsOf(file, { schema })).toEqual(refusal('is a total', '`footerLines: 1`'));
-    expect(rowsOf(`${file}\nSource: us\n`, { schema })).toEqual(
-      refusal('is a total', '`footerLines: 3`'),
-    );
-    expect(rowsOf(file, { schema, footerLines: 0 })).toHaveLength(3);
-    expect(rowsOf(file, { schema }, { path: 'part-00000' })).toHaveLength(3);
-    expect(rowsOf(file.replace('15', '16'), { schema })).toHaveLength(3);
-    expect(rowsOf(file.replace('Total', 'Total Energies'), { schema })).toHaveLength(3);
-  });
-
   test('a subtotal is checked in all columns', () => {
     const file = `${HEADER}${BODY}Subtotal,,15\n${BODY.repeat(4)}`;
     expect(unitsOf(file)).toEqual(refusal('"id" must be an int', 'a row of totals'));
+  });
+
+  test('the title of an appended file is checked in all columns', () => {
+    const file = `${HEADER}${BODY.repeat(3)}Orders for April,,\n${HEADER}${BODY.repeat(4)}`;
+    expect(read(selecting(['city'], dialect), file)).toEqual(refusal('"id" must be', 'the title'));
   });
 
   test('a title with the name of one nullable column is not the header', () => {
@@ -293,13 +288,6 @@ test('a header that is repeated with other quotes is a row, with a warning', () 
     records: { length: 1 },
     warnings: [expect.stringContaining('HEADER_ROW')],
   });
-});
-
-test('a total beyond the first MiB cannot be checked, and gets a warning', () => {
-  const file = Buffer.from(`city,units\n${`${'x'.repeat(1000)},1\n`.repeat(1100)}Total,1100\n`);
-  const format = formatOf({ schema: { city: 'string', units: 'int' } });
-  const [split] = readSplits(format, file, file.length, 65_536);
-  expect(split!.warnings).toEqual([expect.stringContaining('LISPING_W_TOTAL_ROW')]);
 });
 
 test.each([1, 2])('skipLines: %i skips all of a title with a quoted line break', (skipLines) => {

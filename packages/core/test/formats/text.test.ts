@@ -56,6 +56,7 @@ describe.each(['local', 'hadoop'] as const)('%s', (host) => {
     ['zlib', deflateSync('oak\n', { level: 4 })],
     ['snappy', raw('\0\0\0\x04\0\0\0\x06\x04\x0coak\n')],
     ['bzip2', raw('BZh91AY&SY')],
+    ['spreadsheet', raw(`PK\x03\x04${'\0'.repeat(26)}[Content_Types].xml`)],
     ['ZIP', raw('PK\x03\x04\n\0')],
     ['tar', raw(`${'a\r\nb\n'.padEnd(257, '\0')}ustar\0`)],
     ['UTF-16LE', utf16('\uFEFFa\r\n')],

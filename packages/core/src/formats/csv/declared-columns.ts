@@ -1,6 +1,5 @@
 // Checks a CSV record against all columns of the schema, also those that the job does not read. A
 // row of units or totals often fits the columns that the job reads, and no others.
-import { isDecimal } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
 import { namesOf, positionOf } from '../schema/name-index.ts';
 import { findCandidates } from '../schema/names.ts';
@@ -46,15 +45,6 @@ export class DeclaredColumns {
         (reader) => reader.column.type.isText !== true && (readField(reader, row) ?? null) !== null,
       )
       .map(({ index }) => index);
-  }
-
-  /** Returns the values of the numeric columns, with 0 for a field that has none. */
-  readNumbers(row: CsvFields): number[] {
-    return this.#readers.map((reader) => {
-      const value = readField(reader, row);
-      const isNumeric = typeof value === 'number' || typeof value === 'bigint' || isDecimal(value);
-      return isNumeric ? Number(String(value)) : 0;
-    });
   }
 
   /** Describes the first field that does not fit its column, or returns null if all do. */

@@ -10,13 +10,14 @@ import { guessDelimiter } from '../preview/csv-dialect.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import { describeUnknown } from '../schema/unknown-fields.ts';
 import type { FileEnd } from './file-end.ts';
-import { isBlankField } from './non-rows.ts';
+import { hasOnlyFirstField, isBlankField } from './non-rows.ts';
 import {
   ALL_COLUMNS,
   byPositionAdvice,
   delimiterHint,
   describeLength,
   describeSyntax,
+  footerHint,
   headerLine,
   rowNamesHint,
   TITLE_HINT,
@@ -102,7 +103,10 @@ export class CsvDiagnostics {
       const advice = byPositionAdvice(options, ALL_COLUMNS, header.record.nextLine);
       return `If this is a second line of the header, such as units, ${advice}. Otherwise: ${hint}`;
     }
-    if (footer === null) return null;
+    if (footer === null)
+      return fields.length > 1 && hasOnlyFirstField(fields) && /\p{L}.*\s/u.test(text)
+        ? `If this is the title of a file that was appended, pass the original files to --input. Otherwise: ${hint}`
+        : null;
     if (misfit === 'width') return `${footer} Otherwise: ${hint}`;
     // A row of totals leaves the columns blank that it does not add up.
     return fields.some(isBlankField) ? `${hint} ${footer}` : null;
@@ -111,29 +115,7 @@ export class CsvDiagnostics {
   /** Says how to skip the record at an offset, or returns null unless it is among the last. */
   #suggestFooter(offset: number): string | null {
     if (this.#fileEnd === null || offset < this.#fileEnd.start) return null;
-    const lines = this.#fileEnd.countLinesFrom(offset);
-    return `If every file ends with such a footer, set \`footerLines: ${lines}\`.`;
-  }
-
-  /** Reports a total that fits the schema. Returns only if it is to be skipped. */
-  reportTotal(row: CsvFields, offset: number): void {
-    this.onMalformed({
-      problem: 'The last row is a total of the rows above it',
-      record: this.#placeOf(row, offset),
-      hint: this.#explainTotal(offset),
-    });
-  }
-
-  warnOfTotal(offset: number): void {
-    this.#context.warn('LISPING_W_TOTAL_ROW', () => ({
-      message: `The last row of ${this.#input}, at byte ${offset}, has the label of a total`,
-      hint: this.#explainTotal(offset),
-    }));
-  }
-
-  #explainTotal(offset: number): string {
-    const footer = this.#suggestFooter(offset) ?? '';
-    return `${footer} To read it as data, set \`footerLines: 0\`.`.trim();
+    return footerHint(this.#fileEnd.countLinesFrom(offset));
   }
 
   /** Warns if the first two rows are each one field, which another delimiter would divide alike. */

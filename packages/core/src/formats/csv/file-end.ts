@@ -6,13 +6,14 @@
 import type { Decoder, RecordParser } from '@lisping/core';
 import { longRecordError } from '../text/record-limit.ts';
 import { ByteWindow } from './byte-window.ts';
-import { createContentTest } from './non-rows.ts';
+import { createContentTest, END_MARK } from './non-rows.ts';
 import type { CheckedCsvOptions } from './options.ts';
 
 const LF = 0x0a;
 const CR = 0x0d;
 /** The most lines with content that are taken for a footer that `footerLines` does not skip. */
 const SUSPECT_LINES_MAX = 5;
+const MARKED_END = Buffer.from(`\n${END_MARK}`);
 const BLANK_LINES = {
   noun: 'run of blank lines',
   advice: 'Remove the empty rows and comments from the file.',
@@ -25,10 +26,22 @@ export interface FileEnd {
    * it, this is the offset of the first of them, such as that of a total above a note.
    */
   readonly start: number;
+  /** The offset of the first of the last few lines with content. */
+  readonly near: number;
   /** The offset after the last line that is not empty. */
   readonly end: number;
+  /** The number of lines that were examined, with the footer. */
+  readonly lineCount: number;
+  /** True if the file ends with `END_MARK`. */
+  readonly isMarked: boolean;
   /** Returns the `footerLines` that would skip the line at an offset from `start` on. */
   countLinesFrom(offset: number): number;
+}
+
+/** A line at the end of a file. */
+export interface LastLine extends Pick<Line, 'hasContent' | 'numberFromEnd'> {
+  readonly text: string;
+  readonly offset: number;
 }
 
 /** What `watchFileEnd` needs of the reader of the records. */
@@ -37,6 +50,11 @@ export interface FileEndListener {
   isRow(line: string): boolean;
   /** Called before the parser gets these lines, and only if the split reads that far. */
   onFileEnd(fileEnd: FileEnd): void;
+  /**
+   * Called by only one split of the file. Both lists start with the last line. `above` has one line
+   * of each run without content.
+   */
+  onLastLines(footer: readonly LastLine[], above: readonly LastLine[], fileEnd: FileEnd): void;
 }
 
 /** A line without its line break, by its offsets in the file. */
@@ -54,37 +72,42 @@ interface WatchedFile {
   /** The offset of the parser's first byte. */
   readonly position: number;
   readonly decode: Decoder;
+  /** Returns true if the line at an offset is the split's own. Undefined stands for the first. */
+  readonly owns: (offset: number | undefined) => boolean;
 }
 
 /** Wraps a parser. */
 export function watchFileEnd(
   parser: RecordParser,
   listener: FileEndListener,
-  { options, input, position, decode }: WatchedFile,
+  { options, input, position, decode, owns }: WatchedFile,
 ): RecordParser {
   const window = new ByteWindow(position);
   let passed = position;
   /** The number of bytes that were held back after the last search. */
   let held = 0;
   let wantsMore = true;
+  /** The number of lines that the last search has visited. */
+  let numberFromEnd = 0;
   const hasContent = createContentTest(options);
   const textOf = ({ start, stop }: Line): string =>
     decode(window.between(start, stop), 0, stop - start);
 
   /**
    * Returns the held lines from the last one backwards, as far as they may be a footer. Above the
-   * lines of `footerLines`, it returns only the last line that is not empty, and those with
-   * content.
+   * lines of `footerLines`, it returns those with content, and the last of each run of others that
+   * is not empty.
    */
   const findLastLines = (): Line[] => {
     const bytes = window.from(passed);
     const lines: Line[] = [];
-    let numberFromEnd = 0;
     let suspects = 0;
+    numberFromEnd = 0;
     forEachLineBackwards(bytes, (start, stop) => {
       const isFooter = ++numberFromEnd <= options.footerLines;
       const isContent = hasContent(bytes, start, stop);
-      if (isFooter || isContent || (stop > start && lines.length === options.footerLines))
+      const startsRun = lines.length === options.footerLines || lines.at(-1)?.hasContent === true;
+      if (isFooter || isContent || (stop > start && startsRun))
         lines.push({
           start: passed + start,
           stop: passed + stop,
@@ -115,13 +138,29 @@ export function watchFileEnd(
     const suspects = lines.filter((line) => line.hasContent);
     const lastRow = suspects.findIndex((line) => listener.isRow(textOf(line)));
     const count = lastRow < 0 ? SUSPECT_LINES_MAX : Math.max(1, lastRow);
-    listener.onFileEnd({
+    const near = suspects[SUSPECT_LINES_MAX - 1]?.start;
+    const fileEnd: FileEnd = {
       start: suspects.slice(0, count).at(-1)?.start ?? Infinity,
+      near: near ?? 0,
       end: lines.find(({ start, stop }) => stop > start)?.stop ?? passed,
+      lineCount: numberFromEnd,
+      isMarked: window.from(all[0]?.stop ?? passed).equals(MARKED_END),
       countLinesFrom: (offset) => all.findLast(({ stop }) => stop >= offset)?.numberFromEnd ?? 0,
-    });
-    const footer = all.slice(0, options.footerLines).at(-1);
-    passUpTo(footer?.start ?? passed + window.from(passed).length);
+    };
+    const footer = all.slice(0, options.footerLines);
+    const end = footer.at(-1)?.start ?? passed + window.from(passed).length;
+    listener.onFileEnd(fileEnd);
+    // The split that has the first of these lines sees all of them.
+    if (owns(near) && (footer.length > 0 || lines.some((line) => !line.hasContent))) {
+      const read = (line: Line): LastLine => ({ ...line, text: textOf(line), offset: line.start });
+      const [ofFooter, above] = [
+        footer.map(read),
+        lines.filter(({ start }) => start >= fileEnd.near).map(read),
+      ];
+      passUpTo(Math.max(passed, fileEnd.near));
+      listener.onLastLines(ofFooter, above, fileEnd);
+    }
+    passUpTo(end);
   };
 
   return {

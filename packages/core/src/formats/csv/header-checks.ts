@@ -1,6 +1,6 @@
 // The errors of a CSV file whose header is invalid, or is not what the schema expects.
 import { type FormatContext, shorten } from '@lisping/core';
-import { malformedError, type MalformedRecord } from '../malformed.ts';
+import { malformedError } from '../malformed.ts';
 import { includesName, namesOf } from '../schema/name-index.ts';
 import { findCandidates } from '../schema/names.ts';
 import { missingColumnError } from '../schema/read-row.ts';
@@ -112,27 +112,4 @@ export function checkTitles(
       hint: `If the lines above the header are no rows, set \`skipLines: ${header.line - 1}\`. Otherwise move the header to the start of the file.`,
     });
   }
-}
-
-/**
- * Refuses a file such as `id, city LF 1, Leeds`. Its names match those of the schema, but the space
- * in ` Leeds` may or may not be data.
- */
-export function checkSpacing(
-  { options, row: header }: FoundHeader,
-  first: CsvFields,
-  record: MalformedRecord['record'],
-): void {
-  if (options.table === null || options.isTrimGiven || typeof header === 'string') return;
-  const isSpaced = (row: CsvFields): boolean =>
-    row.fields.length > 1 &&
-    row.fields.slice(1).every((field, at) => /^(?: |$)/.test(field) && !row.isQuoted(at + 1));
-  const hasSpacedName = options.table.all.some(({ name }) => name.startsWith(' '));
-  if (hasSpacedName || !isSpaced(header) || !isSpaced(first)) return;
-  if (!first.fields.some((field) => field.startsWith(' '))) return;
-  throw malformedError({
-    problem: 'A space follows each delimiter',
-    record,
-    hint: 'To remove the spaces around the fields, set `trim: true`. If they are data, set `trim: false`.',
-  });
 }

@@ -142,11 +142,12 @@ function findNearest(candidates: readonly HeaderCandidate[]): HeaderCandidate {
   return candidates.reduce((best, each) => (each.named > best.named ? each : best));
 }
 
-function readCandidate(
-  record: RawRecord,
-  options: CheckedCsvOptions,
-  path: string,
-): HeaderCandidate {
+function readCandidate(record: RawRecord, given: CheckedCsvOptions, path: string): HeaderCandidate {
+  // A header such as `id, city` shows that the space in the row `1, Leeds` is no data.
+  const [, ...later] = given.findsTrim ? record.text.split(given.delimiter) : [];
+  const isSpaced =
+    later.some((name) => name !== '') && later.every((name) => /^(?: |$)/.test(name));
+  const options = isSpaced ? { ...given, trim: true, isScannable: false } : given;
   const row = parseRecord(record.text, options);
   const names = typeof row === 'string' ? [] : row.fields;
   const columns = options.table?.all ?? [];

@@ -24,6 +24,24 @@ export function isBlankRow(row: CsvFields): boolean {
   );
 }
 
+/** Returns true for a record such as `Orders for April,,`, which is how a title or a note is saved. */
+export function hasOnlyFirstField(fields: readonly string[]): boolean {
+  return fields.every((field, at) => isBlankField(field) === at > 0);
+}
+
+/**
+ * Ends CSV that Lisping prints, if its last rows look like cleared rows or notes. A row of nulls has
+ * no other spelling, and the printed file has no name that marks it as a program's output. Readers
+ * skip this empty line, and no spreadsheet writes one with a CR into a file of bare LFs.
+ */
+export const END_MARK = '\r\n';
+
+/** Returns `END_MARK` if printed CSV that ends with this text needs it, and otherwise ''. */
+export function markEnd(tail: string): string {
+  // A line of only delimiters, and then only lines that end with one.
+  return /(?:^|\n)([^\w\n"])\1*\n(?:.*\1\n){0,5}$/.test(tail) ? END_MARK : '';
+}
+
 /** Creates a test for whether a line is neither empty, nor a comment, nor a blank row. */
 export function createContentTest({
   delimiter,

@@ -115,3 +115,7 @@ export function delimiterHint(line: string, { delimiter }: CheckedCsvOptions): s
   if (delimiter.includes(guess) || !line.includes(guess)) return null;
   return `The file may need \`delimiter: ${JSON.stringify(guess)}\`.`;
 }
+
+export function footerHint(lines: number): string {
+  return `If every file ends with such a footer, set \`footerLines: ${lines}\`.`;
+}

@@ -47,7 +47,10 @@ export interface CsvDialect extends TextOptions, MalformedOption {
    * [default: false]
    */
   readonly relaxColumnCount?: boolean;
-  /** Removes whitespace around fields and column names, except inside quotes. [default: false] */
+  /**
+   * Removes whitespace around fields and column names, except inside quotes. [default: false. With
+   * a `schema`, true for a file whose header has a space after every delimiter]
+   */
   readonly trim?: boolean;
   /** Skips lines that start with this text, such as `#`. Elsewhere in a line it is data. */
   readonly comment?: string;
@@ -58,8 +61,8 @@ export interface CsvDialect extends TextOptions, MalformedOption {
   readonly skipLines?: number;
   /**
    * The number of lines to skip at the end of each file, such as a row of totals. Empty lines at
-   * the very end do not count. Without it, a last row with a label such as `Total` and the sum of a
-   * column is malformed. 0 reads such a row as data.
+   * the very end do not count. The run stops if such a line looks like a row. 0 says that every
+   * valid record is a row, even one that looks like a total, a note or a cleared row.
    */
   readonly footerLines?: number;
   /**
@@ -108,7 +111,8 @@ export interface CheckedCsvOptions extends SpellingOptions {
   readonly relaxQuotes: boolean;
   readonly relaxColumnCount: boolean;
   readonly trim: boolean;
-  readonly isTrimGiven: boolean;
+  /** True if `trim` is not declared, and each file's header decides it. */
+  readonly findsTrim: boolean;
   readonly comment: string | null;
   readonly skipsMalformed: boolean;
   readonly refusesUnknown: boolean;
@@ -118,8 +122,8 @@ export interface CheckedCsvOptions extends SpellingOptions {
   readonly columns: readonly string[] | null;
   readonly skipLines: number;
   readonly footerLines: number;
-  /** True with `footerLines: 0`, which says that a last row is data even if it is a total. */
-  readonly keepsTotals: boolean;
+  /** True with `footerLines: 0`, which says that every valid record is a row. */
+  readonly keepsAllRows: boolean;
   readonly maxRecordBytes: number;
   /** A line may be longer than a record, so that `malformed: 'skip'` can pass over it. */
   readonly lineLimit: RecordLimit;
@@ -246,7 +250,7 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     findsDelimiter: header && all !== null && options.delimiter === undefined,
     skipLines,
     footerLines,
-    keepsTotals: options.footerLines === 0,
+    keepsAllRows: options.footerLines === 0,
     maxRecordBytes,
     lineLimit: readLineLimit('csv', {
       maxRecordBytes: Math.max(maxRecordBytes, RECORD_BYTES_DEFAULT),
@@ -260,7 +264,10 @@ export function checkCsvOptions(options: CsvOptions): CheckedCsvOptions {
     comment,
     columns,
     areNewlinesGiven: options.quotedNewlines !== undefined,
-    isTrimGiven: options.trim !== undefined,
+    findsTrim:
+      options.trim === undefined &&
+      !isEscaped &&
+      all?.every(({ name }) => !name.startsWith(' ')) === true,
     skipsMalformed: skipsMalformed('csv', options),
     refusesUnknown: refusesUnknown('csv', options),
     isScannable: !trim && [delimiter, quote, escape].every((s) => s === false || isPlainByte(s)),

@@ -17,6 +17,7 @@ import { possibleDelimiters, type CheckedCsvOptions } from './options.ts';
 import { findLineEnd, findRecordEnd, type RecordBytes } from './record-end.ts';
 
 const BOM = Buffer.from('\uFEFF');
+const TOP_LINES = 3;
 
 /** What the start of a file says about its rows. */
 export interface Preamble {
@@ -28,6 +29,8 @@ export interface Preamble {
   readonly end: number;
   /** The offset of the first record after the preamble that is not blank. */
   readonly firstRow: number;
+  /** The offset after the first few lines with content, among which a total may stand. */
+  readonly topEnd: number;
 }
 
 /** A computation that yields whenever it needs more bytes of the file. */
@@ -79,14 +82,16 @@ export class PreambleReader {
     const options = header?.options ?? this.#options;
     const last = header?.record ?? start;
     const hasContent = createContentTest(options);
-    let blank = last;
-    for (let count = 0; count < HEADER_RECORDS_MAX; count++) {
-      const line = yield* this.#read(blank, findLineEnd, HEADER_BYTES_MAX);
-      const bytes = Buffer.from(line?.text ?? '');
-      if (line === null || hasContent(bytes, 0, bytes.length)) break;
-      blank = line;
+    let firstRow: number | undefined;
+    let top = last;
+    for (let count = 0, rows = 0; count < HEADER_RECORDS_MAX && rows < TOP_LINES; count++) {
+      const line = yield* this.#read(top, findLineEnd, HEADER_BYTES_MAX);
+      if (line === null) break;
+      const bytes = Buffer.from(line.text);
+      if (hasContent(bytes, 0, bytes.length) && rows++ === 0) firstRow = top.end;
+      top = line;
     }
-    return { options, header, end: last.end, firstRow: blank.end };
+    return { options, header, end: last.end, firstRow: firstRow ?? top.end, topEnd: top.end };
   }
 
   *#readHeader(start: Position): Reading<FoundHeader | null> {

@@ -3,24 +3,23 @@ import { assert, counterOf, type FormatContext, type OpenSplit } from '@lisping/
 import type { OnMalformed } from '../malformed.ts';
 import { acceptsInvalidText } from '../text/invalid-text.ts';
 import { hasInvalidMark } from '../text/marked-text.ts';
-import type { DeclaredColumns } from './declared-columns.ts';
 import { CsvDiagnostics, DELIMITER_ROWS } from './diagnostics.ts';
-import type { FileEnd, FileEndListener } from './file-end.ts';
-import type { FileStart } from './file-start.ts';
-import { checkHeader, checkHeaderText, checkSpacing, checkTitles } from './header-checks.ts';
+import { Edges, type Rescan } from './edges.ts';
+import type { FileEnd, FileEndListener, LastLine } from './file-end.ts';
+import { checkHeader, checkHeaderText, checkTitles } from './header-checks.ts';
 import type { FoundHeader } from './header.ts';
 import { createLayout, givenNames, type Layout } from './layout.ts';
-import { isBlankRow, looksLikeSeveralRows } from './non-rows.ts';
+import { hasOnlyFirstField, isBlankRow, looksLikeSeveralRows } from './non-rows.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import { parseRecord, textOfRow } from './parser.ts';
 import type { Preamble } from './preamble.ts';
 import { hasNames, isQuotedAsRow, repeatsHeader } from './repeated-header.ts';
 import type { CsvFields } from './rows.ts';
 import type { ScannedRecord } from './scanner.ts';
-import { hasTotalLabel, isSumOfRows } from './totals.ts';
+import { hasTotalLabel } from './totals.ts';
 
 /** Lisping, Hadoop and Spark give their files such names, and write nothing but rows into them. */
-const PART_FILE = /(?:^|\/)part-[^/]*$/;
+const PART_FILE = /(?:^|\/)part-(?:[mr]-)?\d{5}[^/]*$/;
 
 /** An array of fields, or an object keyed by column name. */
 export type CsvRecord = string[] | Record<string, unknown>;
@@ -32,7 +31,8 @@ export type EmitRecord = (record: CsvRecord, offset: number) => void;
 interface CsvSource {
   readonly split: OpenSplit;
   readonly preamble: Preamble;
-  readonly fileStart: FileStart;
+  /** Null in a preview, which does not judge the ends of the file. */
+  readonly rescan: Rescan | null;
 }
 
 /** Converts the rows of one split to records. */
@@ -47,7 +47,9 @@ export class RecordBuilder implements FileEndListener {
   /** Null if the columns have no names. */
   readonly #layout: Layout | null;
   readonly #preamble: Preamble;
-  readonly #fileStart: FileStart;
+  readonly #edges: Edges;
+  /** False if every valid record is a row, because of the file's name or the options. */
+  readonly #doubtsRows: boolean;
   readonly #firstRow: number;
   /** Null until the split has reached the end of its file. */
   #fileEnd: FileEnd | null = null;
@@ -59,7 +61,7 @@ export class RecordBuilder implements FileEndListener {
   #widthMax = 0;
 
   /** @throws `LISPING_E_RECORD` if the header is invalid, or lacks a column. */
-  constructor({ preamble, fileStart, split }: CsvSource, emit: EmitRecord, context: FormatContext) {
+  constructor({ preamble, rescan, split }: CsvSource, emit: EmitRecord, context: FormatContext) {
     const { options, header, firstRow } = preamble;
     const input = split.file;
     this.#options = options;
@@ -69,22 +71,23 @@ export class RecordBuilder implements FileEndListener {
     this.#emit = emit;
     this.#context = context;
     this.#preamble = preamble;
-    this.#fileStart = fileStart;
+    this.#doubtsRows =
+      rescan !== null && options.table !== null && !options.keepsAllRows && !this.#isPartFile;
     this.#firstRow = firstRow;
     this.#diagnostics = new CsvDiagnostics(preamble, input, context);
     const onMisfit: OnMalformed = (malformed) =>
       this.#diagnostics.reportMalformed(malformed, 'value');
     const target = { options, input, context, emit, onMisfit };
-    if (header === null) {
-      const names = givenNames(options, input);
-      this.#layout = names && createLayout(names, target);
-      return;
-    }
-    if (split.start === 0) checkHeaderText(header, input, context);
-    const { fields } = checkHeader(header, input);
-    this.#diagnostics.checkDelimiter(fields, { number: ++this.#rows, offset: 0 });
-    this.#layout = createLayout(fields, target);
-    checkTitles(header, fields.length, this.#layout.declared, input);
+    if (header !== null && split.start === 0) checkHeaderText(header, input, context);
+    const names = header === null ? givenNames(options, input) : checkHeader(header, input).fields;
+    if (header !== null && names !== null)
+      this.#diagnostics.checkDelimiter(names, { number: ++this.#rows, offset: 0 });
+    const layout = names && createLayout(names, target);
+    this.#layout = layout;
+    const { onMalformed } = this.#diagnostics;
+    this.#edges = new Edges({ options, input, context, layout, rescan, onMalformed });
+    if (header === null || layout === null) return;
+    checkTitles(header, layout.names.length, layout.declared, input);
     if (split.start === 0 && header.titles.length > 0)
       context.count(counterOf('titleRecords'), header.titles.length);
   }
@@ -158,12 +161,7 @@ export class RecordBuilder implements FileEndListener {
   }
 
   isRow(line: string): boolean {
-    if (this.#layout === null) return true;
-    const { names, declared } = this.#layout;
-    const row = parseRecord(line, this.#options);
-    if (typeof row === 'string') return false;
-    const hasWidth = this.#options.relaxColumnCount || row.fields.length === names.length;
-    return hasWidth && !hasTotalLabel(row.fields) && declared.findMisfit(row, 0) === null;
+    return this.#layout === null || this.#edges.isRow(line);
   }
 
   onFileEnd(fileEnd: FileEnd): void {
@@ -171,23 +169,35 @@ export class RecordBuilder implements FileEndListener {
     this.#diagnostics.onFileEnd(fileEnd);
   }
 
+  onLastLines(footer: readonly LastLine[], above: readonly LastLine[], fileEnd: FileEnd): void {
+    // Without quotes, a row of empty strings has no other spelling.
+    if (this.#doubtsRows && !fileEnd.isMarked && this.#options.quote !== false)
+      this.#edges.checkEnd(above, fileEnd);
+    if (footer.length === 0) return;
+    this.#context.count(counterOf('footerLines'), footer.length);
+    this.#edges.checkFooter(
+      footer,
+      above.find(({ hasContent }) => hasContent),
+    );
+  }
+
   /**
    * Returns true if a row needs none of the checks of the method `row`: it lies away from the ends
    * of the file and from any invalid record, has the right number of fields, and cannot be a total,
-   * a header or a blank record. A single column is always checked.
+   * a header, a title or a blank record. A single column is always checked.
    */
   #isPlain(
     { names, declared, unknownColumn }: Layout,
     row: ScannedRecord,
     offset: number,
   ): boolean {
-    if (offset <= this.#firstRow || offset < this.#broken.end || this.#fileEnd !== null)
+    if (offset <= this.#preamble.topEnd || offset < this.#broken.end || this.#fileEnd !== null)
       return false;
     if (unknownColumn !== undefined || row.width !== names.length) return false;
     if (declared.startsTyped && row.startsWithLetter() && hasTotalLabel([row.field(0)]))
       return false;
     const last = row.width - 1;
-    return last > 0 && !row.equals(last, names[last]!) && !row.isBlank();
+    return last > 0 && !row.equals(last, names[last]!) && !row.isBlankFrom(1);
   }
 
   /** Counts a blank record or a repeated header, and returns true for it. */
@@ -235,35 +245,25 @@ export class RecordBuilder implements FileEndListener {
       return this.#diagnostics.reportUnknown(unknownColumn, row, offset);
     if (fields.length !== names.length && !this.#checkWidth(names.length, row, offset)) return;
     const isFirst = offset <= this.#firstRow;
-    if (isFirst && this.#header !== null) {
-      const text = textOfRow(row, this.#options);
-      checkSpacing(this.#header, row, { input: this.#input, offset, text });
-    }
     const isLikeHeader = hasNames(fields, names);
     const isLast = end > (this.#fileEnd?.start ?? Infinity);
+    const isLikeTitle = fields.length > 1 && hasOnlyFirstField(fields);
     const isSuspect =
+      isLikeTitle ||
       isFirst ||
       isLast ||
       isLikeHeader ||
       (declared.startsTyped && hasTotalLabel([fields[0] ?? '']));
     const misfit = typed && isSuspect && declared.findMisfit(row, offset);
     if (misfit) return this.#diagnostics.reportMalformed(misfit, isLikeHeader ? 'header' : 'value');
-    if (typed && isLast && this.#isTotal(declared, row, offset))
-      return this.#diagnostics.reportTotal(row, offset);
+    const isAtEdge = offset < this.#preamble.topEnd || end > (this.#fileEnd?.near ?? Infinity);
+    if (this.#doubtsRows && isAtEdge && this.#edges.skipsTotal(row, offset, this.#fileEnd)) return;
     if (isLikeHeader && !isQuotedAsRow(row, this.#header))
       this.#diagnostics.warnOfRepeatedHeader(offset);
     const record = layout.toObject(row, offset);
     if (record === undefined) return;
     this.#assertOwnRecord(row, offset);
     emit(record, offset);
-  }
-
-  /** Returns true if a valid row at the end of the file has the label and the sum of a total. */
-  #isTotal(declared: DeclaredColumns, row: CsvFields, offset: number): boolean {
-    if (this.#options.keepsTotals || this.#isPartFile || !hasTotalLabel(row.fields)) return false;
-    const above = this.#fileStart.readRecordsBefore(offset, this.#preamble, this.#context.decode);
-    if (above === null) this.#diagnostics.warnOfTotal(offset);
-    return above !== null && isSumOfRows(row, above, (each) => declared.readNumbers(each));
   }
 
   /** Reports a row that has too few or too many fields. Returns false if it is skipped. */

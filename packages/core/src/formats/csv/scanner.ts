@@ -45,8 +45,8 @@ export interface ScannedRecord {
   isQuoted(index: number): boolean;
   /** Compares a field with a text, usually without decoding the record. */
   equals(index: number, text: string): boolean;
-  /** Whether the record has only delimiters, spaces and tabs. */
-  isBlank(): boolean;
+  /** Whether its fields from this one on have only spaces and tabs, and no quotes. */
+  isBlankFrom(index: number): boolean;
   /** Whether its first field starts with a letter, or with another byte from `A` on. */
   startsWithLetter(): boolean;
   field(index: number): string;
@@ -197,9 +197,9 @@ export class Scanner implements ScannedRecord {
     return this.field(index) === text;
   }
 
-  isBlank(): boolean {
+  isBlankFrom(index: number): boolean {
     const { bytes } = this;
-    for (let at = this.start(0), end = this.#bounds[this.width]!; at < end; at++) {
+    for (let at = this.start(index), end = this.#bounds[this.width]!; at < end; at++) {
       const byte = bytes[at];
       if (byte !== this.#delimiter && byte !== SPACE && byte !== TAB) return false;
     }

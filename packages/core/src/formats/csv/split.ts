@@ -8,7 +8,7 @@ import {
   type RecordParser,
 } from '@lisping/core';
 import { watchFileEnd } from './file-end.ts';
-import { FileStart } from './file-start.ts';
+import type { Rescan } from './edges.ts';
 import { openCsvFile } from './file-reader.ts';
 import { readCsvLines } from './line-reader.ts';
 import { openCsvLines } from './line-split.ts';
@@ -31,20 +31,22 @@ export function openCsvSplit(
   emit: EmitRecord,
   context: FormatContext,
 ): RecordParser {
-  const fileStart = new FileStart(split.start > 0 ? context.header : undefined);
   const openAt = (position: number, preamble: Preamble): RecordParser => {
     // Even a split without records checks the header.
-    const records = new RecordBuilder({ preamble, fileStart, split }, emit, context);
+    const records = new RecordBuilder(
+      { preamble, split, rescan: createRescan(preamble, split.file, context) },
+      emit,
+      context,
+    );
     return openRecords(records, preamble, split, position, context);
   };
   if (!needsFileStart(options))
-    return openAt(split.start, { options, header: null, end: 0, firstRow: 0 });
+    return openAt(split.start, { options, header: null, end: 0, firstRow: 0, topEnd: 0 });
   const reader = new PreambleReader(options, split.file, context);
   if (split.start > 0) return openAt(split.start, readFileStart(reader, split, context));
 
   let parser: RecordParser | null = null;
   const write = (chunk: Uint8Array, isLast: boolean): boolean => {
-    if (options.table !== null) fileStart.add(chunk);
     if (parser !== null) return parser.write(chunk);
     const preamble = reader.write(chunk, isLast);
     if (preamble === null) return true;
@@ -57,6 +59,39 @@ export function openCsvSplit(
       if (parser === null) write(new Uint8Array(0), true);
       parser?.end();
     },
+  };
+}
+
+/** Returns null if the host cannot read the file again, as in a preview. */
+function createRescan(
+  { options, end }: Preamble,
+  file: string,
+  context: FormatContext,
+): Rescan | null {
+  const { readFile, decode } = context;
+  if (readFile === undefined) return null;
+  return (visit) => {
+    // The rows are read as plain fields, and whatever is wrong with them is left to their own split.
+    const plain = {
+      ...options,
+      header: false,
+      table: null,
+      columns: null,
+      skipLines: 0,
+      skipsMalformed: true,
+    };
+    const whole = { file, fileSize: Infinity, start: 0, length: Infinity };
+    let wantsMore = true;
+    const emit: EmitRecord = (record, offset) => {
+      if (Array.isArray(record)) wantsMore &&= visit(record, end + offset);
+    };
+    const parser = openCsvSplit(plain, whole, emit, { decode, count() {}, warn() {} });
+    readFile(
+      skipBytes(end, {
+        write: (chunk) => parser.write(chunk) && wantsMore,
+        end: () => (wantsMore ? parser.end() : undefined),
+      }),
+    );
   };
 }
 
@@ -89,6 +124,8 @@ function openRecords(
       input: split.file,
       position: from,
       decode: context.decode,
+      owns: (offset = preamble.end) =>
+        (offset > split.start || split.start === 0) && offset <= split.start + split.length,
     });
   if (split.start >= preamble.end) return watch(open(split), position);
 

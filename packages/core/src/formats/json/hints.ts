@@ -10,7 +10,7 @@ import {
 } from '../types/column-type.ts';
 import { allowNullHint, isRow } from '../types/convert.ts';
 import { BIGINT, INT, NUMBER } from '../types/numbers.ts';
-import { suggestSpelling } from '../types/spelling-hints.ts';
+import { explainDayNumber, suggestSpelling } from '../types/spelling-hints.ts';
 import type { SpellingOptions } from '../types/spellings.ts';
 import { BYTES, STRING } from '../types/strings.ts';
 import { canWiden, widenDecimal, widerTypesOf } from '../types/widen.ts';
@@ -25,6 +25,8 @@ export const NOT_JSON_HINT =
   'Each line must be one JSON value. Remove any other text, such as a comment or a code fence.';
 export const INVALID_OBJECT_HINT =
   'Correct the line. JSON allows no comments, and no comma after the last item or after a record.';
+export const NOT_FINITE_HINT =
+  "JSON has no NaN or Infinity, although Python's json.dumps() writes them. Write null in their place, as pandas's to_json() does.";
 
 const WITHOUT_SCHEMA = 'use the format without a schema, and convert the values in map().';
 
@@ -62,6 +64,8 @@ export function mismatchHint(
 
 /** The hint for a time that is not text, such as a number of milliseconds. */
 function nonTextTimeHint(field: Field, value: unknown): string | undefined {
+  const asDays = typeof value === 'number' ? explainDayNumber(field, String(value)) : undefined;
+  if (asDays !== undefined) return asDays;
   const name = numericTypeFor(value, field.type);
   if (name === undefined) return otherKindHint(field, value);
   const type = field.type.name;

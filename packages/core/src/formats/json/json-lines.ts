@@ -22,6 +22,7 @@ import {
   INVALID_JSON_HINT,
   INVALID_OBJECT_HINT,
   JSON_ARRAY_HINT,
+  NOT_FINITE_HINT,
   NOT_JSON_HINT,
   SEVERAL_VALUES_HINT,
 } from './hints.ts';
@@ -156,6 +157,7 @@ function diagnoseInvalid(
 function suggestRepair(line: string, offset: number): string {
   if (!/^(?:["[\]{},]|-?\d|true|false|null)/.test(line)) return NOT_JSON_HINT;
   const tokens = [...findJsonTokens(line, TOKEN)];
+  if (tokens.some((token) => /^[:,]*-?(?:NaN|Infinity)\b/.test(token))) return NOT_FINITE_HINT;
   const count = (bracket: string): number => tokens.filter((token) => token === bracket).length;
   if (!line.startsWith('{') || count('{') !== count('}')) return INVALID_JSON_HINT;
   const mayBeItem = offset > 0 && line.endsWith(',');

@@ -35,7 +35,7 @@ import { createInvalidLineHandler, endingWith, type LineReader } from '../lines/
 
 const INVALID = {
   problem: 'Invalid JSON',
-  hint: 'Correct the file, or get it again if it is truncated. JSON allows no comments, code fences or trailing commas. json() cannot skip invalid JSON, because the start of the next record is then unknown. If each line is one record, jsonLines() can skip the invalid lines.',
+  hint: 'Correct the file, or get it again if it is truncated. JSON allows no comments, code fences, trailing commas or NaN. json() cannot skip invalid JSON, because the start of the next record is then unknown. If each line is one record, jsonLines() can skip the invalid lines.',
 };
 const LONG_RECORD = {
   noun: 'record',

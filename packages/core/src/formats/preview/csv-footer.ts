@@ -4,15 +4,14 @@
 // label and its sum. `,,1203` only looks like one, so the call must not drop it.
 import { plural, shorten } from '@lisping/core';
 import { csv } from '../csv/csv.ts';
-import { hasTotalLabel, isSumOf, isTotalLabel, TOTAL_LABEL } from '../csv/totals.ts';
+import { hasOnlyFirstField } from '../csv/non-rows.ts';
+import { hasTotalLabel, TotalTest, type Total } from '../csv/totals.ts';
 import { lines } from '../lines/lines.ts';
 import { isBlank, isPresent, type Fields } from './csv-header.ts';
 import type { CsvFile } from './csv-records.ts';
 import { ENDING_BYTES, parseExcerpt } from './excerpt.ts';
 import { areMostlyTyped, areTyped } from './guess-spelled.ts';
-import { DECIMAL_MARK } from './readings.ts';
 import type { Sample } from './sample.ts';
-import { listColumns } from './width.ts';
 
 const FOOTER_LINES_MAX = 10;
 const EXAMPLE_LENGTH = 60;
@@ -37,7 +36,6 @@ export function findFooter(file: CsvFile, rows: readonly Fields[]): Footer | nul
   const { isWhole } = file.excerpt;
   const records: Fields[] = [];
   let remark: Footer | null = null;
-  let total: Footer | null = null;
   let mayDropData = false;
   for (const [at, text] of readLastLines(file).toReversed().entries()) {
     const fields = parseLine(text, file);
@@ -48,14 +46,18 @@ export function findFooter(file: CsvFile, rows: readonly Fields[]): Footer | nul
     if (fields === undefined || !isRow || above.length === 0) break;
     records.unshift(fields);
     const footer = { text, records: [...records], lineCount: at + 1 };
-    const kind = classifyTotal(fields, above, isWhole);
-    // A total may be above another one, as `Total` is above `Average`.
-    if (kind !== null && (!mayDropData || hasSummaryLabel(fields))) {
-      total = { ...footer, kind: mayDropData ? 'likely total' : kind };
+    const total = findTotal(fields, above);
+    if (total?.isAmongRows === true) break;
+    if (total !== null) {
+      const isProven = isWhole && total.isProven && total.label.kind === 'term' && !mayDropData;
+      return { ...footer, kind: isProven ? 'proven total' : 'likely total' };
+    }
+    if (STATISTIC.test(fields[0]?.trim() ?? '')) {
+      remark = { ...footer, kind: 'remark' };
       mayDropData = true;
       continue;
     }
-    if (total !== null || !isLoneText(fields)) break;
+    if (!hasOnlyFirstField(fields) || !/\p{L}/u.test(text)) break;
     // `Source: us,` may be a row with an empty field, so it counts only below a total.
     mayDropData ||=
       fields.length > 1 &&
@@ -67,7 +69,7 @@ export function findFooter(file: CsvFile, rows: readonly Fields[]): Footer | nul
     // tryRead() sets a line with too few fields aside. One that is padded would spoil the types.
     if (remark !== null || fields.length === width) remark = { ...footer, kind: 'remark' };
   }
-  return total ?? remark;
+  return remark;
 }
 
 /** Returns the last lines of a file, without the blank ones at its very end. */
@@ -89,56 +91,15 @@ function parseLine(line: string, { excerpt, dialect }: CsvFile): Fields | undefi
   return parseExcerpt(format, { ...excerpt, bytes: Buffer.from(line), isWhole: true }).records[0];
 }
 
-/** `isWhole` means that `above` has all the other rows of the file. */
-function classifyTotal(
-  fields: Fields,
-  above: readonly Fields[],
-  isWhole: boolean,
-): Footer['kind'] | null {
-  const column = (at: number): string[] => above.map((row) => row[at] ?? '');
-  const labelAt = fields.findIndex((field) => TOTAL_LABEL.test(field.trim()) || isStatistic(field));
-  const hasLabel =
-    labelAt >= 0 &&
-    !column(labelAt).includes(fields[labelAt] ?? '') &&
-    !fields.slice(0, labelAt).some(isPresent);
-  const summed = isWhole ? listColumns(above) : [];
-  const sumCount = fields.filter((field, at) => isSum(field, summed[at] ?? [])).length;
-  const numberCount = fields.filter((field) =>
-    DECIMAL_MARK.values.some((mark) => DECIMAL_MARK.read(field, mark) !== undefined),
-  ).length;
-  if (hasLabel && fields.some((field) => /\d/.test(field))) {
-    // `Total Energies` may be a customer whose amount is the sum of the others by chance.
-    const isOnlyLabel = isTotalLabel(fields[labelAt] ?? '');
-    if (sumCount > 0) return isOnlyLabel && above.length > 1 ? 'proven total' : 'likely total';
-    if (hasSummaryLabel(fields)) return 'likely total';
+/** Applies the test of a run to a record, which may be one of the `rows`. */
+function findTotal(fields: Fields, rows: readonly Fields[]): Total | null {
+  const test = TotalTest.open(fields, undefined);
+  if (test === null) return null;
+  for (const row of rows) {
+    if (row === fields) test.addSuspect();
+    else test.add(row);
   }
-  const [first = ''] = fields;
-  const lacksKey = first === '' ? !column(0).includes('') : breaksType(first, column(0));
-  if (lacksKey && numberCount > 0 && (sumCount > 0 || !isWhole)) return 'likely total';
-  const areAllSums = sumCount > 0 && sumCount === numberCount && above.length > 2;
-  return areAllSums && !areTyped([first]) ? 'likely total' : null;
-}
-
-function hasSummaryLabel(fields: Fields): boolean {
-  return hasTotalLabel(fields) || isStatistic(fields.find(isPresent) ?? '');
-}
-
-function isStatistic(field: string): boolean {
-  return STATISTIC.test(field.trim());
-}
-
-function isSum(field: string, above: Fields): boolean {
-  return DECIMAL_MARK.values.some((mark) => {
-    const total = Number(DECIMAL_MARK.read(field, mark) ?? 0);
-    if (total === 0) return false;
-    const parts = above.map((text) => Number(DECIMAL_MARK.read(text, mark) ?? 0));
-    return isSumOf(total, parts);
-  });
-}
-
-/** Returns true if only the first cell is filled, and has words. */
-function isLoneText([first = '', ...others]: Fields): boolean {
-  return /\p{L}/u.test(first) && others.every((field) => field.trim() === '');
+  return test.finish();
 }
 
 function breaksType(field: string, above: Fields): boolean {
@@ -147,13 +108,12 @@ function breaksType(field: string, above: Fields): boolean {
 
 /** Names a total that no option skips, such as one above its rows. `rows` has no footer. */
 export function noteInnerTotal(rows: readonly Fields[]): string[] {
-  const total = rows.find(
-    (fields) => hasTotalLabel(fields) && fields.some((field) => areTyped([field])),
-  );
+  const suspects = new Set([rows[0], rows.findLast(hasTotalLabel), rows.at(-1)]);
+  const total = [...suspects].find((fields) => fields && findTotal(fields, rows) !== null);
   if (total === undefined) return [];
-  const label = JSON.stringify(total.find((field) => field.trim() !== ''));
+  const example = JSON.stringify(shorten(total.join(), EXAMPLE_LENGTH));
   return [
-    `The row with ${label} looks like a total. If it is not data, drop it with filter(), or else a sum counts its rows twice.`,
+    `The row ${example} looks like a total. Add \`footerLines: 0\` to read all rows. If it is not data, drop it and any subtotals with filter(), or else a sum counts their rows twice.`,
   ];
 }
 

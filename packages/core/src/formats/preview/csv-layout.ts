@@ -11,7 +11,8 @@ import {
   type Fields,
 } from './csv-header.ts';
 import { countLinesAbove, splitRecords, type CsvFile } from './csv-records.ts';
-import { classifySubheader } from './csv-subheader.ts';
+import { countSubheaders, isRule } from './csv-subheader.ts';
+import { findLaterHeader } from './csv-titles.ts';
 import { keepLines, type Excerpt } from './excerpt.ts';
 import { areMostlyTyped, areTyped } from './guess-spelled.ts';
 import type { Sample } from './sample.ts';
@@ -119,30 +120,28 @@ function nameColumns(
     rows.every((fields) => fields.length === first.length + 1 && fields.at(-1) === '');
   // Reading by position would mix up the columns of files whose headers differ.
   const headersDiffer = tables.some((table) => table.names.join() !== names.join());
-  const subheader = classifySubheader(others);
-  const skipsSubheader =
-    (subheader === 'dashes' || subheader === 'units') &&
-    !headersDiffer &&
-    files.every(({ records }) => classifySubheader(records.slice(1)) === subheader);
+  const skipsRule = !headersDiffer && files.every(({ records }) => isRule(records[1]));
   const countThrough = (at: number): number =>
     countLinesAbove({ ...file, records: file.records.slice(at) }) + 1;
-  if (skipsSubheader) {
+  if (skipsRule) {
     const byPosition = nameByPosition(names);
     return {
       tables: files.map((each) => createTable(each, byPosition, each.records.slice(2))),
       header: false,
       dialect: { ...dialect, skipLines: countThrough(1) },
       notes: [
-        `The row below the header has only ${subheader}. So the call skips both, and reads the columns by position.`,
+        'The row below the header has only dashes. So the call skips both, and reads the columns by position.',
       ],
     };
   }
+  const subheaders = countSubheaders(others);
+  const doubts = noteLaterHeader(file, countThrough);
+  if (subheaders > 0)
+    doubts.push(
+      `${subheaders === 1 ? 'The row' : `The ${subheaders} rows`} below the header may belong to it, as units do. If so, set \`header: false\` and \`skipLines: ${countThrough(subheaders)}\`, and declare the columns in the order of the file.`,
+    );
   if (headersDiffer || (areDistinct(names) && !endInDelimiter)) {
-    const notes = [...noteTitles(file), ...noteDoubtfulHeader(names, rows)];
-    if (subheader !== null)
-      notes.push(
-        `The row below the header may have only ${subheader === 'dashes' ? 'dashes' : 'units'}. If so, skip both with \`header: false\` and \`skipLines: ${countThrough(1)}\`, and declare the columns in the order of the file.`,
-      );
+    const notes = [...noteTitles(file), ...noteDoubtfulHeader(names, rows), ...doubts];
     return { tables, header: true, dialect, notes };
   }
 
@@ -154,7 +153,10 @@ function nameColumns(
     tables: tables.map((table) => ({ ...table, names: byPosition })),
     header: false,
     dialect: { ...dialect, skipLines: countThrough(0) },
-    notes: [`${reason}. So the call skips the header, and reads the columns by position.`],
+    notes: [
+      `${reason}. So the call skips the header, and reads the columns by position.`,
+      ...doubts,
+    ],
   };
 }
 
@@ -194,6 +196,15 @@ function noteTitles(file: CsvFile): string[] {
   const title = JSON.stringify(shorten(file.title, TITLE_LENGTH));
   return [
     `The call passes over ${plural(countLinesAbove(file), 'line')} above the header, with the title ${title}.`,
+  ];
+}
+
+function noteLaterHeader({ records }: CsvFile, countThrough: (at: number) => number): string[] {
+  const at = findLaterHeader(records);
+  if (at === 0) return [];
+  const example = JSON.stringify(shorten(records[at]?.join() ?? '', TITLE_LENGTH));
+  return [
+    `The call reads ${example} as a row. If that is the header, take the names from it, and set \`skipLines: ${countThrough(at) - 1}\`.`,
   ];
 }
 

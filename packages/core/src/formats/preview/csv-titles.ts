@@ -12,6 +12,14 @@ const PLACEHOLDER = /^(?:n\/a|-+|#.*[!?]|#n\/a)$/i;
 
 /** Returns the number of records above the header. `records` has no blank ones. */
 export function countTitles(records: readonly Fields[]): number {
+  const [first = []] = records;
+  const count = findLaterHeader(records);
+  // `name,score,` above `Ann,absent,ill` may well be the header, and a row must not be lost.
+  return first.length === records[count]?.length && countFilled(first) > 1 ? 0 : count;
+}
+
+/** Returns the index of a record that looks like a header below titles, or else 0. */
+export function findLaterHeader(records: readonly Fields[]): number {
   // The last match wins, since a line such as `Exported by,Ann,` can pass for a header too.
   const headerAt = records
     .slice(0, TITLES_MAX)

@@ -48,7 +48,9 @@ export function guessTypes(layout: Layout): Types {
       );
   }
   if (layout.hasBlankRows && isAllNullable)
-    notes.push('Blank rows are not skipped, since every column allows null.');
+    notes.push(
+      'Blank rows are not skipped, since every column allows null. At the end of a file, they need `footerLines`.',
+    );
   const options = {
     ...spelling,
     ...(nullWords.length > 0 && { nulls: ['', ...nullWords] }),
@@ -66,8 +68,11 @@ function guessSpelling(
   delimiters: ReadonlySet<string>,
 ): { spelling: SpellingOptions; undecided: string[]; notes: string[] } {
   const order = findProof(DATE_ORDER, textsByName);
-  const mark = findProof(DECIMAL_MARK, textsByName);
   const hasCommas = delimiters.size === 1 && delimiters.has(',');
+  const mark = findProof(
+    DECIMAL_MARK,
+    new Map([...textsByName].filter(([, texts]) => !(hasCommas && mayBeLists(texts)))),
+  );
   const doubtful = [...textsByName]
     .filter(([, texts]) => (!hasCommas || mixesPlaces(texts)) && haveTwoReadings(texts))
     .map(([name]) => name);
@@ -85,6 +90,16 @@ function guessSpelling(
     undecided: mark === undefined ? doubtful : [],
     notes: [...(isMarkUsed ? [noteProof(mark)] : []), ...(order ? [noteProof(order)] : [])],
   };
+}
+
+/**
+ * Returns true for `1,3`, `2` and `2,4`, which may be the boxes that were ticked in a survey. Few
+ * files with commas as delimiters have a decimal comma, so it needs a value such as `0,5` or `4,05`,
+ * or two digits after the comma of every value.
+ */
+function mayBeLists(texts: Fields): boolean {
+  const areLists = texts.every((text) => /^[1-9]\d*(?:,[1-9]\d?)?$/.test(text));
+  return areLists && !texts.every((text) => /,\d\d$/.test(text));
 }
 
 /** Returns true for `12` and `1.200`. A program that prints fractions pads all of them, or none. */

@@ -55,7 +55,12 @@ function transcoded<R>(format: InputFormat<R>, encoding: Encoding): InputFormat<
     splittable: false,
     open({ file }, emit, context) {
       const whole = { file, fileSize: Infinity, start: 0, length: Infinity };
-      const parser = format.open(whole, emit, { ...context, transcodedFrom: encoding.name });
+      const { readFile } = context;
+      const parser = format.open(whole, emit, {
+        ...context,
+        transcodedFrom: encoding.name,
+        readFile: readFile && ((other) => readFile(createTranscoder(encoding, other))),
+      });
       return createTranscoder(encoding, parser);
     },
   };

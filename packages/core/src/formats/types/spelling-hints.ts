@@ -9,12 +9,14 @@ import {
   type DecimalMark,
 } from './number-spellings.ts';
 import { createTextParser, spellingKindOf, type SpellingOptions } from './spellings.ts';
+import { addTime } from './time-functions.ts';
 import { DATE_ORDERS, hasShortYear, toIsoParts, type DateOrder } from './time-spellings.ts';
 import { canWiden, findWiderType } from './widen.ts';
 
 const MARK_NAMES: Readonly<Record<DecimalMark, string>> = { '.': 'a point', ',': 'a comma' };
 const FIRST_PARTS: Readonly<Record<DateOrder, string>> = { dmy: 'day', mdy: 'month' };
 const NUMERAL_SHOWN_MAX = 40;
+const SPREADSHEET_ERROR = /^#(?:DIV\/0|NULL|NUM|REF|SPILL|VALUE)!$|^#NAME\?$/;
 const ROUNDED_HINT =
   "The fraction shows that the file's writer held this integer as a double, which may have rounded it. Export the column as integers, for example with the type Int64 in pandas.";
 
@@ -27,7 +29,12 @@ export function suggestSpelling(
   text: string,
   options: SpellingOptions,
 ): string | undefined {
-  switch (spellingKindOf(field.type)) {
+  const kind = spellingKindOf(field.type);
+  if (SPREADSHEET_ERROR.test(text))
+    return `${text} is the error of a spreadsheet's formula. Correct the formula, and save the file again. If it means null in CSV, declare the column as '${field.type.name}?', and list it in \`nulls\` beside ''.`;
+  if ((kind === 'integer' || kind === 'fraction') && /\p{Sc}/u.test(text) && /\d/.test(text))
+    return `The column's type allows no currency sign. Save the column without one, or declare it as 'string${field.isNullable ? '?' : ''}', and convert it in map().`;
+  switch (kind) {
     case 'integer':
       if (mayBeRoundedInteger(toPlainNumeral(text, options.decimalMark ?? '.') ?? ''))
         return ROUNDED_HINT;
@@ -36,7 +43,7 @@ export function suggestSpelling(
       return suggestDecimalMark(field, text, options.decimalMark);
     case 'day':
     case 'time':
-      return suggestDateOrder(field, text, options.dateOrder);
+      return explainDayNumber(field, text) ?? suggestDateOrder(field, text, options.dateOrder);
     case 'boolean':
     case undefined:
       return undefined;
@@ -100,6 +107,15 @@ function changeOfType({ numeral }: Reading, field: Field<ScalarType>): string | 
 
 function show({ numeral }: Reading): string {
   return shorten(numeral, NUMERAL_SHOWN_MAX);
+}
+
+/** Returns the hint for a time that is a number of days, or undefined for any other text. */
+export function explainDayNumber(field: Field, text: string): string | undefined {
+  if (!/^\d{4,5}(?:\.\d+)?$/.test(text) || (text.length === 4 && text < '3000')) return undefined;
+  const days = Math.floor(Number(text));
+  const conversion = (origin: string): string =>
+    `it is ${addTime(origin, { days })}: \`addTime('${origin}', { days: Math.floor(n) })\``;
+  return `This may be a number of days. If it is a spreadsheet's serial number, ${conversion('1899-12-30')}. If it counts the days since 1970, ${conversion('1970-01-01')}. To convert it in map(), ${declareAs('number', field)}.`;
 }
 
 function suggestDateOrder(

@@ -117,6 +117,11 @@ export const WARNINGS = {
     summary: 'No output uses the result of an expectation, so it is not tested',
     hint: 'Continue with the result, as in `const checked = sales.expect(…)`, and write `checked` in place of `sales`. If the expectation is for another program, move it to that program.',
   },
+  LISPING_W_FOOTER_ROW: {
+    severity: 'stop',
+    summary: '`footerLines` skips a line that looks like a row',
+    hint: 'If only some files have a footer, set `footerLines: 0`, and drop the totals with filter(). Or read those files as an input of their own.',
+  },
   LISPING_W_GROUP_MEMORY: {
     severity: 'note',
     summary: 'reduce() holds all values of a key in memory',
@@ -314,12 +319,6 @@ export const WARNINGS = {
     summary:
       'A day, timestamp or datetime is compared with a time of another spelling, and the order of the texts can differ from that of the times',
     hint: "Such a column is text, so its spelling decides the comparison. Convert the string, as in `row.at >= timestamp('2026-03-01T00:00:00Z')`.",
-  },
-  LISPING_W_TOTAL_ROW: {
-    severity: 'doubt',
-    summary:
-      'The last row of a CSV file has a label such as Total, and may be a sum of the other rows',
-    hint: 'To skip it, set `footerLines` in csv(). To read it as data, set `footerLines: 0`.',
   },
   LISPING_W_UNBUNDLED: {
     severity: 'doubt',

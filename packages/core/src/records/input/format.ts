@@ -48,6 +48,11 @@ export interface FormatContext {
    * earlier call. Present if the host can fetch them early.
    */
   readonly willRead?: ((ranges: readonly ByteRange[]) => void) | undefined;
+  /**
+   * @internal Writes the whole file to another parser, after any decompression, until that parser
+   * wants no more. Absent if the file is only being previewed.
+   */
+  readonly readFile?: ((parser: RecordParser) => void) | undefined;
   /** The input directory or the table in which the file was found, if any. */
   readonly base?: FileBase | undefined;
   /**

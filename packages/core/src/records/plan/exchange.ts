@@ -202,6 +202,8 @@ const PUBLIC_COUNTERS = {
   blankRecords: 'lisping.blank_records',
   /** The CSV records that were skipped because they repeat the header. */
   repeatedHeaders: 'lisping.repeated_headers',
+  /** The lines of CSV that `footerLines` has skipped. */
+  footerLines: 'lisping.footer_lines',
   /** The CSV records that were skipped because they lie above the header. */
   titleRecords: 'lisping.title_records',
   invalidTextLines: 'lisping.invalid_utf8_lines',

@@ -1,6 +1,7 @@
 // Feeds a file to a format as a host would: split by split, in chunks that reuse one buffer.
 import {
   decodeUtf8,
+  feedFile,
   HEADER_BYTES_MAX,
   headerOf,
   planSplits,
@@ -66,6 +67,8 @@ function readSplit<R>(
     ...host,
     decode: decodeUtf8,
     base,
+    readFile: (other) =>
+      feedFile(other, bytes.length, ({ start, length }) => bytes.subarray(start, start + length)),
     header:
       split.start > 0 ? headerOf(format, file, bytes.subarray(0, HEADER_BYTES_MAX)) : undefined,
     warn: (code, describe) => warnings.push(`${code}: ${describe().message}`),

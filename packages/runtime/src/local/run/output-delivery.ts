@@ -11,6 +11,7 @@ import {
   type ProgramOutline,
   type Result,
 } from '@lisping/core';
+import { markEnd } from '@lisping/core/formats';
 import {
   commitJob,
   loadLayouts,
@@ -156,8 +157,8 @@ export class OutputDelivery {
     const { output } = options;
     const parts = await stager.finish(outputs);
     if (output === STANDARD_STREAM) {
-      const header = writingPasses(passes)[0]?.header ?? '';
-      await watch.race(printParts(staging.directory, parts, header, watch.stopped));
+      const [pass] = writingPasses(passes);
+      await watch.race(printParts(staging.directory, parts, pass, watch.stopped));
       watch.stopped.throwIfAborted();
       await this.abort();
       return { parts, warnings: [], destination: { output } };
@@ -255,6 +256,9 @@ function writingPasses(passes: readonly PassOutline[]): PassOutline[] {
   return passes.filter(({ destination }) => destination.kind === 'output');
 }
 
+/** The end of printed CSV that decides whether it needs a mark. */
+const TAIL_BYTES = 64 * 1024;
+
 /**
  * Prints one table, with only the first header. Stops quietly if the reader closes the pipe, as
  * `head` does.
@@ -262,21 +266,33 @@ function writingPasses(passes: readonly PassOutline[]): PassOutline[] {
 async function printParts(
   directory: string,
   parts: readonly Part[],
-  header: string,
+  pass: PassOutline | undefined,
   signal: AbortSignal,
 ): Promise<void> {
+  const print = async (chunk: Buffer): Promise<boolean> => {
+    signal.throwIfAborted();
+    const error = await writeToStdout(chunk);
+    if (errorCode(error) === 'EPIPE') return false;
+    withWriteErrors('stdout', () => {
+      if (error instanceof Error) throw error;
+    });
+    return true;
+  };
+  let tail = '';
   for (const [index, { name }] of parts.filter(({ bytes }) => bytes > 0).entries()) {
-    const options = { start: index === 0 ? 0 : Buffer.byteLength(header), highWaterMark: MIB };
-    for await (const chunk of createReadStream(join(directory, name), options)) {
-      signal.throwIfAborted();
-      // The stream has no encoding.
-      const error = await writeToStdout(chunk as Buffer);
-      if (errorCode(error) === 'EPIPE') return;
-      withWriteErrors('stdout', () => {
-        if (error instanceof Error) throw error;
-      });
+    const start = index === 0 ? 0 : Buffer.byteLength(pass?.header ?? '');
+    // The stream has no encoding.
+    const chunks: AsyncIterable<Buffer> = createReadStream(join(directory, name), {
+      start,
+      highWaterMark: MIB,
+    });
+    for await (const chunk of chunks) {
+      if (!(await print(chunk))) return;
+      tail = (tail + chunk.subarray(-TAIL_BYTES).toString('latin1')).slice(-TAIL_BYTES);
     }
   }
+  const mark = pass?.fileSchema.format === 'csv' ? markEnd(tail) : '';
+  if (mark !== '') await print(Buffer.from(mark));
 }
 
 /** Reads the captured pairs of each output into memory, by its directory. */

@@ -151,7 +151,15 @@ function readFile(
   const parser = inputFormatOf(job).open(
     { file: path, fileSize: bytes.length, start: 0, length: bytes.length },
     (record, offset) => records.push({ record, offset }),
-    { ...FORMAT_CONTEXT, base, allows: createAllows(parameters, inputNameOf(job)) },
+    {
+      ...FORMAT_CONTEXT,
+      base,
+      allows: createAllows(parameters, inputNameOf(job)),
+      readFile(other) {
+        other.write(bytes);
+        other.end();
+      },
+    },
   );
   for (let range; (range = parser.nextRange?.());)
     parser.write(bytes.subarray(range.start, range.start + range.length));

@@ -6,6 +6,7 @@ import {
   checksum,
   createMapTask,
   executeReduce,
+  feedFile,
   HEADER_BYTES_MAX,
   headerOf,
   isLispingError,
@@ -333,6 +334,8 @@ export class JobWorkload {
     const { path, base, bytes } = slice.file;
     const { start, length } = slice.range;
     const range = { file: path, fileSize: bytes.length, start, length };
+    const read: MapInput['read'] = (wanted) =>
+      bytes.subarray(wanted.start, wanted.start + wanted.length);
     let at = start;
     return {
       start,
@@ -343,9 +346,13 @@ export class JobWorkload {
           start > 0
             ? headerOf(layoutOf(format, path), path, bytes.subarray(0, HEADER_BYTES_MAX))
             : undefined;
-        return format.open(range, record, { ...context, header });
+        return format.open(range, record, {
+          ...context,
+          header,
+          readFile: (parser) => feedFile(parser, bytes.length, read),
+        });
       },
-      read: (wanted) => bytes.subarray(wanted.start, wanted.start + wanted.length),
+      read,
       next() {
         if (at >= bytes.length) return null;
         // The first chunk is the split plus some slack, which usually completes its last record.

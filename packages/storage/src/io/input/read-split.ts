@@ -2,6 +2,7 @@
 // the last record is complete.
 import {
   compressionOf,
+  feedFile,
   HEADER_BYTES_MAX,
   headerOf,
   runParser,
@@ -71,6 +72,7 @@ export function readSplit<T>(
   const { start, length } = split;
   const header = start > 0 ? readHeader(format, open, file) : undefined;
   const input = open(file, split);
+  let source = input;
   try {
     if (input.size !== file.size) throw inputChangedError(file);
     const buffer = new Uint8Array(
@@ -80,15 +82,23 @@ export function readSplit<T>(
     const readAhead = input.prefetch && task?.readAhead;
     const willRead = readAhead?.willRead.bind(readAhead);
     let at = start;
+    const readFile = (parser: RecordParser): void => {
+      feedFile(decompressing(file.path, parser), file.size, (range) =>
+        readRange(open, file, range),
+      );
+      // A task may have a single channel for all its reads, so the split's stream starts anew.
+      if (source !== input) source.close();
+      source = open(file, { start: at, length: Math.max(0, start + length - at) });
+    };
     const result = map({
       start,
       base: file.base,
       open: (record, context) =>
-        openParser(format, file, split, record, { ...context, header, willRead }),
+        openParser(format, file, split, record, { ...context, header, willRead, readFile }),
       next() {
         onRead?.(Math.min(at - start, length));
         if (at >= file.size) return null;
-        const got = input.read(buffer, at);
+        const got = source.read(buffer, at);
         if (got === 0) throw inputChangedError(file);
         at += got;
         return buffer.subarray(0, got);
@@ -102,6 +112,7 @@ export function readSplit<T>(
     onRead?.(length);
     return result;
   } finally {
+    if (source !== input) source.close();
     input.close();
   }
 }
@@ -141,11 +152,14 @@ function openParser(
   record: OnRecord<unknown>,
   context: FormatContext,
 ): RecordParser {
+  const split =
+    compressionOf(path) === null
+      ? { file: path, fileSize: size, start, length }
+      : { file: path, fileSize: Infinity, start: 0, length: Infinity };
+  return decompressing(path, format.open(split, record, context));
+}
+
+function decompressing(path: string, parser: RecordParser): RecordParser {
   const compression = compressionOf(path);
-  if (compression === null) {
-    return format.open({ file: path, fileSize: size, start, length }, record, context);
-  }
-  const unknown = Number.POSITIVE_INFINITY;
-  const whole = { file: path, fileSize: unknown, start: 0, length: unknown };
-  return createDecompressingParser(path, compression, format.open(whole, record, context));
+  return compression === null ? parser : createDecompressingParser(path, compression, parser);
 }
