@@ -126,7 +126,7 @@ test('the local engine divides a CSV file at the first record after each multipl
     );
   expect(await rowsOf('edges')).toEqual([
     ['part-00000', '\n9,'],
-    ['part-00001', 'b'],
+    ['part-00001', 'all'],
     ['part-00001', '\n\r\n9,"c" '],
     ['part-00002', 'd'],
     ['part-00002', 'e\n'],

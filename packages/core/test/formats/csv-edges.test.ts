@@ -46,6 +46,10 @@ test.each([
   ['North,30\nTotal,30\n', '`footerLines: 1`'],
   [`${BODY}Total,105\nSource: finance,\n`, '`footerLines: 2`'],
   [`${BODY}Total général,105\n`, '`footerLines: 1`'],
+  ['a,33.33\nb,33.33\nc,33.33\nTotal (EUR),100.00\n', '`footerLines: 1`'],
+  ['North,30\na,10\nb,20\nSouth,75\na,30\nb,45\nGrand Total,105\n', 'filter()'],
+  [`${BODY}Subtotal,105\n${BODY}Subtotal,105\n`, 'filter()'],
+  [`Total,105\n${BODY}Total,105\n`, 'filter()'],
   [`${BODY}All,105\n`, '`footerLines: 1`'],
   [`${BODY},105\n`, '`footerLines: 1`'],
   [`Total,420\n${BODY.repeat(4)}`, 'filter()'],
@@ -62,6 +66,7 @@ test.each([
   `${BODY}West,105\n`,
   `${BODY}Total Fitness Ltd,7\n`,
   `${BODY},7\n`,
+  `${BODY}Gesamtschule,4\nSUM-2041,4\n`,
   'North,30\n,30\n',
   `${BODY}Total,\n`,
   `${BODY}Total,105\n${BODY}Total,105\n`,
@@ -74,6 +79,18 @@ test('a label that recurs is no category if the record lacks a field that the ro
   const file = 'region,year,amount\nNorth,2025,1\nTotal,2025,1\nNorth,2026,2\nTotal,2026,2\n';
   expect(verdictOf(file, {}, 1000)).toBe('4 rows');
   expect(verdictOf(`${file}Total,,3\n`, {}, 1000)).toContain('total');
+});
+
+test('an id that is the sum of the others is no evidence, but the sum of a ROLLUP is', () => {
+  expect(verdictOf('id,region,amount\n1,Alien,10\n2,Heat,20\n3,All About Eve,31\n', {}, 1000)).toBe(
+    '3 rows',
+  );
+  const rollup = 'region,item,amount\nN,a,10\nN,b,20\nN,,30\nS,a,75\nS,,75\nNULL,,105\n';
+  expect(verdictOf(rollup, { nulls: ['', 'NULL'] }, 1000)).toContain('filter()');
+});
+
+test('what follows a total in the footer is no row', () => {
+  expect(judge(`${BODY}Total,105\nAverage,52.5\n`, { footerLines: 2 })).not.toContain('FOOTER_ROW');
 });
 
 test('only a total that holds the sum of all other rows is skipped as malformed', () => {
@@ -130,12 +147,12 @@ test('a note below a blank record is ambiguous, even if the blank record is no r
   expect(judge(`${BODY},\nExported today,\n`, options)).toMatch(/may be a note.*`footerLines: 2`/);
 });
 
-test('printed rows of nulls read back', () => {
+test('printed rows of nulls read back', async () => {
   const row = fc.record({
     region: fc.option(fc.constant('North'), { freq: 2 }),
     amount: fc.option(fc.constant(1), { freq: 2 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(row, { maxLength: 9 }), (rows) => {
       const part = csv({ header: true, schema }).openOutput();
       const file = part.header + rows.map((each) => String(part.format(each, undefined))).join('');
@@ -144,7 +161,7 @@ test('printed rows of nulls read back', () => {
   );
 });
 
-test('the verdict does not depend on the splits, the chunks or the dialect', () => {
+test('the verdict does not depend on the splits, the chunks or the dialect', async () => {
   const line = fc.constantFrom(
     'North,1',
     'South,2',
@@ -163,7 +180,7 @@ test('the verdict does not depend on the splits, the chunks or the dialect', () 
     { footerLines, malformed: fc.constantFrom('fail', 'skip') },
     { requiredKeys: [] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(line, { maxLength: 14, size: 'max' }),
       fc.constantFrom('\n', '\r\n'),

@@ -717,8 +717,8 @@ export interface Groups<K, T, Taken = KeyColumns<K>, Empty = never, Collected = 
     f: (a: Aggregators<T, Empty, Collected>) => A,
   ): Dataset<Results<KeyColumns<K>, A>>;
   /**
-   * Orders the rows within each group. In `aggregate`, only `collect` and `first` use that order. A second call replaces the
-   * first, with a warning.
+   * Orders the rows within each group. In `aggregate`, only `collect` and `first` use that order. A
+   * second call replaces the first, with a warning.
    *
    * @example
    * fromRows([

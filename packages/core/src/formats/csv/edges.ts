@@ -1,6 +1,6 @@
 // Judges the valid records at the top and the end of a CSV file, which may be no data: a total, a
-// note or a cleared row. A record that could be data is never dropped, and one that is probably no
-// data is never read. If in doubt, the run fails, and the hint names the option that settles it.
+// note or a cleared row. Such a record is neither dropped nor read on a guess. If in doubt, the run
+// fails, and the hint names the option that settles it.
 import { shorten, type FormatContext } from '@lisping/core';
 import { malformedError, type OnMalformed } from '../malformed.ts';
 import type { FileEnd, LastLine } from './file-end.ts';
@@ -40,14 +40,14 @@ export class Edges {
     const { options, input, layout, onMalformed } = this.#source;
     const total = this.#findTotal(row.fields, offset);
     if (total === null) return false;
-    const isFooter = !total.isAmongRows && fileEnd !== null && offset >= fileEnd.near;
+    const isFooter = !total.needsFilter && fileEnd !== null && offset >= fileEnd.near;
     const column = shorten(layout?.names[total.label.at] ?? '', 200);
     const malformed = {
       problem: total.isProven ? 'A row is a total of the others' : 'A row seems to be a total',
       record: { input, offset, text: textOfRow(row, options) },
       hint: isFooter
         ? `${footerHint(fileEnd.countLinesFrom(offset))} ${AS_DATA}`
-        : `Set \`footerLines: 0\` to read all rows. Then drop this total and any subtotals with filter(), by their labels in the column "${column}".`,
+        : `Set \`footerLines: 0\` to read all rows. Then drop this total and any subtotals with filter(), by their labels in the column "${column}". If a total or a note does not fit the schema, set it aside with tryRead().`,
     };
     if (!total.isProven) throw malformedError(malformed);
     onMalformed(malformed);
@@ -56,7 +56,7 @@ export class Edges {
 
   #findTotal(fields: readonly string[], offset: number): Total | null {
     const { options, layout, rescan } = this.#source;
-    const test = TotalTest.open(fields, options.decimalMark);
+    const test = TotalTest.open(fields, options);
     if (test === null) return null;
     rescan?.((other, at) => {
       if (at === offset) test.addSuspect();
@@ -73,12 +73,17 @@ export class Edges {
     if (rescan === null) return;
     const kept = lastKept && parseRecord(lastKept.text, options);
     const model = typeof kept === 'object' ? kept.fields : undefined;
-    const data = footer.find(({ text, offset }) => {
+    // What follows a total, such as an average, belongs to the footer.
+    const total = footer.findLastIndex(({ text }) => {
+      const row = parseRecord(text, options);
+      return typeof row !== 'string' && hasTotalLabel(row.fields);
+    });
+    const data = footer.slice(Math.max(total, 0)).find(({ text, offset }) => {
       const fields = this.#readValid(text);
       if (fields === null || (model !== undefined && fields.length < model.length)) return false;
-      const hasGap = fields.some(
-        (field, at) => isBlankField(field) && !isBlankField(model?.[at] ?? 'filled'),
-      );
+      const isExpected = (at: number): boolean =>
+        model === undefined || !isBlankField(model[at] ?? '');
+      const hasGap = fields.some((field, at) => isBlankField(field) && isExpected(at));
       return !hasGap && this.#findTotal(fields, offset) === null;
     });
     if (data === undefined) return;
@@ -100,7 +105,7 @@ export class Edges {
       return hasContent && (typeof row === 'string' || !hasOnlyFirstField(row.fields));
     });
     const rest = lastRow < 0 ? records : records.slice(0, lastRow);
-    // The first blank record below the last row, and what follows it.
+    // The lines from the last one back to the first blank record below the last row.
     const end = rest.slice(0, rest.findLastIndex(({ hasContent }) => !hasContent) + 1);
     const doubtful = end.findLast(
       ({ text, hasContent }) =>

@@ -26,7 +26,7 @@ export interface FileEnd {
    * it, this is the offset of the first of them, such as that of a total above a note.
    */
   readonly start: number;
-  /** The offset of the first of the last few lines with content. */
+  /** The offset from which a record may be a total: that of the fifth last line with content. */
   readonly near: number;
   /** The offset after the last line that is not empty. */
   readonly end: number;
@@ -170,7 +170,9 @@ export function watchFileEnd(
       // Wait for twice as many bytes, so that long lines are not searched again for each chunk.
       if (window.from(passed).length < 2 * held) return true;
       const lines = findLastLines();
-      passUpTo(lines.at(-1)?.start ?? passed);
+      // If the whole file has only these few lines, its first split must see its end.
+      const suspects = lines.slice(options.footerLines).filter((line) => line.hasContent);
+      passUpTo(suspects[SUSPECT_LINES_MAX]?.start ?? passed);
       assertFewBlankLines(lines);
       held = window.from(passed).length;
       return wantsMore;

@@ -24,15 +24,17 @@ export function isBlankRow(row: CsvFields): boolean {
   );
 }
 
-/** Returns true for a record such as `Orders for April,,`, which is how a title or a note is saved. */
+/**
+ * Returns true for a record such as `Orders for April,,`, which is how a title or a note is saved.
+ */
 export function hasOnlyFirstField(fields: readonly string[]): boolean {
   return fields.every((field, at) => isBlankField(field) === at > 0);
 }
 
 /**
- * Ends CSV that Lisping prints, if its last rows look like cleared rows or notes. A row of nulls has
- * no other spelling, and the printed file has no name that marks it as a program's output. Readers
- * skip this empty line, and no spreadsheet writes one with a CR into a file of bare LFs.
+ * Ends CSV that Lisping prints, if its last rows look like cleared rows or notes. A row of nulls
+ * has no other spelling, and the printed file has no name that marks it as a program's output.
+ * Readers skip this empty line, and no spreadsheet writes one with a CR into a file of bare LFs.
  */
 export const END_MARK = '\r\n';
 

@@ -19,7 +19,7 @@ import type { ScannedRecord } from './scanner.ts';
 import { hasTotalLabel } from './totals.ts';
 
 /** Lisping, Hadoop and Spark give their files such names, and write nothing but rows into them. */
-const PART_FILE = /(?:^|\/)part-(?:[mr]-)?\d{5}[^/]*$/;
+const PART_FILE = /(?:^|\/)part-(?:[mr]-)?\d{5}(?!\d)[^/]*$/;
 
 /** An array of fields, or an object keyed by column name. */
 export type CsvRecord = string[] | Record<string, unknown>;

@@ -71,7 +71,8 @@ function createRescan(
   const { readFile, decode } = context;
   if (readFile === undefined) return null;
   return (visit) => {
-    // The rows are read as plain fields, and whatever is wrong with them is left to their own split.
+    // The rows are read as plain fields, and whatever is wrong with them is left to their own
+    // split.
     const plain = {
       ...options,
       header: false,

@@ -9,8 +9,14 @@ import { isBlankField } from './non-rows.ts';
 
 type Fields = readonly string[];
 
-const TERM = String.raw`(?:(?:grand |sub-?)?tota(?:ls?|le|al|ux)|sum(?:m[ae])?|gesamt\w{0,30}|итого|合[計计]|[總総总][計计]|합계)`;
-const TERM_ALONE = new RegExp(String.raw`^[^\p{L}\d]*${TERM}\P{L}*$`, 'iu');
+const TERM = `(?:${[
+  '(?:grand ?|sub-?|eind)?tota(?:l[seit]?|al|ux)',
+  'sum(?:ma)?|(?:gesamt|end|zwischen)?summe|(?:ins)?gesamt|gesamt(?:betrag|ergebnis)',
+  'razem|toplam|celkem|(?:общий )?итого?|всего|[合集總総总][計计]|합계',
+].join('|')})`;
+const TERM_ALONE = new RegExp(String.raw`^[^\p{L}\d]*${TERM}[^\p{L}\d]*$`, 'iu');
+/** These terms name a level of totals, and so are no category even if they recur. */
+const LEVEL = /sub|grand|zwischen/i;
 const TERM_IN_WORDS = new RegExp(String.raw`(?<!\p{L})${TERM}(?!\p{L})|^\s*all(?!\p{L})`, 'iu');
 /** A longer field is prose, and no label. */
 const LABEL_LENGTH_MAX = 80;
@@ -21,7 +27,15 @@ const TOLERANCE = 1e-6;
  * After this many rows, the test of a weak label ends as soon as the sums have outgrown it.
  * Otherwise one empty field could make a task read all of a huge file.
  */
-const PATIENT_ROWS = 100_000;
+const SCANNED_ROWS_MIN = 100_000;
+/** With subtotals that have no label, as from SQL's ROLLUP, the rows add up to a multiple. */
+const MULTIPLES = [2, 3];
+
+/** How a file spells its numbers and its nulls. */
+interface Spelling {
+  readonly decimalMark?: DecimalMark | undefined;
+  readonly nulls: readonly string[];
+}
 
 /** The field that may mark a record as a total. */
 interface Label {
@@ -35,14 +49,17 @@ export function hasTotalLabel(fields: Fields): boolean {
   return first.length <= LABEL_LENGTH_MAX && TERM_ALONE.test(first);
 }
 
-function findLabel(fields: Fields): Label | null {
+function findLabel(fields: Fields, nulls: readonly string[]): Label | null {
   if (hasTotalLabel(fields))
     return { at: fields.findIndex((field) => !isBlankField(field)), kind: 'term' };
   const at = fields.findIndex(
     (field) => field.length <= LABEL_LENGTH_MAX && TERM_IN_WORDS.test(field),
   );
   if (at >= 0) return { at, kind: 'words' };
-  return fields.length > 1 && isBlankField(fields[0]!) ? { at: 0, kind: 'empty' } : null;
+  const [first = ''] = fields;
+  return fields.length > 1 && (isBlankField(first) || nulls.includes(first))
+    ? { at: 0, kind: 'empty' }
+    : null;
 }
 
 /** What is known of a record that is a total. */
@@ -50,8 +67,8 @@ export interface Total {
   readonly label: Label;
   /** True if it holds the sum of all other rows, so that skipping it alone is right. */
   readonly isProven: boolean;
-  /** True if the file seems to have subtotals too, or has rows below this one. */
-  readonly isAmongRows: boolean;
+  /** True if the file seems to have subtotals, or rows below this one, which no footer covers. */
+  readonly needsFilter: boolean;
 }
 
 /** The sums of the columns in which the suspect has a number. */
@@ -71,6 +88,7 @@ export class TotalTest {
   readonly #suspect: Fields;
   readonly #label: Label;
   readonly #marks: readonly DecimalMark[];
+  readonly #nulls: readonly string[];
   /** The positions of the suspect's numbers, and their values. */
   readonly #columns: readonly number[];
   readonly #amounts: readonly number[];
@@ -79,28 +97,30 @@ export class TotalTest {
   /** The rows between the suspect and the total or the header before it. */
   #ofGroup = new Sums();
   #isBelowSuspect = false;
-  #isAmongRows = false;
+  #hasRowsBelow = false;
   #hasOtherLabels = false;
   #hasNegatives = false;
   /** The fields that the suspect leaves blank, and that all rows without a label fill. */
   #gaps: readonly number[];
   /**
-   * In files that were joined, each has its total beside a header. So the label `recurs` only once
-   * another row has followed it.
+   * Whether another row has the suspect's label. In files that were joined, each has its total
+   * beside a header. So a row directly `after header` does not count, and any other is `pending`
+   * until a further row shows that no header follows it.
    */
   #recurrence: 'none' | 'after header' | 'pending' | 'recurs' = 'none';
 
   /** Returns null unless a record has a label and a number. */
-  static open(fields: Fields, mark: DecimalMark | undefined): TotalTest | null {
-    const label = findLabel(fields);
-    const test = label && new TotalTest(fields, label, mark ? [mark] : DECIMAL_MARKS.toReversed());
+  static open(fields: Fields, spelling: Spelling): TotalTest | null {
+    const label = findLabel(fields, spelling.nulls);
+    const test = label && new TotalTest(fields, label, spelling);
     return test !== null && test.#columns.length > 0 ? test : null;
   }
 
-  private constructor(suspect: Fields, label: Label, marks: readonly DecimalMark[]) {
+  private constructor(suspect: Fields, label: Label, { decimalMark, nulls }: Spelling) {
     this.#suspect = suspect;
     this.#label = label;
-    this.#marks = marks;
+    this.#marks = decimalMark ? [decimalMark] : DECIMAL_MARKS.toReversed();
+    this.#nulls = nulls;
     const positions = [...suspect.keys()];
     this.#columns = positions.filter((at) => this.#readNumber(suspect[at]) !== undefined);
     this.#amounts = this.#columns.map((at) => this.#readNumber(suspect[at])!);
@@ -109,10 +129,18 @@ export class TotalTest {
 
   /** True once the suspect is known to be data. Further records then change nothing. */
   get isData(): boolean {
-    if (this.#recurrence === 'recurs' && this.#gaps.length === 0) return true;
     const { values, rows } = this.#ofUnlabeled;
-    if (this.#label.kind === 'term' || this.#hasNegatives || rows < PATIENT_ROWS) return false;
-    return this.#amounts.every((amount, at) => amount === 0 || values[at]! > 1.01 * amount);
+    if (rows < SCANNED_ROWS_MIN) return false;
+    if (this.#isCategory) return true;
+    if (this.#label.kind === 'term' || this.#hasNegatives) return false;
+    const outgrows = (amount: number, at: number): boolean =>
+      values[at]! > (MULTIPLES.at(-1)! + 1) * amount;
+    return this.#amounts.every((amount, at) => amount === 0 || outgrows(amount, at));
+  }
+
+  get #isCategory(): boolean {
+    const isLevel = this.#label.kind === 'term' && LEVEL.test(this.#suspect[this.#label.at]!);
+    return this.#recurrence === 'recurs' && this.#gaps.length === 0 && !isLevel;
   }
 
   /** Takes the suspect's place among the records. */
@@ -136,9 +164,9 @@ export class TotalTest {
     else if (this.#recurrence === 'pending') this.#recurrence = 'recurs';
     else if (this.#recurrence === 'after header') this.#recurrence = 'none';
 
-    const kind = findLabel(fields)?.kind;
+    const kind = findLabel(fields, this.#nulls)?.kind;
     this.#hasNegatives ||= numbers.some((number = 0) => number < 0);
-    this.#isAmongRows ||= this.#isBelowSuspect;
+    this.#hasRowsBelow ||= this.#isBelowSuspect;
     this.#hasOtherLabels ||= hasSameLabel || (kind !== undefined && kind !== 'empty');
     this.#ofAll.add(numbers);
     if (kind === undefined) {
@@ -155,21 +183,40 @@ export class TotalTest {
     if (this.#recurrence === 'pending') this.#recurrence = 'recurs';
     if (this.isData) return null;
     const label = this.#label;
-    // Two equal numbers in a row are common, so one row is no evidence for a weak label.
-    const holds = ({ values, rows }: Sums): boolean =>
-      rows >= (label.kind === 'term' ? 1 : 2) &&
-      this.#amounts.some(
-        (amount, at) =>
-          amount !== 0 && Math.abs(values[at]! - amount) <= TOLERANCE * Math.abs(amount),
+    const isGrandTotal = this.#holds(this.#ofUnlabeled);
+    if (this.#isCategory && !isGrandTotal) return null;
+    const all = this.#ofAll;
+    const hasSubtotals = all.rows > 3 && MULTIPLES.some((times) => this.#holds(all, times));
+    const holdsAny =
+      isGrandTotal ||
+      hasSubtotals ||
+      this.#holds(all) ||
+      (!this.#hasRowsBelow && this.#holds(this.#ofGroup));
+    if (label.kind !== 'term' && !holdsAny) return null;
+
+    const exact = this.#amounts.flatMap((amount, at) =>
+      amount === 0 ? [] : [isClose(all.values[at], amount, 0)],
+    );
+    const isProven = exact.includes(true) && (label.kind === 'term' || !exact.includes(false));
+    const needsFilter = this.#hasRowsBelow || (!isProven && (hasSubtotals || this.#hasOtherLabels));
+    return { label, isProven, needsFilter };
+  }
+
+  /**
+   * Returns true if the rows add up to `times` the suspect's last or largest number. Its others are
+   * too often an id or a count, for which 1 + 2 = 3 by chance. So is a single equal row.
+   */
+  #holds({ values, rows }: Sums, times = 1): boolean {
+    const sizes = this.#amounts.map(Math.abs);
+    const largest = sizes.indexOf(sizes.reduce((a, b) => Math.max(a, b)));
+    return [sizes.length - 1, largest].some((at) => {
+      // A spreadsheet saves each amount as it shows it, but adds up the unrounded ones.
+      const places = /[.,](\d{1,2})\s*$/.exec(this.#suspect[this.#columns[at]!]!)?.[1]?.length;
+      const rounding = places === undefined ? 0 : Math.sqrt(rows) / 10 ** places;
+      return (
+        rows > 1 && sizes[at] !== 0 && isClose(values[at], times * this.#amounts[at]!, rounding)
       );
-    if (label.kind !== 'term' && ![this.#ofAll, this.#ofUnlabeled, this.#ofGroup].some(holds))
-      return null;
-    const isProven = holds(this.#ofAll);
-    return {
-      label,
-      isProven,
-      isAmongRows: this.#isAmongRows || (!isProven && this.#hasOtherLabels),
-    };
+    });
   }
 
   #readNumber(field = ''): number | undefined {
@@ -179,4 +226,8 @@ export class TotalTest {
     }
     return undefined;
   }
+}
+
+function isClose(sum: number | undefined, amount: number, rounding: number): boolean {
+  return sum !== undefined && Math.abs(sum - amount) <= rounding + TOLERANCE * Math.abs(amount);
 }

@@ -7,7 +7,7 @@ import { csv } from '../csv/csv.ts';
 import { hasOnlyFirstField } from '../csv/non-rows.ts';
 import { hasTotalLabel, TotalTest, type Total } from '../csv/totals.ts';
 import { lines } from '../lines/lines.ts';
-import { isBlank, isPresent, type Fields } from './csv-header.ts';
+import { isBlank, isPresent, NULLS, type Fields } from './csv-header.ts';
 import type { CsvFile } from './csv-records.ts';
 import { ENDING_BYTES, parseExcerpt } from './excerpt.ts';
 import { areMostlyTyped, areTyped } from './guess-spelled.ts';
@@ -47,7 +47,7 @@ export function findFooter(file: CsvFile, rows: readonly Fields[]): Footer | nul
     records.unshift(fields);
     const footer = { text, records: [...records], lineCount: at + 1 };
     const total = findTotal(fields, above);
-    if (total?.isAmongRows === true) break;
+    if (total?.needsFilter === true) break;
     if (total !== null) {
       const isProven = isWhole && total.isProven && total.label.kind === 'term' && !mayDropData;
       return { ...footer, kind: isProven ? 'proven total' : 'likely total' };
@@ -93,7 +93,7 @@ function parseLine(line: string, { excerpt, dialect }: CsvFile): Fields | undefi
 
 /** Applies the test of a run to a record, which may be one of the `rows`. */
 function findTotal(fields: Fields, rows: readonly Fields[]): Total | null {
-  const test = TotalTest.open(fields, undefined);
+  const test = TotalTest.open(fields, { nulls: NULLS });
   if (test === null) return null;
   for (const row of rows) {
     if (row === fields) test.addSuspect();

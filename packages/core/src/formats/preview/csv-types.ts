@@ -94,8 +94,8 @@ function guessSpelling(
 
 /**
  * Returns true for `1,3`, `2` and `2,4`, which may be the boxes that were ticked in a survey. Few
- * files with commas as delimiters have a decimal comma, so it needs a value such as `0,5` or `4,05`,
- * or two digits after the comma of every value.
+ * files with commas as delimiters have a decimal comma, so it needs a value such as `0,5` or
+ * `4,05`, or two digits after the comma of every value.
  */
 function mayBeLists(texts: Fields): boolean {
   const areLists = texts.every((text) => /^[1-9]\d*(?:,[1-9]\d?)?$/.test(text));

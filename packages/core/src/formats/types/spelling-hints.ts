@@ -115,7 +115,7 @@ export function explainDayNumber(field: Field, text: string): string | undefined
   const days = Math.floor(Number(text));
   const conversion = (origin: string): string =>
     `it is ${addTime(origin, { days })}: \`addTime('${origin}', { days: Math.floor(n) })\``;
-  return `This may be a number of days. If it is a spreadsheet's serial number, ${conversion('1899-12-30')}. If it counts the days since 1970, ${conversion('1970-01-01')}. To convert it in map(), ${declareAs('number', field)}.`;
+  return `This may be a number of days. If it is a spreadsheet's serial number, ${conversion('1899-12-30')}. If it counts the days since 1970, ${conversion('1970-01-01')}. A fraction is the time of day. To convert it in map(), ${declareAs('number', field)}.`;
 }
 
 function suggestDateOrder(

@@ -120,7 +120,7 @@ export const WARNINGS = {
   LISPING_W_FOOTER_ROW: {
     severity: 'stop',
     summary: '`footerLines` skips a line that looks like a row',
-    hint: 'If only some files have a footer, set `footerLines: 0`, and drop the totals with filter(). Or read those files as an input of their own.',
+    hint: 'Check the number in `footerLines`. If only some files have a footer, set `footerLines: 0`, and drop the totals with filter(). Or read those files as an input of their own.',
   },
   LISPING_W_GROUP_MEMORY: {
     severity: 'note',

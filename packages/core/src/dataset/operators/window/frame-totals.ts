@@ -4,8 +4,8 @@
 // 4 and 7. So a sliding frame uses two stacks (Tangwongsan et al., "Low-Latency Sliding-Window
 // Aggregation in Worst-Case Constant Time"). Rows enter at the back, where they share one
 // accumulator. Each row of the front has an accumulator of itself and the rest of the front, here
-// 9, 7 and 7. The result merges the first row's accumulator with that of the back. When the front is
-// used up, all rows move to it. So each row is added twice, whatever the size of the frame.
+// 9, 7 and 7. The result merges the first row's accumulator with that of the back. When the front
+// is used up, all rows move to it. So each row is added twice, whatever the size of the frame.
 import { copyRow, estimateBytes, Queue, WHOLE } from '@lisping/core';
 import type { Aggregate } from '../aggregate.ts';
 import { ACCUMULATOR_BYTES } from '../group-table.ts';
