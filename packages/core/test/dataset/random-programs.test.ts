@@ -544,7 +544,8 @@ function runModel({ steps, sinks, first, tables: { inCsv, inJson, inParquet, inP
 function runsOf({ steps, sinks, first, layout, tables: given, engine, ...sizes }: Case) {
   const schema = { k: `${given.type}?`, s: 'string?', n: 'number?', hash: 'int' } as const;
   const tried = tryRead('dirty', jsonLines({ schema }));
-  const inCsv = read('csv', csv({ schema, header: true, nulls: ['null'] }));
+  // A row whose key is null may hold the sum of the others by chance.
+  const inCsv = read('csv', csv({ schema, header: true, nulls: ['null'], footerLines: 0 }));
   const inParquet = read('parquet', parquet({ schema }));
   const datasets = apply(steps, [
     fromRows(given.inProgram),

@@ -214,7 +214,7 @@ function write(format: OutputFormat<never>, rows: Row[]): WrittenFile[] | null {
       // A directory is a key, in which -0 is 0.
       const expected = own.map((row) => (row['p'] === 0 ? { ...row, p: 0 } : row));
       const bytes = Buffer.concat(pieces.map((piece) => Buffer.from(piece)));
-      return { path: `${directory}/part`, bytes, rows: expected };
+      return { path: `${directory}/part-00000`, bytes, rows: expected };
     });
   } catch (error) {
     if (error instanceof Error && REFUSALS.test(error.message)) return null;

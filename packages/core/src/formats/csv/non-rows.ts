@@ -40,8 +40,13 @@ export const END_MARK = '\r\n';
 
 /** Returns `END_MARK` if printed CSV that ends with this text needs it, and otherwise ''. */
 export function markEnd(tail: string): string {
-  // A line of only delimiters, and then only lines that end with one.
-  return /(?:^|\n)([^\w\n"])\1*\n(?:.*\1\n){0,5}$/.test(tail) ? END_MARK : '';
+  // A line of only delimiters, and then only lines that end with one. Blanks may surround them.
+  const isMistakable = (text: string): boolean =>
+    /(?:^|\n)([^\w\n"])\1*\n(?:.*\1\n){0,5}$/.test(text);
+  const withoutSpaces = tail.replaceAll(' ', '');
+  return [tail, withoutSpaces, withoutSpaces.replaceAll('\t', '')].some(isMistakable)
+    ? END_MARK
+    : '';
 }
 
 /** Creates a test for whether a line is neither empty, nor a comment, nor a blank row. */

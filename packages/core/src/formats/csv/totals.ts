@@ -74,11 +74,15 @@ export interface Total {
 /** The sums of the columns in which the suspect has a number. */
 class Sums {
   readonly values: number[] = [];
+  /** How many numbers other than 0 each sum has. */
+  readonly terms: number[] = [];
   rows = 0;
 
   add(numbers: readonly (number | undefined)[]): void {
-    for (const [at, number] of numbers.entries())
+    for (const [at, number] of numbers.entries()) {
       this.values[at] = (this.values[at] ?? 0) + (number ?? 0);
+      this.terms[at] = (this.terms[at] ?? 0) + (number ? 1 : 0);
+    }
     this.rows++;
   }
 }
@@ -204,9 +208,9 @@ export class TotalTest {
 
   /**
    * Returns true if the rows add up to `times` the suspect's last or largest number. Its others are
-   * too often an id or a count, for which 1 + 2 = 3 by chance. So is a single equal row.
+   * too often an id or a count, for which 1 + 2 = 3 by chance. So is a single equal number.
    */
-  #holds({ values, rows }: Sums, times = 1): boolean {
+  #holds({ values, terms, rows }: Sums, times = 1): boolean {
     const sizes = this.#amounts.map(Math.abs);
     const largest = sizes.indexOf(sizes.reduce((a, b) => Math.max(a, b)));
     return [sizes.length - 1, largest].some((at) => {
@@ -214,7 +218,9 @@ export class TotalTest {
       const places = /[.,](\d{1,2})\s*$/.exec(this.#suspect[this.#columns[at]!]!)?.[1]?.length;
       const rounding = places === undefined ? 0 : Math.sqrt(rows) / 10 ** places;
       return (
-        rows > 1 && sizes[at] !== 0 && isClose(values[at], times * this.#amounts[at]!, rounding)
+        (terms[at] ?? 0) > 1 &&
+        sizes[at] !== 0 &&
+        isClose(values[at], times * this.#amounts[at]!, rounding)
       );
     });
   }

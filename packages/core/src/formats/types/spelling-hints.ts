@@ -33,7 +33,7 @@ export function suggestSpelling(
   if (SPREADSHEET_ERROR.test(text))
     return `${text} is the error of a spreadsheet's formula. Correct the formula, and save the file again. If it means null in CSV, declare the column as '${field.type.name}?', and list it in \`nulls\` beside ''.`;
   if ((kind === 'integer' || kind === 'fraction') && /\p{Sc}/u.test(text) && /\d/.test(text))
-    return `The column's type allows no currency sign. Save the column without one, or declare it as 'string${field.isNullable ? '?' : ''}', and convert it in map().`;
+    return `The column's type allows no currency sign. Save the file without one, or declare the column as 'string${field.isNullable ? '?' : ''}', and convert it in map().`;
   switch (kind) {
     case 'integer':
       if (mayBeRoundedInteger(toPlainNumeral(text, options.decimalMark ?? '.') ?? ''))
