@@ -27,6 +27,14 @@ const sandbox = useSandbox(
     'old/node_modules/typescript/tsc.cjs': 'console.log("error TS5023: Unknown compiler option.")',
     'old/right.ts': program('untyped([5].includes(order.price ?? 0))'),
     'old/wrong.ts': WRONG,
+    'exact/tsconfig.json': JSON.stringify({
+      compilerOptions: { exactOptionalPropertyTypes: true },
+      exclude: ['dist'],
+    }),
+    'exact/dist/stale.d.ts': "import './stale-source.ts';",
+    'exact/dist/stale-source.ts': "export const stale: number = '';",
+    'exact/job.ts': `${program('true')}
+      export const twice = (row: { n?: number } | { m: 1 }) => ('n' in row ? 2 * row.n : 0);`,
     'killed/node_modules/typescript/package.json': MANIFEST,
     'killed/node_modules/typescript/tsc.cjs': "process.kill(process.pid, 'SIGKILL');",
     'killed/job.ts': program('true'),
@@ -61,6 +69,10 @@ test('the test of a replay skips the compiler if the types would stop it', async
 test('an old compiler and old options neither stop a right program nor hide a mistake', async () => {
   expect(await json('run', 'old/right.ts', '--output=right')).not.toHaveProperty('error');
   expect(await json('run', 'old/wrong.ts', '--output=out')).toMatchObject({ error: MISTAKE });
+});
+
+test("a program that is right by the project's options runs, whatever it excludes", async () => {
+  expect(await json('run', 'exact/job.ts', '--output=exact-out')).not.toHaveProperty('error');
 });
 
 test('a compiler that cannot finish stops a run, unless it is skipped', async () => {

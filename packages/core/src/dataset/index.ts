@@ -5,7 +5,15 @@ export { declareSideFile, type SideFile } from './api/side-file.ts';
 export type { Aggregator, Aggregators, Results } from './api/aggregate-types.ts';
 export { DELETE } from './logical/expressions.ts';
 export type { RejectedRecord, RejectedRow } from './logical/rejected.ts';
-export type { Descending, Key, SortKey, Numeric, Scalar } from './api/key-types.ts';
+export type {
+  AnyIfUntyped,
+  Descending,
+  Key,
+  OrderedKey,
+  SortKey,
+  Numeric,
+  Scalar,
+} from './api/key-types.ts';
 export type { JobContext, RowContext } from './api/context-types.ts';
 export type {
   Dataset,

@@ -120,6 +120,7 @@ export function resolveConfig(job: string, running: RunningCopy, scope: Scope): 
     compilerOptions,
     files: [job, SENTINEL, findNodeDeclarations(job, running)],
     include: declarationPatterns(project),
+    exclude: project?.config.exclude?.map((pattern) => resolve(home, pattern)),
   };
   return { json, project, modules: modules[0] };
 }
@@ -131,9 +132,12 @@ export function resolveConfig(job: string, running: RunningCopy, scope: Scope): 
  */
 function selectMeaningfulOptions(own: TsConfigJson.CompilerOptions): TsConfigJson.CompilerOptions {
   const { customConditions, experimentalDecorators = false, jsx, lib } = own;
+  const { exactOptionalPropertyTypes = false } = own;
   return {
     ...(lib && { lib: ['esnext', ...lib] }),
     experimentalDecorators,
+    // With it, `'name' in row` proves that the property is not undefined.
+    exactOptionalPropertyTypes,
     ...(customConditions && { customConditions }),
     ...(jsx && { jsx: 'preserve' }),
   };
