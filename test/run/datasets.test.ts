@@ -65,7 +65,7 @@ test.each([
 
 // prettier-ignore
 test.each([
-  ['sales.groupBy("id").sortBy("n").aggregate((a) => ({ top: a.first(1) }))', 'SORT_IGNORED'],
+  ['sales.groupBy("id").sortBy("n").aggregate((a) => ({ n: a.fold({ start: () => 0, add: (n) => n + 1, merge: Math.max }) }))', 'SORT_IGNORED'],
   ['sales.leftJoin(items, "id", (item) => String(item.id))', 'JOIN_KEY_TYPES'],
   ['sales.antiJoin(items, (sale) => [1, sale.id], (item) => [1, String(item.id)], { broadcast: true })', 'JOIN_KEY_TYPES'],
 ])('%s stops with %s', async (exported, code) => {
