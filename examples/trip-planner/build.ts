@@ -11,7 +11,10 @@ const JOB = new URL('job.ts', import.meta.url);
 const ROWS = read('rows', jsonLines<Output>());
 
 /** `on` is `hadoop`, or the `HOST:PORT` of a live cluster. [default: this machine] */
-export type BuildOptions = Pick<RunOptions, 'on' | 'secretFile' | 'signal' | 'onProgress'>;
+export type BuildOptions = Pick<
+  RunOptions,
+  'on' | 'secretFile' | 'signal' | 'onProgress' | 'onNotice'
+>;
 
 /** Runs the pipeline on a feed and loads its output. It leaves no files behind. */
 export async function build(feed: string, options: BuildOptions): Promise<Network> {
@@ -34,8 +37,7 @@ export async function build(feed: string, options: BuildOptions): Promise<Networ
   }
 }
 
-function compute(input: string, output: string, { on, secretFile, ...rest }: BuildOptions) {
-  const options = { ...rest, onNotice: console.error };
+function compute(input: string, output: string, { on, secretFile, ...options }: BuildOptions) {
   if (on !== 'hadoop') return run(JOB, { ...options, input, output, on, secretFile });
   const onHadoop = (remote: string) =>
     submit(JOB, { ...options, input: `${remote}/feed`, output: `${remote}/out`, fetch: output });

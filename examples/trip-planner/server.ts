@@ -6,7 +6,7 @@ import { build, withoutScratch, type BuildOptions } from './build.ts';
 import type { Network } from './network.ts';
 
 type Status =
-  | { state: 'building'; progress?: RunProgress }
+  | { state: 'building'; progress?: RunProgress | undefined; notice?: string }
   | { state: 'ready' | 'canceled' }
   | { state: 'failed'; error: string };
 
@@ -28,8 +28,18 @@ export function createPlanner(feed: string, options: Pick<BuildOptions, 'on' | '
     const started = Date.now();
     publish({ state: 'building' });
     try {
-      const onProgress = (progress: RunProgress) => publish({ state: 'building', progress });
-      network = await build(feed, { ...options, signal, onProgress });
+      let progress: RunProgress | undefined;
+      const onProgress = (next: RunProgress) => {
+        if (JSON.stringify(next) === JSON.stringify(progress)) return;
+        progress = next;
+        publish({ state: 'building', progress });
+      };
+      // A notice says why the build waits. It stays on the page until the build progresses.
+      const onNotice = (notice: string) => {
+        console.error(notice);
+        publish({ state: 'building', progress, notice });
+      };
+      network = await build(feed, { ...options, signal, onProgress, onNotice });
       builtAt = Date.now();
       console.log(
         `Indexed ${network.stops.size} stops and ${network.routes.size} routes in ${((builtAt - started) / 1000).toFixed(1)} s`,

@@ -190,6 +190,29 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
     await expectShortWay();
   });
 
+  test('follows a link that is pasted into the open tab, and names the limit on transfers', async () => {
+    const page = await open();
+    await search(page, 'Alder Gate', 'Mill Road');
+    await textOf(page, '#results').toContain('at most one transfer were tried');
+    const link = page.url();
+    await search(page, 'Mill Road', 'Castle Heights');
+    await page.goto(link);
+    await expect.poll(() => page.inputValue('#from'), WAIT).toBe('Alder Gate');
+    expect(await page.inputValue('#to')).toBe('Mill Road');
+  });
+
+  test('keeps the trip in view when the window gets narrower', async () => {
+    const page = await open();
+    await search(page, 'Alder Gate', 'Mill Road');
+    await page.locator('#map .line').first().waitFor();
+    await page.setViewportSize({ width: 740, height: 800 });
+    const isInView = `[...document.querySelectorAll('#map .marker')].every((marker) => {
+      const [{ x }, map] = [marker, document.querySelector('#map')].map((e) => e.getBoundingClientRect());
+      return x > map.left && x < map.right;
+    })`;
+    await expect.poll(() => page.evaluate(isInView), WAIT).toBe(true);
+  });
+
   test('chooses the stop under a click on the map', async () => {
     const page = await open();
     await page.fill('#to', 'Castle Heights');

@@ -20,9 +20,15 @@ const line = (route, patterns, options) =>
 /** Leaflet would read a string as HTML. */
 const label = ({ name }) => Object.assign(document.createElement('b'), { textContent: name });
 
+/** Repeats the last fit, for a window of another size. */
+let refit = () => {};
+map.on('resize', () => refit());
+
 function fit(ids, margin) {
   const bounds = L.latLngBounds(locate(ids));
-  if (bounds.isValid()) map.fitBounds(bounds.pad(margin), { maxZoom: 16, animate: false });
+  if (!bounds.isValid()) return;
+  refit = () => map.fitBounds(bounds.pad(margin), { maxZoom: 16, animate: false });
+  refit();
 }
 
 export function drawNetwork(newStops, newRoutes, onStopClick) {

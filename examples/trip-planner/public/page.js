@@ -51,9 +51,13 @@ async function loadNetwork() {
   $('summary').textContent = `${count(stops.size, 'stop')} · ${count(routes.size, 'route')}`;
   $('warnings').textContent = network.warnings.join('\n');
   drawNetwork(stops, routes, choose);
-  const trip = new URLSearchParams(location.hash.slice(1));
-  for (const input of [from, to]) input.value ||= stops.get(trip.get(input.id))?.label ?? '';
+  for (const input of [from, to]) input.value ||= linkedStop(input);
   await search();
+}
+
+/** Returns the label of the stop that the address names for an input. */
+function linkedStop({ id }) {
+  return stops.get(new URLSearchParams(location.hash.slice(1)).get(id))?.label ?? '';
 }
 
 async function search() {
@@ -87,6 +91,13 @@ async function search() {
       ...group.map((connection) => card(ends, connection)),
     );
   }
+  $('results').append(
+    element(
+      'p',
+      {},
+      'Only trips with at most one transfer were tried. More may give a shorter one.',
+    ),
+  );
   $('results').querySelector('input').click();
 }
 
@@ -117,7 +128,7 @@ function card(ends, legs) {
   return element('label', { className: 'connection' }, radio, ...rows);
 }
 
-function showStatus({ state, progress, error = '', on = 'this machine' }) {
+function showStatus({ state, progress, notice = '', error = '', on = 'this machine' }) {
   const isBuilding = state === 'building';
   const fallback = builtAt ? ' Showing the previous result.' : '';
   $('status').textContent = {
@@ -129,6 +140,7 @@ function showStatus({ state, progress, error = '', on = 'this machine' }) {
     failed: `The build failed.${fallback}`,
     offline: 'The server is not responding.',
   }[state];
+  $('notice').textContent = notice;
   $('error').textContent = error;
   $('rebuild').hidden = isBuilding || state === 'offline';
   $('cancel').hidden = $('progress').hidden = !isBuilding;
@@ -145,6 +157,11 @@ events.onmessage = async ({ data }) => {
   showStatus(status);
   if (isNew) await loadNetwork();
 };
+addEventListener('hashchange', () => {
+  if (builtAt === undefined) return; // `loadNetwork` will read the address
+  for (const input of [from, to]) input.value = linkedStop(input);
+  return search();
+});
 $('rebuild').onclick = () => request('build', 'PUT');
 $('cancel').onclick = () => request('build', 'DELETE');
 $('swap').onclick = () => {
