@@ -66,6 +66,26 @@ describe('the page', { tags: 'needs-chromium' }, () => {
     await page.getByRole('alert').getByText('does not answer').waitFor();
   });
 
+  test('does not count a replica that shuts down as healthy', async () => {
+    const cluster = busyCluster(2);
+    const replicas = cluster.replicas.with(1, {
+      ...cluster.replicas[1]!,
+      state: 'draining',
+      running: 0,
+    });
+    const page = await open((await serveCluster({ ...cluster, replicas })).url);
+    expect(await page.innerText('#totals')).toMatch(
+      /Healthy replicas\s+1\s+Slots in use\s+4\s+of 4/,
+    );
+  });
+
+  test("shows the count of reduces at a phone's width", async () => {
+    const page = await open((await serveCluster(busyCluster(3))).url);
+    await page.setViewportSize({ width: 360, height: 800 });
+    const { x, width } = (await page.locator('#jobs .meter span').nth(1).boundingBox())!;
+    expect(x + width).toBeLessThan(360);
+  });
+
   test('shows the commands in its hints as code', async () => {
     const server = await serveCluster({ ...busyCluster(20), jobs: [] });
     const page = await open(server.url);

@@ -58,6 +58,10 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
       'first.ts': FIRST,
       'throws.ts': THROWS,
       'count.ts': WORD_COUNT,
+      'late.ts': jobFile(`
+        map(line, emit) { emit('k', line); },
+        reduce(key, [first], emit) { emit(key, first); },`),
+      'long/a.txt': `${'x'.repeat(400)} early\n${'x'.repeat(400)} later\n`,
       'dataset.ts': DATASET,
       'tables/left.txt': 'a\na\nb\nc\n',
       'tables/right.txt': 'a\nb\nd\n',
@@ -152,6 +156,85 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     expect((await height('.schedule .stem')) / (await height('line.fault-free'))).toBeCloseTo(
       jobTime.slowestMicroseconds / jobTime.faultFreeMicroseconds,
     );
+  });
+
+  test('gives the slowest schedule the ratio that its replay prints', async () => {
+    const flags = '--replicas 3 --fail-rate 0.5 --schedules 8 --seed 3 --report own.html --json';
+    const { replay } = JSON.parse((await sim(`count.ts --input in ${flags}`)).stdout);
+    const { stdout } = await sandbox.lisping('replay', replay, 'count.ts');
+    const [time = 'a time'] = /[\d.]+ s \([\d.]+×\)/.exec(stdout) ?? [];
+    const page = await open('own.html', '#v=summary');
+    expect(await page.innerText('.job-times .legend')).toContain(`in the Timeline: ${time}`);
+  });
+
+  test('shows lanes in a low window, although the program has several passes', async () => {
+    await sim('dataset.ts --input tables --replicas 3 --faults swarm --seed 1 --report low.html');
+    const page = await open('low.html', '#v=timeline');
+    await page.setViewportSize({ width: 1366, height: 640 });
+    await painted(page);
+    expect((await page.locator('.diagram').boundingBox())?.height).toBeGreaterThan(320);
+    expect(await page.innerText('header .facts')).not.toContain('×');
+  });
+
+  test('accounts for every crash of the headline in Losses', async () => {
+    const page = await open('passed.html', '#v=losses');
+    const crashes = Number.parseInt(await page.innerText('.headline'));
+    const listed = await page.locator('.losses :is(tbody th, .harmless)').allInnerTexts();
+    const replicas = listed.flatMap((text) => /^(\S+): crashes/.exec(text)?.[1] ?? []);
+    expect(new Set(replicas).size).toBe(crashes);
+  });
+
+  test('says under the pointer when the output of a bar was lost, and where it ran again', async () => {
+    const page = await open('passed.html', '#v=timeline');
+    // The first maps of all replicas run a tenth of the way into the diagram.
+    const tips = await page.evaluate<string[]>(`(() => {
+      const canvas = document.querySelector('.scroller canvas');
+      const { left, top, width, height } = canvas.getBoundingClientRect();
+      return Array.from({ length: height / 4 }, (_, step) => {
+        const at = { clientX: left + width * 0.16, clientY: top + 4 * step };
+        canvas.dispatchEvent(new PointerEvent('pointermove', at));
+        return document.querySelector('.tip').textContent;
+      });
+    })()`);
+    expect(tips.join('\n')).toMatch(
+      /committed, took .*Output lost at [\d.]+ s\. .* Ran again as map-\S+ on replica-\d+\./,
+    );
+  });
+
+  test('finds a restart, and an event by its rounded time', async () => {
+    const page = await open('passed.html', '#q=restarts');
+    expect(await page.innerText('.rows .what')).toBe('restarts: incarnation 2');
+    const times: number[] = traceLines().map((line) => JSON.parse(line).at);
+    const at = times.find((time, i) => time % 1000 > 500 && time - (times[i - 1] ?? time) > 1000)!;
+    await page.fill('.search input', (at / 1e6).toFixed(3));
+    await painted(page);
+    await expect.poll(() => page.textContent('.moment')).toContain(`${(at / 1e6).toFixed(6)} s`);
+  });
+
+  test('goes back through searches and tabs, to the same place in Losses', async () => {
+    const page = await open('passed.html', '#v=losses');
+    await page.setViewportSize({ width: 1280, height: 400 });
+    const scrolled = `document.querySelector('.losses').scrollTop`;
+    const link = page.locator('.loss a').last();
+    await link.click();
+    await painted(page);
+    await page.fill('.search input', 'assign');
+    await painted(page);
+    await page.click('[role=tab][data-tab=summary]');
+    await painted(page);
+    for (const hash of [/v=timeline.*q=assign/, /v=timeline(?!.*q=)/, /v=losses/]) {
+      await page.goBack();
+      await painted(page);
+      expect(page.url()).toMatch(hash);
+    }
+    expect(await page.evaluate(scrolled)).toBeGreaterThan(0);
+    expect(await page.innerText(':focus')).toBe(await link.innerText());
+  });
+
+  test('shows where two long records of a failure differ', async () => {
+    await sim('late.ts --input long --replicas 2 --report late.html');
+    const records = await (await open('late.html')).locator('.input td').allInnerTexts();
+    expect(records.map((text) => text.slice(-5))).toEqual(['early', 'later']);
   });
 
   test("shows a swarm's settings, and the ratio that a replay of its schedule has", async () => {

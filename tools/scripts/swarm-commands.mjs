@@ -45,5 +45,5 @@ export async function runCommandBatch({ name, replicas: [least, most] }, seed, s
   if (result.verdict !== 'passed' && violations.length === 0)
     violations.push(`${heading}\n  ${result.error.message}`);
   const { events, faults } = result;
-  return { schedules, events, faults, marks: {}, violations };
+  return { schedules, events, faults, marks: {}, excuses: {}, violations };
 }

@@ -5,6 +5,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
 import {
+  EXCUSES,
   FAULT_KINDS,
   referenceWorkload,
   simulate,
@@ -33,7 +34,7 @@ const command = (name, ...replicas) => ({ name, replicas, isCommand: true });
 /**
  * Each cluster with its percentage of the schedules. The slowest come first, to balance the
  * threads. The commands take most of the time, since their schedules are far longer. The small
- * clusters reach rare states more cheaply, and count the marks.
+ * clusters reach rare states more cheaply, and count the marks and the excuses.
  */
 const PLAN = [
   [1, command('word count', 200, 200)],
@@ -51,7 +52,7 @@ const PLAN = [
 ];
 
 function emptyTotals() {
-  return { schedules: 0, events: 0, faults: {}, marks: noMarks(), violations: [] };
+  return { schedules: 0, events: 0, faults: {}, marks: noMarks(), excuses: {}, violations: [] };
 }
 
 function addCounts(totals, counts) {
@@ -63,6 +64,8 @@ async function runBatch({ planIndex, seed, schedules }) {
   const [, cluster] = PLAN[planIndex];
   if (cluster.isCommand) return await runCommandBatch(cluster, seed, schedules);
   const totals = emptyTotals();
+  /** The excuses of the current schedule. Each counts once, however often it is needed. */
+  const excuses = new Set();
   while (totals.schedules < schedules) {
     const result = simulate({
       ...optionsFor(cluster),
@@ -70,7 +73,14 @@ async function runBatch({ planIndex, seed, schedules }) {
       schedules: schedules - totals.schedules,
       faults: withStragglersFromStart(swarmFaults),
       knobs: swarmKnobs,
-      observe: () => [new Marks(totals.marks)],
+      observe: () => {
+        excuses.clear();
+        return [new Marks(totals.marks)];
+      },
+      onExcuse: (excuse) => {
+        if (!excuses.has(excuse)) addCounts(totals.excuses, { [excuse]: 1 });
+        excuses.add(excuse);
+      },
     });
     totals.schedules += result.schedules;
     totals.events += result.events;
@@ -154,6 +164,7 @@ async function main() {
     totals.events += result.events;
     addCounts(totals.faults, result.faults);
     addCounts(totals.marks, result.marks);
+    addCounts(totals.excuses, result.excuses);
     totals.violations.push(...result.violations);
     for (const violation of result.violations) console.log(`\n${violation}`);
   };
@@ -167,6 +178,7 @@ async function main() {
     ...printCounts('Faults injected', FAULT_KINDS, totals.faults),
     ...printCounts('Marks hit', MARKS, totals.marks),
   ];
+  printCounts('Schedules that needed an excuse', EXCUSES, totals.excuses);
   if (unseen.length > 0) console.log(`\nNever seen: ${unseen.join('; ')}`);
   const seconds = Math.round((performance.now() - started) / 1000);
   console.log(

@@ -5,6 +5,7 @@ const jobTime = {
   schedules: 1,
   meanMicroseconds: 37e6,
   slowestMicroseconds: 37e6,
+  slowestFaultFreeMicroseconds: 25e6,
   faultFreeMicroseconds: 25e6,
   baseline: 'mean' as const,
 };

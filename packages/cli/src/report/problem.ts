@@ -3,6 +3,7 @@ import { formatCount, type InputBytes, type Warning } from '@lisping/core';
 import type { LabeledText, ReportedProblem } from '@lisping/sim/report';
 import {
   describeAmount,
+  describePair,
   fit,
   shownRecords,
   tabulateOutputs,
@@ -40,11 +41,23 @@ function reportedInput(
   input: FailingInput,
   inputs: readonly InputBytes[],
 ): ReportedProblem['input'] {
-  const records = shownRecords(input).map((record) => ({
+  const shown = shownRecords(input);
+  const texts = shown.map(({ text }) => text);
+  const records = shown.map((record) => ({
     position: escapeLine(positionOf(record, input, inputs)),
-    text: fit(escapeRecord(record.text), RECORD_WIDTH, RECORD_ROWS).join(''),
+    text: describeRecord(record.text, texts),
   }));
   return { amount: describeAmount(input), records, omitted: input.count - records.length };
+}
+
+/** Shortens a long record. If it would then look like another, it shows where the two differ. */
+function describeRecord(text: string, others: readonly string[]): string {
+  const start = (each: string): string =>
+    fit(escapeRecord(each), RECORD_WIDTH, RECORD_ROWS).join('');
+  const lookalike = others.find((other) => other !== text && start(other) === start(text));
+  if (lookalike === undefined) return start(text);
+  const [described = ''] = describePair([text, lookalike], RECORD_WIDTH);
+  return fit(described, RECORD_WIDTH).join('');
 }
 
 function reportedOutputs(outputs: NonNullable<Failure['outputs']>): ReportedProblem['outputs'] {

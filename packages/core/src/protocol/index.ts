@@ -22,13 +22,7 @@ export type { Client, ClientOptions } from './client/client.ts';
 
 // The codec of control messages, and schemas for the values that hosts read from requests, files
 // and task processes.
-export {
-  decodeMessage,
-  encodedSize,
-  encodeMessage,
-  PROTOCOL_VERSION,
-  type Route,
-} from './wire/codec.ts';
+export { decodeMessage, encodeMessage, PROTOCOL_VERSION, type Route } from './wire/codec.ts';
 export { journalEntrySchema } from './wire/journal.ts';
 export {
   attemptIdSchema,

@@ -12,6 +12,11 @@ export interface JobTime {
   /** The longest of them. */
   readonly slowestMicroseconds: number;
   /**
+   * The time of that slowest schedule without its faults, as its replay prints it. Null if the job
+   * does not succeed without them.
+   */
+  readonly slowestFaultFreeMicroseconds: number | null;
+  /**
    * The time without faults of the schedules that `baseline` names. Null if the job does not
    * succeed without them, which the swarm's settings can cause.
    */
@@ -27,7 +32,9 @@ export interface JobTime {
  * Adds up the times of the passes, for each schedule that has succeeded. Returns null if a pass has
  * no times, since it has never succeeded.
  */
-export function programTimes(results: readonly Figures[]): NonNullable<Figures['jobTimes']> | null {
+export function programTimes(
+  results: readonly Figures[],
+): Pick<NonNullable<Figures['jobTimes']>, 'bySchedule' | 'faultFree'> | null {
   const passes = results.flatMap(({ jobTimes }) => jobTimes ?? []);
   const last = passes.at(-1);
   if (last === undefined || passes.length < results.length) return null;
@@ -49,8 +56,8 @@ export function findSlowestSchedule(results: readonly Figures[]): number | undef
 }
 
 /**
- * Summarizes the {@link programTimes}. Returns null if there are none. It runs no schedule, so a
- * swarm gets no time without faults.
+ * Summarizes the {@link programTimes}. Returns null if there are none. It runs no schedule, so the
+ * slowest one gets no time without faults.
  */
 export function sumJobTimes(results: readonly Figures[]): JobTime | null {
   const program = programTimes(results);
@@ -60,22 +67,29 @@ export function sumJobTimes(results: readonly Figures[]): JobTime | null {
     schedules: times.length,
     meanMicroseconds: Math.round(sum(times) / times.length),
     slowestMicroseconds: times.reduce((a, b) => Math.max(a, b)),
+    slowestFaultFreeMicroseconds: null,
     faultFreeMicroseconds: program.faultFree,
     baseline: program.faultFree === null ? 'slowest' : 'mean',
   };
 }
 
-/** Like {@link sumJobTimes}, but runs the slowest schedule of a swarm again without its faults. */
+/** Like {@link sumJobTimes}, but runs the slowest schedule again without its faults. */
 export function measureJobTime(results: readonly Figures[]): JobTime | null {
   const time = sumJobTimes(results);
-  if (time?.baseline !== 'slowest') return time;
+  if (time === null) return null;
   const slowest = findSlowestSchedule(results) ?? 0;
-  const times = results.map(({ jobTimes }) => jobTimes?.timeWithoutFaults?.(slowest) ?? null);
-  return { ...time, faultFreeMicroseconds: sumIfKnown(times) };
+  const own = sumIfKnown(
+    results.map(({ jobTimes }) => jobTimes?.timeWithoutFaults(slowest) ?? null),
+  );
+  return {
+    ...time,
+    slowestFaultFreeMicroseconds: own,
+    faultFreeMicroseconds: time.faultFreeMicroseconds ?? own,
+  };
 }
 
 /**
- * Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.59×)` and
+ * Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.54× its own 28.0 s)` and
  * `27.0 s without faults`. If no fault was injected, it leaves out the ratios, which would show
  * only how the seeds differ. In a swarm, only the slowest schedule has a ratio.
  */
@@ -85,20 +99,25 @@ export function describeJobTime(
 ): string[] {
   const { meanMicroseconds, slowestMicroseconds, faultFreeMicroseconds: faultFree } = time;
   const hasFaults = sum(Object.values(faults)) > 0;
-  const withRatio = (microseconds: number): string =>
-    hasFaults && faultFree !== null
-      ? `${formatSeconds(microseconds, 1)} (${(microseconds / faultFree).toFixed(2)}×)`
-      : formatSeconds(microseconds, 1);
+  const withRatio = (microseconds: number, base: number | null): string => {
+    const seconds = formatSeconds(microseconds, 1);
+    if (!hasFaults || base === null) return seconds;
+    const of = base === faultFree ? '' : ` its own ${formatSeconds(base, 1)}`;
+    return `${seconds} (${(microseconds / base).toFixed(2)}×${of})`;
+  };
   const isOwn = time.baseline === 'slowest';
   const condition = isOwn ? 'with its settings and no faults' : 'without faults';
   const baseline = faultFree === null ? [] : [`${formatSeconds(faultFree, 1)} ${condition}`];
-  if (schedules === 1) return [withRatio(meanMicroseconds), ...baseline];
+  if (schedules === 1) return [withRatio(meanMicroseconds, faultFree), ...baseline];
   const label =
     time.schedules < schedules
       ? `mean of the ${formatCount(time.schedules)} that succeeded`
       : 'mean';
-  const mean = isOwn ? formatSeconds(meanMicroseconds, 1) : withRatio(meanMicroseconds);
-  return [`${label} ${mean}`, `slowest ${withRatio(slowestMicroseconds)}`, ...baseline];
+  return [
+    `${label} ${withRatio(meanMicroseconds, isOwn ? null : faultFree)}`,
+    `slowest ${withRatio(slowestMicroseconds, time.slowestFaultFreeMicroseconds)}`,
+    ...baseline,
+  ];
 }
 
 /** Returns the rounded sum, or null if a value is null. */

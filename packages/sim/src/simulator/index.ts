@@ -4,6 +4,7 @@
  */
 
 // Simulating a MapReduce job.
+export { EXCUSES } from './checkers/fault-excuses.ts';
 export type { Check } from './checkers/index.ts';
 export type { ClusterConfig } from './cluster/config.ts';
 export {

@@ -31,6 +31,18 @@ export const mutants: readonly Mutant[] = [
     ],
   },
   {
+    name: 'one-restart-only',
+    description:
+      'A task may be restarted only once, so a brief disruption of fetches fails the job',
+    edits: [
+      {
+        file: 'core/src/protocol/primary/progress.ts',
+        anchor: 'const RESTARTS_MAX = 8;',
+        replacement: 'const RESTARTS_MAX = 1;',
+      },
+    ],
+  },
+  {
     name: 'reader-never-blamed',
     description: 'The source of a failed fetch is blamed even if the reader reaches no replica',
     edits: [
@@ -56,7 +68,7 @@ export const mutants: readonly Mutant[] = [
     name: 'stuck-attempt-fails-job',
     description: 'A stuck attempt fails the job, although another attempt of its task is healthy',
     knownSurvivor: 'It needs a whole timeout without progress. A transcript covers it',
-    edits: [{ file, anchor: 'if (!hasRival(live)) return', replacement: 'return' }],
+    edits: [{ file, anchor: 'if (!hasViableAttempt(live)) return', replacement: 'return' }],
   },
   {
     name: 'speculation-spends-restarts',
@@ -119,9 +131,9 @@ export const mutants: readonly Mutant[] = [
     knownSurvivor: 'It needs a partition of a large cluster. A transcript covers it',
     edits: [
       {
-        file,
-        anchor: 'if (avoid.length > 1) task.avoid = avoid;',
-        replacement: 'if (avoid.length > 1) avoidReplicas(state, task, avoid);',
+        file: 'core/src/protocol/primary/avoid.ts',
+        anchor: 'map.avoid = suspects;',
+        replacement: 'avoidReplicas(state, map, suspects);',
       },
     ],
   },
@@ -145,7 +157,7 @@ export const mutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/src/protocol/primary/broken-links.ts',
-        anchor: '-Infinity) < shuffleTimeout;',
+        anchor: '-Infinity) < timing.shuffleTimeout;',
         replacement: '-Infinity) < Infinity;',
       },
     ],

@@ -22,7 +22,7 @@ export const mutants: readonly Mutant[] = [
     description:
       'A record is not blamed until it has crashed on a replica that cannot run the task',
     knownSurvivor: 'An injected crash ends, and the job then succeeds. A transcript covers it',
-    edits: [{ file, anchor: ' || cannotFetchInput(member, task)', replacement: '' }],
+    edits: [{ file, anchor: ' || cannotFetchInput(state, member, task)', replacement: '' }],
   },
   {
     name: 'no-task-retries',

@@ -189,7 +189,7 @@ function selectDifferences(pairs: readonly LinePair[]): {
 }
 
 /** Escapes both lines so that their first difference is visible in a column of this width. */
-function describePair([left, right]: LinePair, width: number): (string | undefined)[] {
+export function describePair([left, right]: LinePair, width: number): (string | undefined)[] {
   if (left === undefined || right === undefined || left === right) {
     return [left, right].map((line) => (line === undefined ? line : escapeRecord(line)));
   }

@@ -48,6 +48,7 @@ const PASSED: SimReply = {
     schedules: 1,
     meanMicroseconds: 33e6,
     slowestMicroseconds: 33e6,
+    slowestFaultFreeMicroseconds: 30e6,
     faultFreeMicroseconds: 30e6,
     baseline: 'mean',
   },

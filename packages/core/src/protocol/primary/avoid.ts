@@ -20,3 +20,13 @@ export function avoidReplicas(state: PrimaryState, task: Task, suspects: readonl
   const extended = [...new Set([...task.avoid, ...suspects])];
   task.avoid = [extended, suspects].find(leavesReplica) ?? suspects.slice(0, 1);
 }
+
+/**
+ * Updates the avoid list of a map whose output is dropped. Several suspects replace the list. Under
+ * a partition, an extended list would cover most of both groups, and all maps would queue for the
+ * few remaining replicas.
+ */
+export function avoidForRerun(state: PrimaryState, map: Task, suspects: readonly NodeId[]): void {
+  if (suspects.length > 1) map.avoid = suspects;
+  else if (suspects.length === 1) avoidReplicas(state, map, suspects);
+}

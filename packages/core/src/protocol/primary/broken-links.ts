@@ -39,17 +39,28 @@ export function recordBrokenLink(
 }
 
 /**
- * Weighs the failures of the last shuffle timeout. Older ones may be from a fault that has ended.
+ * Returns true if the reader has failed to reach the source within the last shuffle timeout. An
+ * older failure may be from a fault that has ended.
  */
+export function isLinkBroken(
+  { timing }: PrimaryState,
+  now: Microseconds,
+  reader: ReplicaRecord,
+  source: ReplicaRecord,
+): boolean {
+  return now - (reader.unreachable?.get(source.id) ?? -Infinity) < timing.shuffleTimeout;
+}
+
+/** Weighs the broken links of the reporting attempt's replica against those of the source. */
 export function weighEvidence(
   state: PrimaryState,
   now: Microseconds,
   { replica: reader, startedAt }: LiveAttempt,
   source: ReplicaRecord,
 ): LinkEvidence {
-  const { shuffleTimeout, failedSourcesPerReporter } = state.timing;
+  const { failedSourcesPerReporter } = state.timing;
   const isBroken = (from: ReplicaRecord, to: ReplicaRecord): boolean =>
-    now - (from.unreachable?.get(to.id) ?? -Infinity) < shuffleTimeout;
+    isLinkBroken(state, now, from, to);
   const members = [...state.replicas.values()].filter(({ status }) => status === 'member');
   const unreachable = members.filter((other) => isBroken(reader, other));
   const witnesses = members.filter((other) => isBroken(other, source));

@@ -10,14 +10,14 @@
 import { nodeId, type AttemptId, type Microseconds, type NodeId } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';
 import { findAttempt, killAttempt } from './attempts.ts';
-import { avoidReplicas } from './avoid.ts';
+import { avoidForRerun, avoidReplicas } from './avoid.ts';
 import { recordBrokenLink, weighEvidence } from './broken-links.ts';
 import { unregisterMapOutput } from './map-outputs.ts';
 import { sendEpochNotice, replicaRecord, queueKill } from './replica-records.ts';
 import {
   exceedsBudget,
   failStalledJob,
-  hasRival,
+  hasViableAttempt,
   isSpeculative,
   recordFailedFetch,
   recordRestarts,
@@ -67,7 +67,7 @@ export function onFetchFailure(
   const remedy = chooseRemedy(state, now, live, source, message);
   const restarted = findRestarted(state, live, remedy);
   if (exceedsBudget(restarted)) {
-    if (!hasRival(live)) return failStalledJob(state, now, live.task, stall);
+    if (!hasViableAttempt(live)) return failStalledJob(state, now, live.task, stall);
     recordRestarts(state, now, findRestartedByMove(live));
     return moveReduce(state, live, NO_NODES);
   }
@@ -104,7 +104,7 @@ function chooseRemedy(
   const { replica: reporter, failingSince } = live;
   recordBrokenLink(now, reporter, source);
   const { fetchFailuresPerSource, failedSourcesPerReporter, maxFetchBackoff } = state.timing;
-  // A brief outage may fail a request to every source, but each of them only once.
+  // A brief disruption may fail a request to every source, but each of them only once.
   if (failures === 1 && now - (failingSince ?? now) < maxFetchBackoff) return RETRY;
   const isAtLimit = failures >= fetchFailuresPerSource;
   // Most reports are about one source, and need no look at the other replicas before the limit.
@@ -146,10 +146,7 @@ function dropOutputs(
     const task = findTask(state, attempt);
     if (task === undefined) continue;
     queueKill(source, attempt);
-    // Several suspects replace the avoid list. Under a partition, an extended list would cover most
-    // of both groups, and all maps would queue for the few remaining replicas.
-    if (avoid.length > 1) task.avoid = avoid;
-    else if (avoid.length === 1) avoidReplicas(state, task, avoid);
+    avoidForRerun(state, task, avoid);
     unregisterMapOutput(state, source, attempt);
   }
 }

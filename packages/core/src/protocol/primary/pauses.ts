@@ -2,8 +2,8 @@
  * Keeps a pause of the primary out of the durations that it measures. The primary cannot tell a
  * pause from a forward jump of its clock, and has observed nothing in either case.
  *
- * For example, a fetch fails at 8 s, the clock jumps by 600 s, and the retry fails at 610 s. Moving
- * the first time to 608 s leaves a stall of 2 s, whereas one of 602 s would fail the job.
+ * For example, a replica fails to reach a source at 8 s, and the clock jumps by 600 s. Moving that
+ * time to 608 s keeps the failure as evidence, where it would otherwise have expired.
  */
 import type { Microseconds } from '../ids.ts';
 import type { Job, PrimaryState } from './state.ts';
@@ -11,15 +11,18 @@ import type { Job, PrimaryState } from './state.ts';
 /** Moves the start of each running measurement forward by the length of a pause. */
 export function discountPause(state: PrimaryState, pause: Microseconds): void {
   for (const job of state.jobs) {
-    shiftTimeouts(job, pause);
+    shiftFailures(job, pause);
     shiftAttempts(job, pause);
+  }
+  for (const { unreachable } of state.replicas.values()) {
+    for (const [source, failedAt] of unreachable ?? []) unreachable?.set(source, failedAt + pause);
   }
   // A cleanup must wait for delayed store operations, which a clock jump does not speed up.
   for (const cleanup of state.cleanups) cleanup.at += pause;
 }
 
-/** Shifts the timeouts that fail a job. */
-function shiftTimeouts(job: Job, pause: Microseconds): void {
+/** Shifts the times since which a job's attempts have been unable to run or to fetch. */
+function shiftFailures(job: Job, pause: Microseconds): void {
   if (job.outage !== null) job.outage.since += pause;
   if (job.stall !== null) job.stall.startedAt += pause;
   for (const live of job.running.reduce) {

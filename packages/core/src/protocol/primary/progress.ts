@@ -15,7 +15,7 @@ import type { Microseconds } from '../ids.ts';
  * task four attempts, but here a task may meet several faulty replicas before they are known.
  */
 const RESTARTS_MAX = 8;
-/** Fewer than `RESTARTS_MAX`, since an outage may touch one more period at each of its ends. */
+/** Fewer than `RESTARTS_MAX`, since a disruption may touch one more period at each of its ends. */
 const PERIODS_PER_TIMEOUT = 6;
 
 /** How far some work has got. The unit is the work's own, such as a page or a fraction. */
@@ -43,8 +43,8 @@ export function advance(progress: Progress, now: Microseconds, position: number)
 export type Restarts<Work> = Map<Work, { count: number; period: number }>;
 
 /**
- * Spends one unit of the work's budget. Restarts in quick succession count once, so that an outage
- * that is shorter than `timeout` cannot spend it all.
+ * Spends one unit of the work's budget. Restarts in quick succession count once, so that a
+ * disruption that is shorter than `timeout` cannot spend it all.
  */
 export function spendRestart<Work>(
   restarts: Restarts<Work>,

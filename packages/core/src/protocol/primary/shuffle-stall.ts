@@ -89,11 +89,11 @@ export function isSpeculative(live: LiveAttempt): boolean {
 }
 
 /**
- * Returns true if the job can do without a stuck attempt. An older attempt of the task reports its
+ * Returns true if another attempt can replace a stuck one. An older attempt of the task reports its
  * own failures. A younger one must not have failed since it last advanced, and must have started
  * within the budget. Otherwise speculative attempts could relieve each other forever.
  */
-export function hasRival(live: LiveAttempt): boolean {
+export function hasViableAttempt(live: LiveAttempt): boolean {
   return (
     isSpeculative(live) ||
     live.task.live.some((other) => other.failingSince === null && other.startedWithinBudget)

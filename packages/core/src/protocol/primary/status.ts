@@ -5,9 +5,15 @@ import { shorten, warningKindOf } from '@lisping/core';
 import type { AttemptSummary, JobSummary, ScoreboardEntry } from '../cluster-status.ts';
 import { incarnation, type JobId, type Microseconds, type NodeId } from '../ids.ts';
 import { jsonBytes, shortenError } from '../limits.ts';
-import { NO_PROGRESS, SHUFFLE_SHARE, type TaskCounters, type TaskError } from '../plan.ts';
+import {
+  NO_PROGRESS,
+  SHUFFLE_SHARE,
+  type JobProgress,
+  type TaskCounters,
+  type TaskError,
+} from '../plan.ts';
 import { mayBeForgotten, progressOf, sumCounters } from './apply.ts';
-import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
+import type { Job, LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';
 import { hasNewerEpoch, waitReason } from './wait-reason.ts';
 
 /** The space for each list of a cluster status, in bytes of JSON. The sum is below 256 KB. */
@@ -86,7 +92,7 @@ export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEn
   return listed.map((replica) => ({
     id: replica.id,
     endpoint: replica.endpoint,
-    state: hasNewerEpoch(state, now, replica) ? 'newer-epoch' : scoreboardState(replica),
+    state: hasNewerEpoch(state, now, replica) ? 'newer-epoch' : scoreboardState(state, replica),
     slots: replica.slots,
     running: replica.live.filter(({ ended }) => !ended).length,
     mapOutputs: replica.outputs.reduce((sum, { attempts }) => sum + attempts.length, 0),
@@ -94,8 +100,13 @@ export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEn
   }));
 }
 
-function scoreboardState(replica: ReplicaRecord): ScoreboardEntry['state'] {
+function scoreboardState(
+  { awaitedReplicas }: PrimaryState,
+  replica: ReplicaRecord,
+): ScoreboardEntry['state'] {
   if (replica.isDraining) return 'draining';
+  // A new primary cannot know yet whether a replica of its journal is alive.
+  if (awaitedReplicas.has(replica.id)) return 'joining';
   if (replica.status !== 'member') return replica.status;
   let state: ScoreboardEntry['state'] = 'idle';
   for (const { task, ended, fraction } of replica.live) {
@@ -116,7 +127,7 @@ function* jobSummaries(state: PrimaryState, now: Microseconds): Generator<JobSum
       name: plan.name,
       status,
       error,
-      progress: progressOf(job),
+      progress: progressWithoutLostMaps(job),
       wait: waitReason(state, now, job),
     };
     yield summarizeJob(plan.job, summary, sumCounters(job));
@@ -124,6 +135,22 @@ function* jobSummaries(state: PrimaryState, now: Microseconds): Generator<JobSum
   for (const [id, ended] of [...state.ended].slice(-MAX_ENDED_JOBS).reverse()) {
     yield summarizeJob(id, { ...ended, wait: null }, ended.counters ?? {});
   }
+}
+
+/**
+ * A client's progress never falls, but an operator wants to see the work that is left. So a map
+ * whose output is lost counts as unfinished here.
+ */
+function progressWithoutLostMaps(job: Job): JobProgress {
+  const progress = progressOf(job);
+  if (job.status !== 'running' || progress.reduces === 0) return progress;
+  const { maps, mapsDone, mapProgress } = progress;
+  const lost = mapsDone - job.mapsAvailable;
+  return {
+    ...progress,
+    mapsDone: job.mapsAvailable,
+    mapProgress: Math.max(0, mapProgress - lost / Math.max(1, maps)),
+  };
 }
 
 function summarizeJob(

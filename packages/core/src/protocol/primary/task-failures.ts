@@ -5,6 +5,7 @@
 import type { NodeId } from '../ids.ts';
 import type { ProcessLost } from '../journal-entries.ts';
 import type { TaskError } from '../plan.ts';
+import { isLinkBroken } from './broken-links.ts';
 import type { PrimaryState, ReplicaRecord, Task } from './state.ts';
 
 /** A record is blamed once it has crashed the task process on this many different replicas. */
@@ -12,7 +13,7 @@ const CRASHED_REPLICAS_PER_RECORD = 3;
 
 /** Returns the error that fails the task's job, or null if the task may be retried. */
 export function fatalFailure(state: PrimaryState, task: Task): TaskError | null {
-  // A stop is a verdict on the program or its input, which every attempt would repeat.
+  // A stop is caused by the program or its input, so every attempt would repeat it.
   if (task.error?.code === 'LISPING_E_STOPPED') return task.error;
   const failures = task.failures.length;
   if (failures >= state.timing.attemptsPerTask) {
@@ -59,13 +60,17 @@ function crashedOnEveryReplica(
   const members = [...state.replicas.values()].filter(({ status }) => status === 'member');
   // Right after recovery there are no members yet, which says nothing about the cluster's size.
   if (members.length === 0) return false;
-  return members.every((member) => nodes.has(member.id) || cannotFetchInput(member, task));
+  return members.every((member) => nodes.has(member.id) || cannotFetchInput(state, member, task));
 }
 
 /**
  * Returns true if the task is a reduce, and the replica fails to fetch. The task would never get to
  * its record there, so it would keep crashing on the other replicas.
  */
-function cannotFetchInput(replica: ReplicaRecord, { kind }: Task): boolean {
-  return kind === 'reduce' && replica.unreachable !== null;
+function cannotFetchInput(state: PrimaryState, replica: ReplicaRecord, { kind }: Task): boolean {
+  const now = state.lastEventAt;
+  return (
+    kind === 'reduce' &&
+    state.replicas.values().some((source) => isLinkBroken(state, now, replica, source))
+  );
 }

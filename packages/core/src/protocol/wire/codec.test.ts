@@ -1,7 +1,7 @@
 // Tests what the decoder accepts, changes and rejects.
 import { expect, test } from 'vitest';
 import { epoch, incarnation, jobId, type Message, type Outcome } from '../index.ts';
-import { decodeMessage, encodedSize, encodeMessage } from './codec.ts';
+import { decodeMessage, encodeMessage } from './codec.ts';
 
 const attempt = { job: jobId('j'), kind: 'map', task: 0, epoch: epoch(1), number: 0 } as const;
 
@@ -52,10 +52,6 @@ test('accepts the extremes of checksums, digests, counters and job ids', () => {
     const text = encodeMessage(message).replace('"j"', `"0${'Z_-'.repeat(33)}"`);
     expect(decodeMessage(text, 'replica-to-primary')).toEqual(JSON.parse(text));
   }
-});
-
-test('the size of a message counts bytes', () => {
-  expect(encodedSize(failed('語')) - encodedSize(failed(''))).toBe(3);
 });
 
 test('drops properties that the protocol does not define', () => {

@@ -1,5 +1,5 @@
 // Converts control messages to and from JSON text.
-import { parseJson, utf8Length } from '@lisping/core';
+import { parseJson } from '@lisping/core';
 import * as v from 'valibot';
 import type { Message } from '../messages.ts';
 import {
@@ -26,11 +26,6 @@ const SCHEMAS: Record<Route, v.GenericSchema<unknown, Message>> = {
 /** Encodes a message as JSON. */
 export function encodeMessage(message: Message): string {
   return JSON.stringify(message);
-}
-
-/** Returns the length in bytes of an encoded message in UTF-8. */
-export function encodedSize(message: Message): number {
-  return utf8Length(encodeMessage(message));
 }
 
 /**

@@ -13,7 +13,7 @@ import type {
   ToReplica,
 } from '../messages.ts';
 import type { JobProgress, JobState, MapOutputLocation, Outcome } from '../plan.ts';
-import { exact, integer, list, type Schema, text } from './schema.ts';
+import { byKind, exact, integer, list, type Schema, text } from './schema.ts';
 import {
   attemptIdSchema as attempt,
   countersSchema as counters,
@@ -43,7 +43,7 @@ const perPartition = list(natural, MAX_PARTS);
 const fraction = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 
 const outcome: Schema<Outcome> = exact(
-  v.variant('kind', [
+  byKind([
     v.object({
       kind: v.literal('mapped'),
       checksums: perPartition,
@@ -192,7 +192,7 @@ const clusterStatus: Schema<ClusterStatus> = exact(
 );
 
 export const clientToPrimary: Schema<ClientRequest> = exact(
-  v.variant('kind', [
+  byKind([
     message('submit', { spec: jobSpec, since: natural }),
     message('get-job-status', { job, since: v.nullable(natural) }),
     message('cancel', { job, since: natural }),
@@ -201,7 +201,7 @@ export const clientToPrimary: Schema<ClientRequest> = exact(
 );
 
 export const primaryToClient: Schema<ToClient> = exact(
-  v.variant('kind', [
+  byKind([
     message('job-status', {
       job,
       status: v.union([jobState, v.picklist(['unknown', 'expired'])]),
@@ -217,7 +217,7 @@ export const primaryToClient: Schema<ToClient> = exact(
 );
 
 export const replicaToPrimary: Schema<Exclude<ToPrimary, ClientRequest>> = exact(
-  v.variant('kind', [
+  byKind([
     message('register', {
       endpoint,
       slots: natural,
@@ -253,7 +253,7 @@ export const replicaToPrimary: Schema<Exclude<ToPrimary, ClientRequest>> = exact
 );
 
 export const primaryToReplica: Schema<ToReplica> = exact(
-  v.variant('kind', [
+  byKind([
     message('register-response', {
       snapshot: natural,
       page: natural,

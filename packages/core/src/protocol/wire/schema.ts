@@ -69,3 +69,21 @@ export function dictionary<T>(
     v.transform((entries) => Object.fromEntries(entries)),
   );
 }
+
+/**
+ * One of several objects, told apart by their `kind`. It is `v.variant`, except that it looks the
+ * kind up instead of trying each option in turn, which took a quarter of the time of decoding.
+ */
+export function byKind<const Options extends readonly KindSchema[]>(
+  options: Options,
+): v.GenericSchema<unknown, v.InferOutput<Options[number]>> {
+  const schemas = new Map<unknown, Options[number]>(
+    options.map((option) => [option.entries.kind.literal, option]),
+  );
+  const unknownKind = v.never();
+  return v.lazy((input) => schemas.get(Reflect.get(Object(input), 'kind')) ?? unknownKind);
+}
+
+type KindSchema = v.GenericSchema & {
+  readonly entries: { readonly kind: { readonly literal: string } };
+};

@@ -518,11 +518,52 @@ describe('a fetch failure', () => {
     expect([isMovedAfter(1), isMovedAfter(shuffleTimeout)]).toEqual([true, false]);
   });
 
+  test('does not excuse a replica from running a crashing reduce once it has expired', () => {
+    const statusAfter = (pause: number): string => {
+      const driver = new PrimaryDriver({ A: 1 }, { ...NO_SPECULATION, attemptsPerTask: 1 });
+      driver.submit('a', 1, 2);
+      driver.finish('A', 'map-0/3.0');
+      driver.join('B');
+      driver.failFetch('B', 'reduce-1/3.0', 'A');
+      driver.advance(pause);
+      driver.report('A', REDUCE, { kind: 'process-lost', record: 0 });
+      return driver.jobStatus().status;
+    };
+    expect([statusAfter(1), statusAfter(shuffleTimeout)]).toEqual(['failed', 'running']);
+  });
+
+  test('counts a lost map as unfinished in the status of the cluster, but not for the client', () => {
+    const driver = shuffling();
+    driver.failFetch('D', REDUCE, 'A', { problem: 'missing' });
+    expect(driver.status().jobs[0]?.progress).toMatchObject({ maps: 3, mapsDone: 2 });
+    expect(driver.jobStatus().progress).toMatchObject({ maps: 3, mapsDone: 3 });
+  });
+
+  test('remembers a broken link across a pause of the primary', () => {
+    const driver = shuffling({ failedSourcesPerReporter: 2 });
+    driver.failFetch('D', REDUCE, 'A');
+    driver.tick(10 * shuffleTimeout);
+    driver.advance(1);
+    driver.failFetch('D', REDUCE, 'B');
+    driver.failFetch('D', REDUCE, 'B', { failures: 2 });
+    expect(driver.primary.isLive(attempt(REDUCE))).toBe(false);
+  });
+
   test('does not count a pause of the primary toward the timeout', () => {
     const driver = shuffling();
     driver.failFetch('D', REDUCE, 'A');
     driver.tick(10 * shuffleTimeout);
+    driver.advance(1);
     driver.failFetch('D', REDUCE, 'A', { failures: 2 });
     expect(driver.jobStatus().wait?.message).toBe('Other replicas cannot reach A:1');
   });
+});
+
+test('a restarted primary calls a silent replica lost only after it has waited for it', () => {
+  const driver = new PrimaryDriver({ A: 1 });
+  driver.silent.add('A');
+  driver.restart();
+  expect(driver.stateOf('A')).toBe('joining');
+  driver.advance(2 * TIMING.expiryTimeout);
+  expect(driver.stateOf('A')).toBe('lost');
 });

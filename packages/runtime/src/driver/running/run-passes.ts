@@ -41,7 +41,7 @@ import { PassCursor } from '../planning/pass-cursor.ts';
 import { storedOutput, type Stored } from '../planning/stored-outputs.ts';
 import type { Program } from '../program.ts';
 import { invalidInputWarnings } from './invalid-files.ts';
-import { findCountedVerdicts, RejectionLimits } from './rejection-limits.ts';
+import { findCountedVerdictPasses, RejectionLimits } from './rejection-limits.ts';
 import { fractionAfter, relateToRun } from './run-fraction.ts';
 import { assertPartsApply, OutputSizer } from '../planning/sizes.ts';
 import { findEmptiness } from '../summary/emptiness.ts';
@@ -171,7 +171,7 @@ class Run {
     this.#program = program;
     this.#request = request;
     this.#engine = engine;
-    this.#cursor = new PassCursor(program.passes, findCountedVerdicts(program));
+    this.#cursor = new PassCursor(program.passes, findCountedVerdictPasses(program));
     this.#sizer = new OutputSizer(request);
     this.#scans = new CsvScans(program);
     this.#limits = new RejectionLimits(program.facts.operators);

@@ -17,7 +17,7 @@ import {
   type SimulationResult,
   type TraceEvent,
 } from '@lisping/sim';
-import { describeJobTime, programTimes } from '../job-time.ts';
+import { programTimes } from '../job-time.ts';
 import type { Recording, SimHeader, SimReply, SimRequest } from '../messages.ts';
 import type { PassesResult } from '../engine.ts';
 import { replayCommand } from '../replay/command.ts';
@@ -78,7 +78,6 @@ export class RunCollector {
         { seed, replicas, latency: this.#request.latency },
         plural(faults.length, 'fault'),
         passTime(result, events),
-        null,
       ),
       settings: describeKnobs(knobs),
       lease: knobs.lease,
@@ -122,8 +121,8 @@ export class RunCollector {
         ...factsOf(
           reply.title,
           describeFaultSource(this.#request, reply.title),
-          time,
-          reply.jobTime && describeJobTime(reply.jobTime, reply),
+          // The headline has the times of a job that has succeeded.
+          reply.jobTime === null ? time : null,
         ),
         ...scheduleFact(this.#request, reply, run, time),
       ],
@@ -190,15 +189,14 @@ function passTime({ resolved }: SimulationResult, events: readonly TraceEvent[])
 function factsOf(
   { seed, replicas, latency }: Pick<SimHeader, 'seed' | 'replicas' | 'latency'>,
   faults: string,
-  microseconds: number,
-  jobTime: readonly string[] | null,
+  microseconds: number | null,
 ): string[] {
   return [
     `seed ${seed}`,
     plural(replicas, 'replica'),
     faults,
     ...(latency === null ? [] : [`latency ${formatLatency(latency)}`]),
-    jobTime === null ? `${formatSeconds(microseconds, 1)} simulated` : `job ${jobTime.join(', ')}`,
+    ...(microseconds === null ? [] : [`${formatSeconds(microseconds, 1)} simulated`]),
   ];
 }
 
@@ -219,7 +217,7 @@ function scheduleTimes(reply: SimReply, run: PassesResult): ScheduleTimes | unde
     times: Array.from({ length: reply.schedules }, (_, index) => bySchedule.get(index) ?? null),
     faultFree,
     drawn: run.schedule,
-    drawnFaultFree: reply.jobTime?.faultFreeMicroseconds ?? null,
+    drawnFaultFree: reply.jobTime?.slowestFaultFreeMicroseconds ?? null,
     canceled: reply.cancelled,
     failed: reply.failedJobs,
   };

@@ -61,7 +61,9 @@ function totals(status: ClusterView): Node {
     status.replicas.filter(({ state }) => states.includes(state)).length;
   const withStatus = (name: string): number =>
     status.jobs.filter((job) => job.status === name).length;
-  const members = status.replicas.filter(({ state }) => state !== 'lost');
+  const members = status.replicas.filter(
+    ({ state, running }) => state !== 'lost' && (state !== 'draining' || running > 0),
+  );
   const sum = (key: 'slots' | 'running' | 'mapOutputs'): string =>
     formatCount(members.reduce((total, replica) => total + replica[key], 0));
   const tile = (label: string, value: string, detail: string, isBad = false): Node =>
@@ -77,7 +79,8 @@ function totals(status: ClusterView): Node {
     { id: 'totals' },
     tile(
       'Healthy replicas',
-      formatCount(status.replicas.length - unhealthy),
+      // A draining replica takes no work, and may have exited already.
+      formatCount(status.replicas.length - unhealthy - inState('draining')),
       unhealthy === 0
         ? ''
         : `${inState('suspect')} suspect, ${inState('lost', 'newer-epoch')} lost`,

@@ -49,7 +49,7 @@ export interface ScheduleTimes {
   readonly faultFree: number | null;
   /** The index of the schedule that the timeline draws. */
   readonly drawn: number;
-  /** The time without faults with which that schedule is compared, if there is one. */
+  /** The time of that schedule without its faults, if there is one. */
   readonly drawnFaultFree: number | null;
   /** The number of schedules in which a fault has canceled the job. */
   readonly canceled: number;

@@ -21,8 +21,16 @@ const OUTAGES: readonly FaultKind[] = [...CRASHES, 'pause', 'clock'];
 /** The faults of a link that make its ends time out. */
 const LINK_OUTAGES: readonly FaultKind[] = ['cut', 'loss', 'hold', 'delay', 'reorder'];
 /** The faults that keep a primary from renewing leases. */
-const PRIMARY_OUTAGES: readonly FaultKind[] = [...OUTAGES, 'journal-cut', 'journal-full'];
+const PRIMARY_OUTAGES: readonly FaultKind[] = [
+  ...OUTAGES,
+  'journal-cut',
+  'journal-full',
+  'journal-slow',
+  'successor',
+];
 const PRIMARIES = ['primary', 'successor'];
+/** How long after a fault a timeout can still fire because of it. It exceeds every lease. */
+const AFTERMATH: Microseconds = 15_000_000;
 
 /** Something that happened to the work of a replica. */
 interface Incident {
@@ -44,14 +52,20 @@ export class CauseFinder {
   /** When each attempt last completed a fetch from a replica, by `attempt replica`. */
   readonly #fetchedAt = new Map<string, Microseconds>();
   readonly #jobOutcomes: { readonly at: Microseconds; readonly outcome: string }[] = [];
+  /** When a replica last sent the report of each attempt. It repeats one until it is answered. */
+  readonly #reportedAt = new Map<string, Microseconds>();
   readonly #abortReasons = new Map<string, string>();
 
   constructor(events: readonly TraceEvent[], spans: readonly FaultSpan[]) {
     this.#spans = spans;
     for (const event of events) {
       const { at, node } = event;
-      if (event.event === 'sent' && event.abortReason !== undefined) {
-        this.#abortReasons.set(event.subject, event.abortReason);
+      if (event.event === 'sent' && event.message === 'report') {
+        this.#reportedAt.set(event.subject, at);
+        if (event.abortReason !== undefined)
+          this.#abortReasons.set(event.subject, event.abortReason);
+      } else if (event.event === 'scoreboard' && event.state === 'lost') {
+        this.#declaredLost.push({ at, replica: event.replica });
       } else if (event.event === 'completed' && event.result === 'unreachable') {
         const { peer = '', subject } = event;
         this.#failedFetches.push({ at, replica: peer, reader: node, attempt: subject });
@@ -83,9 +97,14 @@ export class CauseFinder {
       const span = onNode(this.#spansBetween(0, end), ['output-deleted'], 'store');
       return { reason: 'The output directory was gone', span };
     }
+    if (abortReason === 'lease-expired')
+      return { reason: 'Its lease expired', span: this.#findIsolation(node, end) };
     if (abortReason !== undefined) return explainAbort(abortReason, during, node);
     const declared = this.#explainDeclaredLost(node, start, end);
     if (declared !== undefined) return declared;
+    const unheard = outcome === 'superseded' ? this.#findLostReport(bar) : undefined;
+    if (unheard !== undefined)
+      return { reason: 'It finished, but its report did not arrive in time', span: unheard };
     if (winner !== undefined) {
       return { reason: `Speculation: ${winner.attempt} finished first`, span: undefined };
     }
@@ -94,18 +113,17 @@ export class CauseFinder {
       const span = onNode(this.#spansBetween(0, end), ['cancel'], 'client');
       return { reason: 'The job was canceled', span };
     }
-    if (ending !== undefined) return { reason: 'The job ended first', span: undefined };
-    if (outcome === 'superseded') {
-      const span = onNode(this.#spansBetween(end, end), CRASHES, node);
-      return { reason: 'It finished, but the primary did not use its result', span };
-    }
     const fetch = this.#failedFetches.findLast(
       (failed) => failed.attempt === bar.attempt && !this.#wasRetriedSuccessfully(failed),
     );
-    const span = fetch && this.#findFetchFault(fetch, start);
-    if (span !== undefined) return { reason: 'It was stopped after failed fetches', span };
-    const reason =
-      id.kind === 'reduce' ? 'Preempted, or killed after failed fetches' : 'The primary killed it';
+    if (fetch !== undefined && outcome !== 'superseded') {
+      const reason = `It was stopped after failed fetches from ${fetch.replica}`;
+      return { reason, span: this.#findFetchFault(fetch, start) };
+    }
+    if (ending !== undefined) return { reason: 'The job ended first', span: undefined };
+    if (outcome === 'superseded')
+      return { reason: 'It finished, but the primary did not use its result', span: undefined };
+    const reason = id.kind === 'reduce' ? 'The primary preempted it' : 'The primary killed it';
     return { reason, span: undefined };
   }
 
@@ -116,8 +134,24 @@ export class CauseFinder {
     const declared = this.#explainDeclaredLost(node, end, until);
     if (declared !== undefined) return declared;
     const fetch = lastIncident(this.#failedFetches, node, end, until);
-    if (fetch === undefined) return { reason: 'The primary gave up on it', span: undefined };
-    return { reason: 'Fetches of it failed', span: this.#findFetchFault(fetch, end) };
+    if (fetch !== undefined)
+      return { reason: 'Fetches of it failed', span: this.#findFetchFault(fetch, end) };
+    // A new primary knows only the outputs of the replicas that register in time.
+    return { reason: 'The primary lost track of it', span: this.#findIsolation(node, until) };
+  }
+
+  /** Returns the fault that has kept the report of a finished attempt from the primary. */
+  #findLostReport({ node, attempt, end }: Bar): FaultSpan | undefined {
+    const spans = this.#spansBetween(end, this.#reportedAt.get(attempt) ?? end);
+    return findIsolation(spans, node);
+  }
+
+  /** Returns the fault because of which a replica or the primary has timed out at the time `at`. */
+  #findIsolation(node: string, at: Microseconds): FaultSpan | undefined {
+    return (
+      findIsolation(this.#spansBetween(at, at), node) ??
+      findIsolation(this.#spansBetween(at - AFTERMATH, at), node)
+    );
   }
 
   #wasRetriedSuccessfully({ at, attempt, replica }: FailedFetch): boolean {
@@ -137,7 +171,7 @@ export class CauseFinder {
   #explainDeclaredLost(node: string, from: Microseconds, to: Microseconds): Cause | undefined {
     const incident = lastIncident(this.#declaredLost, node, from, to);
     if (incident === undefined) return undefined;
-    const span = findIsolation(this.#spansBetween(from, incident.at), node);
+    const span = this.#findIsolation(node, incident.at);
     return { reason: 'The primary declared its replica lost', span };
   }
 
@@ -149,8 +183,6 @@ export class CauseFinder {
 /** Explains why a replica has aborted an attempt, during which the faults `spans` were active. */
 function explainAbort(reason: string, spans: readonly FaultSpan[], node: string): Cause {
   switch (reason) {
-    case 'lease-expired':
-      return { reason: 'Its lease expired', span: findIsolation(spans, node) };
     case 'disk-full':
       return { reason: 'The disk was full', span: onNode(spans, ['disk-full'], node) };
     case 'store-full':
@@ -166,12 +198,17 @@ function explainAbort(reason: string, spans: readonly FaultSpan[], node: string)
   }
 }
 
-/** Returns a fault that keeps a replica and the primary from hearing each other. */
+/**
+ * Returns a fault that keeps a replica and the primary from hearing each other. One that holds only
+ * some kind of message is the last choice.
+ */
 function findIsolation(spans: readonly FaultSpan[], node: string): FaultSpan | undefined {
+  const ofAllMessages = spans.filter(({ fault }) => !('message' in fault));
   return (
     onNode(spans, OUTAGES, node) ??
-    onLink(spans, node, PRIMARIES) ??
-    onNode(spans, PRIMARY_OUTAGES, ...PRIMARIES, 'journal')
+    onLink(ofAllMessages, node, PRIMARIES) ??
+    onNode(spans, PRIMARY_OUTAGES, ...PRIMARIES, 'journal') ??
+    onLink(spans, node, PRIMARIES)
   );
 }
 

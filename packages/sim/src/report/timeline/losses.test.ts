@@ -68,11 +68,36 @@ test('blames a corrupt reader for its reduces that were moved', () => {
 
 test.each([
   ['Fetches of it failed', 'output'],
-  ['It was stopped after failed fetches', 'attempt'],
+  [expect.stringMatching(/^It was stopped after failed fetches from replica-/), 'attempt'],
 ])('blames a partition between replicas for "%s"', (reason, what) => {
   const others = [0, 2, 3, 4, 5, 6, 7].map((index) => `replica-${index}`).join(',');
   const cut = { ...during(0, 90), kind: 'cut', target: `replica-1<->${others}` };
   expect(withFaults(cut)).toContainEqual(expect.objectContaining({ reason, what, fault: 'cut' }));
+});
+
+test('blames the partition that has cut the report of a finished attempt', () => {
+  const { node, end, attempt } = taskBars(tracedRun({}).events).find(
+    ({ id }) => id.kind === 'reduce',
+  )!;
+  const cut = { at: end - 1, until: end + 20 * SECOND, kind: 'cut', target: `${node}->primary` };
+  expect(withFaults(cut).find(({ bar }) => bar.attempt === attempt)).toMatchObject({
+    reason: 'It finished, but its report did not arrive in time',
+    fault: 'cut',
+  });
+});
+
+test('blames a crash for the reruns that it started, although its replica came back', () => {
+  // Reruns start at once only if no other map waits for a slot.
+  const lastMap = taskBars(tracedRun({}).events).findLast(({ id }) => id.kind === 'map')!;
+  const losses = withFaults({
+    at: lastMap.start,
+    until: lastMap.start + 6 * SECOND,
+    kind: 'crash',
+    target: 'replica-1',
+    disk: 'kept',
+  });
+  expect(losses.some(({ reason }) => reason.startsWith('A rerun in vain'))).toBe(true);
+  expect(losses.filter(({ fault, bar }) => fault !== 'crash' && bar.id.kind === 'map')).toEqual([]);
 });
 
 test('blames no fault for speculation, even if one is active', () => {

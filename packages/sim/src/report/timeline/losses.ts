@@ -29,12 +29,19 @@ export function findLosses(
     .filter((bar) => !explained.has(bar))
     .flatMap((bar) => findUnused(bar, tasks, causes) ?? []);
   const indexes = new Map(bars.map((bar, index) => [bar, index]));
+  /** The fault that has made each rerun necessary. It also explains the loss of that rerun, and of a reduce that the rerun preempts. */
+  const startedBy = new Map<Bar, FaultSpan>();
   return [...destroyed, ...others]
     .sort((a, b) => a.at - b.at)
-    .map(({ bar, span, ...loss }) => {
+    .map(({ bar, span: ownSpan, ...loss }) => {
+      const successor = tasks.findPreempting(bar);
+      const span = ownSpan ?? startedBy.get(bar) ?? (successor && startedBy.get(successor));
       const rerun = tasks.findRerun(bar, loss.at);
+      if (rerun !== undefined && span !== undefined) startedBy.getOrInsert(rerun, span);
       return {
         ...loss,
+        ...(ownSpan === undefined &&
+          startedBy.has(bar) && { reason: `A rerun in vain. ${loss.reason}` }),
         bar: indexes.get(bar) ?? 0,
         fault: span === undefined ? null : spans.indexOf(span),
         rerun: (rerun && indexes.get(rerun)) ?? null,
@@ -86,12 +93,14 @@ function isUsed({ outcome }: Bar): boolean {
 
 /** Relates the attempts of each task to each other. */
 class Tasks {
+  readonly #all: readonly Bar[];
   /** The bars of each task, in the order in which they started. */
   readonly #bars = new Map<string, Bar[]>();
   readonly #assignedAt = new Map<string, Microseconds>();
   readonly #acceptedAt = new Map<string, Microseconds>();
 
   constructor(events: readonly TraceEvent[], bars: readonly Bar[]) {
+    this.#all = bars;
     for (const bar of bars) this.#bars.set(taskKey(bar), [...this.#barsOfTask(bar), bar]);
     for (const event of events.toReversed()) {
       if (event.event !== 'sent') continue;
@@ -107,6 +116,15 @@ class Tasks {
     return this.#barsOfTask(bar).find(
       (other) => isUsed(other) && other.end <= bar.end && this.#acceptance(other) >= start,
     );
+  }
+
+  /** Returns the map that has taken over the slot of a killed reduce, if one has. */
+  findPreempting({ id, outcome, node, slot, end }: Bar): Bar | undefined {
+    if (id.kind !== 'reduce' || outcome !== 'killed') return undefined;
+    const next = this.#all.find(
+      (bar) => bar.node === node && bar.slot === slot && bar.start >= end,
+    );
+    return next?.id.kind === 'map' ? next : undefined;
   }
 
   /** Returns when the primary assigned a map again, after it had accepted `bar`. */

@@ -37,6 +37,7 @@ import {
   type Tab,
   type View,
 } from './view.ts';
+import { TextPages } from './text-pages.ts';
 import { toolBar, updateToolBar } from './tool-bar.ts';
 
 /** How much of the run is shown on each side of a time that a link points to. */
@@ -66,8 +67,11 @@ export class App {
   #matches: Uint32Array | null = null;
   #searched = '';
   #isPaintScheduled = false;
-  /** True from a click on a time until the next paint, which adds an entry to the history. */
+  /** True from a click on a time until the next paint, which moves the focus to the events. */
   #hasFollowedLink = false;
+  /** The view of the current entry in the browser's history. */
+  #recorded: View;
+  readonly #pages = new TextPages();
 
   readonly #tabs: HTMLElement;
   readonly #banner = h('div', { class: 'banner' });
@@ -97,6 +101,7 @@ export class App {
     const tabs = tabsOf(report);
     const view = { ...firstView(first), run: index, tab: tabs[0] ?? 'timeline' };
     this.#view = viewOfHash(location.hash, view, runs, tabs);
+    this.#recorded = this.#view;
     this.#list = new RecordList((record) => this.#select(record));
     this.#graph = new PassGraph(report.graph, runs, (run) =>
       this.#change({ run, tab: this.#view.tab === 'problems' ? 'timeline' : this.#view.tab }),
@@ -116,6 +121,7 @@ export class App {
     addEventListener('hashchange', () => {
       if (location.hash !== hashOf(this.#view, this.#run)) {
         this.#change(viewOfHash(location.hash, this.#view, this.#runs, tabs));
+        this.#recorded = this.#view;
       }
     });
     for (const media of ['(prefers-color-scheme: dark)', 'print']) {
@@ -221,12 +227,19 @@ export class App {
     this.#graph.show(view.tab === 'problems' ? null : run.pass);
     this.#paintSidePanel(this.#shown);
     this.#paintPrintout();
-    const hash = hashOf(this.#view, run);
-    if (this.#hasFollowedLink) {
-      this.#hasFollowedLink = false;
-      history.pushState(null, '', hash);
-      this.#list.element.focus({ preventScroll: true });
-    } else if (location.hash !== hash) history.replaceState(null, '', hash);
+    this.#updateHistory();
+    if (this.#hasFollowedLink) this.#list.element.focus({ preventScroll: true });
+    this.#hasFollowedLink = false;
+  }
+
+  /** Another tab and a new search each get an entry, to which Back returns. Other changes do not. */
+  #updateHistory(): void {
+    const view = this.#view;
+    const hash = hashOf(view, this.#run);
+    const startsSearch = this.#recorded.query === '' && view.query !== '';
+    if (view.tab !== this.#recorded.tab || startsSearch) history.pushState(null, '', hash);
+    else if (location.hash !== hash) history.replaceState(null, '', hash);
+    this.#recorded = view;
   }
 
   /** Creates the components for the selected run. */
@@ -246,6 +259,7 @@ export class App {
     const { settings = [] } = run;
     this.#settings.textContent =
       settings.length === 0 ? '' : `Settings of this schedule: ${settings.join(', ')}.`;
+    this.#pages.leave();
     this.#main.replaceChildren();
     return {
       run,
@@ -266,8 +280,9 @@ export class App {
     const key = isDiagram ? view.tab : `${view.tab} ${view.run} ${isDark()}`;
     if (main.dataset['shown'] !== key || main.childElementCount === 0) {
       main.dataset['shown'] = key;
-      main.replaceChildren(...this.#mainContent(shown));
-      if (!isDiagram) focusPage(main);
+      this.#pages.leave();
+      if (isDiagram) main.replaceChildren(...this.#mainContent(shown));
+      else this.#pages.show(main, key, () => this.#mainContent(shown)[0]!);
     }
     if (!isDiagram) return;
     updateToolBar(main, view);
@@ -321,7 +336,7 @@ export class App {
     );
     const node = run.nodes.indexOf(nodeName);
     const span = spanWithin(run, at - LINK_MARGIN_MICROSECONDS, at + LINK_MARGIN_MICROSECONDS);
-    this.#change({ tab: 'timeline', ...span });
+    this.#change({ tab: 'timeline', query: '', ...span });
     this.#select(record, node > 0 ? node : undefined);
   }
 
@@ -516,13 +531,6 @@ export class App {
     const tab = this.#tabs.children[index];
     if (tab instanceof HTMLElement) tab.click();
   }
-}
-
-/** Focuses the page of text in `main` for the arrow keys to scroll, unless a picker has focus. */
-function focusPage({ firstElementChild: page }: HTMLElement): void {
-  if (!(page instanceof HTMLElement)) return;
-  page.tabIndex = 0;
-  if (!(document.activeElement instanceof HTMLSelectElement)) page.focus({ preventScroll: true });
 }
 
 function hasDiagram(tab: Tab): boolean {

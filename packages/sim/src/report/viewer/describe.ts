@@ -53,6 +53,8 @@ function describeEvent(
       return `${subject} ${what}${suffix}`;
     case 'journal':
       return `journals ${detail}`;
+    case 'started':
+      return what === '' ? join(event, detail) : `${what}${suffix}`;
     case 'healed':
       return 'fault injection ends';
     case 'timer':

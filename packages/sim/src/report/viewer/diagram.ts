@@ -7,6 +7,7 @@
  * attempt. Times are in microseconds.
  */
 import { formatSeconds } from '@lisping/core/strings';
+import type { ReportedLoss } from '../format/report.ts';
 import { h } from '../page/dom.ts';
 import { drawScoreboard } from './draw/scoreboard.ts';
 import { drawAxes, drawBackground, drawFaults, drawMarkers, type Scene } from './draw/frame.ts';
@@ -310,8 +311,22 @@ export class Diagram {
       if (bars.node[bar] !== node || at < start || at > end) continue;
       const name = textOf(this.#run, bars.attempt[bar]);
       lines.push(`${name}: ${outcomeOf(bars, bar)}, took ${formatSeconds(end - start)}`);
+      lines.push(
+        ...this.#run.losses
+          .filter((loss) => loss.bar === bar)
+          .map((loss) => this.#describeLoss(loss)),
+      );
     }
     return lines;
+  }
+
+  #describeLoss({ what, at, reason, rerun }: ReportedLoss): string {
+    const run = this.#run;
+    const lost =
+      what === 'output' ? `Output lost at ${formatSeconds(at)}. ${reason}.` : `${reason}.`;
+    if (rerun === null) return lost;
+    const { attempt, node } = run.bars;
+    return `${lost} Ran again as ${textOf(run, attempt[rerun])} on ${nodeName(run, node[rerun])}.`;
   }
 
   #scoreboardAt(node: number, at: number): string[] {

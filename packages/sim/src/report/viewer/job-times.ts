@@ -99,7 +99,7 @@ function axisLabel(text: string, y: string): SVGElement {
 function scheduleMark(point: Point, data: ScheduleTimes, faultFreeY: string): SVGElement {
   const { schedule, time, x, y } = point;
   const radius = Math.max(1.5, Math.min(4.5, 20 / Math.sqrt(data.times.length)));
-  const title = `Schedule ${formatCount(schedule + 1)}: ${describeTime(time, data.faultFree)}`;
+  const title = `Schedule ${formatCount(schedule + 1)}: ${describeTime(time, null)}`;
   const arm = Math.min(radius, 3.5);
   const cross = `M${-arm} ${-arm}L${arm} ${arm}M${-arm} ${arm}L${arm} ${-arm}`;
   return svg(

@@ -41,6 +41,10 @@ export function lossesView(
 
 function tablesOf(run: Run, events: SummaryEvents): HTMLElement[] {
   if (run.losses.length === 0) return [h('p', { class: 'faint' }, 'No work was lost.')];
+  // The headline counts these crashes too.
+  const harmless = run.faults.filter(
+    ({ kind }, index) => kind === 'crash' && !run.losses.some(({ fault }) => fault === index),
+  );
   const counted = run.losses.filter(({ isCounted }) => isCounted);
   const others = run.losses.filter(({ isCounted }) => !isCounted);
   const table = (
@@ -58,6 +62,9 @@ function tablesOf(run: Run, events: SummaryEvents): HTMLElement[] {
       h('small', {}, describeCounts(countLost([run]))),
     ),
     ...table('other', others, 'Other work that did not count', h('small', {}, note)),
+    ...harmless.map(({ text, at }) =>
+      h('p', { class: 'faint harmless' }, `${text}, at ${formatSeconds(at)}, which lost no work.`),
+    ),
   ];
 }
 

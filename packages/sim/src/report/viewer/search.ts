@@ -13,7 +13,7 @@ export interface Found {
   readonly record: number | null;
 }
 
-const TIME = /^(\d+(?:\.\d+)?)\s*s?$/;
+const TIME = /^(\d+(?:\.(\d+))?)\s*s?$/;
 
 export function search(run: Run, query: string): Found {
   const words = query
@@ -22,9 +22,11 @@ export function search(run: Run, query: string): Found {
     .split(/\s+/)
     .filter((word) => word !== '');
   if (words.length === 0) return { matches: null, record: null };
-  const time = TIME.exec(words.join(' '))?.[1];
+  const [, time, decimals] = TIME.exec(words.join(' ')) ?? [];
   if (time !== undefined) {
-    const at = Number(time) * 1e6;
+    // A printed time may have been rounded up.
+    const rounding = decimals === undefined ? 0 : 0.5 / 10 ** decimals.length;
+    const at = (Number(time) - rounding) * 1e6;
     const record = lowerBound(run.count, (index) => run.at[index] ?? 0, at);
     return { matches: null, record: Math.min(record, run.count - 1) };
   }

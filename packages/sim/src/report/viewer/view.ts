@@ -108,7 +108,7 @@ export function viewOfHash(
     record: whole('e', run.count) ?? Math.min(view.record, run.count - 1),
     node: node > 0 ? node : view.node,
     ...(hasSpan ? { from, to } : {}),
-    query: fields.get('q') ?? view.query,
+    query: fields.get('q') ?? '',
     showsInternal: fields.get('i') === '1',
     layers:
       layers === undefined

@@ -151,7 +151,12 @@ function fieldsOf(event: TraceEvent): Fields {
       return fields([name, fault.kind, fate], target, fault.target, text);
     }
     case 'started':
-      return plain(`incarnation ${event.incarnation}`);
+      return fields(
+        [name, event.incarnation > 1 ? 'restarts' : 'starts', ''],
+        '',
+        '',
+        `incarnation ${event.incarnation}`,
+      );
     case 'stopped':
       return plain(event.reason);
     case 'paused':

@@ -3,9 +3,10 @@
  * It shares only message and effect types with the state machines, so it cannot inherit their bugs.
  */
 import type { JobId, Microseconds, Timing } from '@lisping/core/protocol';
-import type { Fault } from '../cluster/faults/fault.ts';
 import type { Observer } from '../cluster/protocol.ts';
 import type { Expected } from '../oracle/expected.ts';
+import type { Excuse } from './fault-excuses.ts';
+import type { FaultHistory } from './support/fault-history.ts';
 
 /** The configuration of a run, as the checkers of one job see it. */
 export interface CheckContext {
@@ -22,11 +23,10 @@ export interface CheckContext {
   readonly maps: number;
   /** 0 for a map-only job, in which every map commits a part. */
   readonly reduces: number;
-  readonly faults: readonly Fault[];
+  /** The faults that have acted so far. */
+  readonly faults: FaultHistory;
   /** Some replicas can never fetch from each other, so the job may fail for that reason. */
   readonly isPartitioned: boolean;
-  /** Faults keep most replicas from fetching for the shuffle timeout, so the job may fail. */
-  readonly hasShuffleOutage: boolean;
   /** The output of the sequential reference run, or the errors that the job may fail with. */
   readonly expected: Expected;
   /** How long the protocol may take to detect a fault and resume work, including long transfers. */
@@ -43,6 +43,8 @@ export interface CheckContext {
   faultFreeMakespan(): Microseconds;
   /** Called at a checker's first violation. It may stop the run. */
   onViolation(): void;
+  /** Called if a checker would have reported a violation, but for this excuse. */
+  onExcuse(excuse: Excuse): void;
 }
 
 /** The result of one checker. `at` is the time of the first violation. */

@@ -25,6 +25,7 @@ import { HandledChecker } from './safety/handled.ts';
 import { JournalFirstChecker } from './safety/journal-first.ts';
 import { AttemptHistory } from './support/attempt-history.ts';
 import { CommittedLog } from './support/committed-log.ts';
+import { FaultHistory } from './support/fault-history.ts';
 import { LeaseChecker } from './safety/lease.ts';
 import { LeakChecker } from './liveness/leaks.ts';
 import { OutputChecker } from './safety/output.ts';
@@ -62,11 +63,12 @@ export interface Check {
 }
 
 /** Creates the checkers for one run, given one context per job in submission order. */
-export function createCheckers(contexts: readonly CheckContext[]): Checks {
-  const observers: Observer[] = [];
+export function createCheckers(contexts: readonly Omit<CheckContext, 'faults'>[]): Checks {
+  const faults = new FaultHistory();
+  const observers: Observer[] = [faults];
   const checkers: Checker[] = [];
   for (const context of contexts) {
-    const set = checkersForJob(context);
+    const set = checkersForJob({ faults, ...context });
     observers.push(...set.observers);
     checkers.push(...set.checkers);
   }

@@ -204,11 +204,7 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
   /** Runs the schedule to its end. */
   run(observers: readonly Observer[]): ScheduleOutcome {
     this.begin(observers);
-    // Progress may raise the limit while the world runs.
-    for (let limit = 0; limit < this.limits.maxEvents;) {
-      limit = this.limits.maxEvents;
-      this.world.run(limit);
-    }
+    this.runToEnd();
     return this.outcome();
   }
 
@@ -229,6 +225,25 @@ export class Schedule implements Controller<MapReduce>, HostListener, WorldView 
     const before = world.events;
     world.run(Math.min(before + 1, this.limits.maxEvents));
     return !world.stopped && world.events > before;
+  }
+
+  /** Handles all remaining events. */
+  runToEnd(): void {
+    // Progress may raise the limit while the world runs.
+    for (let limit = 0; limit < this.limits.maxEvents;) {
+      limit = this.limits.maxEvents;
+      this.world.run(limit);
+    }
+  }
+
+  /** Adds a fault to a stepwise run. The time of healing stays the same. */
+  addFault(fault: Fault): void {
+    this.faults.plan([fault]);
+  }
+
+  /** Ends a fault of a stepwise run at an earlier time than its `until`. */
+  endFault(fault: Fault, at: Microseconds): void {
+    this.world.queue.add(at, EVENT.repair, CLIENT).fault = fault;
   }
 
   outcome(): ScheduleOutcome {

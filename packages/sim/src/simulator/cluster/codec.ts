@@ -2,7 +2,6 @@
 import { assert } from '@lisping/core';
 import {
   decodeMessage,
-  encodedSize,
   encodeMessage,
   type Message,
   type NodeId,
@@ -12,15 +11,12 @@ import type { MessageCodec } from '../kernel/machine.ts';
 import { CLIENT, isPrimary } from './nodes.ts';
 import type { MapReduce } from './protocol.ts';
 
-/** Gives each message its encoded size, and delivers the result of encoding and decoding it. */
-export const ROUND_TRIP: MessageCodec<MapReduce> = {
-  sizeOf: encodedSize,
-  transmit(from, to, message): Message {
-    const text = encodeMessage(message);
-    const decoded = decodeMessage(text, routeOf(from, to));
-    assert(decoded !== null, `the wire codec accepts ${text}`);
-    return decoded;
-  },
+/** Delivers the result of encoding and decoding each message. */
+export const ROUND_TRIP: MessageCodec<MapReduce> = (from, to, message): Message => {
+  const text = encodeMessage(message);
+  const decoded = decodeMessage(text, routeOf(from, to));
+  assert(decoded !== null, `the wire codec accepts ${text}`);
+  return decoded;
 };
 
 /** Returns the route of a message between two simulated nodes. */

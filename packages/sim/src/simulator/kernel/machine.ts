@@ -41,13 +41,12 @@ export interface StateMachine<P extends Protocol> {
   readonly effects: P['effect'][];
 }
 
-/** What the wire format does to a message. */
-export interface MessageCodec<P extends Protocol> {
-  /** The size in bytes, which determines the transfer time. */
-  sizeOf(message: P['message']): number;
-  /** Returns the message as its receiver gets it. */
-  transmit(from: NodeId, to: NodeId, message: P['message']): P['message'];
-}
+/** Returns a message as its receiver gets it, after it has passed through the wire format. */
+export type MessageCodec<P extends Protocol> = (
+  from: NodeId,
+  to: NodeId,
+  message: P['message'],
+) => P['message'];
 
 /**
  * Reduces messages and results to integers for keyed draws and the trace hash. `read` stores its

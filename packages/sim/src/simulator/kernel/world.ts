@@ -11,7 +11,7 @@
 import { assert } from '@lisping/core';
 import { mixKey } from '@lisping/runtime/host/instruments';
 import type { CancelTimer, Microseconds, NodeId, Send, SetTimer } from '@lisping/core/protocol';
-import { ANY_NODE, transferTime, type Network } from './network.ts';
+import { ANY_NODE, type Network } from './network.ts';
 import { Occurrences } from './occurrences.ts';
 import type { Fate, StopReason } from './observer.ts';
 import type { OperationOf } from './operation.ts';
@@ -58,7 +58,7 @@ export class World<P extends Protocol> {
   readonly network: Network<P>;
   dispatcher: Dispatcher<P> = new Dispatcher<P>([]);
   controller: Controller<P> | null = null;
-  /** Without a codec, messages have no size. */
+  /** Without a codec, a receiver gets the very object that was sent. */
   codec: MessageCodec<P> | null = null;
 
   private readonly transfers = new Transfers<OperationOf<P>>();
@@ -322,10 +322,9 @@ export class World<P extends Protocol> {
     keys.read(from, to, message);
     let key = keys.low;
     if (keys.repeats) key = mixKey(key, this.occurrences.next(keys.low, keys.high, this.now));
-    const duration = transferTime(network.config, codec?.sizeOf(message) ?? 0);
-    network.route(from, to, key, duration, keys.kind);
+    network.route(from, to, key, 0, keys.kind);
     if (network.fate === 'in-flight') {
-      const received = codec === null ? message : codec.transmit(from, to, message);
+      const received = codec === null ? message : codec(from, to, message);
       this.enqueueMessage(network.delay, from, to, key, received);
       if (network.duplicateDelay >= 0)
         this.enqueueMessage(network.duplicateDelay, from, to, key, received);

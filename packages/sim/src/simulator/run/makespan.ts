@@ -60,21 +60,21 @@ export class Baseline {
   addTo(bySchedule: ReadonlyMap<number, Microseconds>, done: number): SimulationResult['jobTimes'] {
     if (bySchedule.size === 0) return undefined;
     const { faults, failRate, knobs } = this.options;
-    if (typeof knobs === 'function') {
-      const timeWithoutFaults = this.timeWithoutFaults.bind(this);
-      return { bySchedule, faultFree: null, timeWithoutFaults };
-    }
-    const hasFaults = faults !== null || failRate > 0;
     const { baselineTimes } = this;
+    const hasFaults = faults !== null || failRate > 0;
+    const timeWithoutFaults = (schedule: number): Microseconds | undefined =>
+      hasFaults ? (baselineTimes[schedule] ?? this.measure(schedule)) : bySchedule.get(schedule);
+    if (typeof knobs === 'function') return { bySchedule, faultFree: null, timeWithoutFaults };
     for (let index = baselineTimes.length; index < Math.min(done, BASELINE_SEEDS); index++)
-      baselineTimes.push(hasFaults ? this.timeWithoutFaults(index) : bySchedule.get(index));
+      baselineTimes.push(timeWithoutFaults(index));
     const times = baselineTimes.filter((time) => time !== undefined);
     if (times.length === 0) return undefined;
-    return { bySchedule, faultFree: times.reduce((sum, time) => sum + time) / times.length };
+    const faultFree = times.reduce((sum, time) => sum + time) / times.length;
+    return { bySchedule, faultFree, timeWithoutFaults };
   }
 
   /** Runs a schedule without its faults. Returns undefined unless the job succeeds. */
-  private timeWithoutFaults(schedule: number): Microseconds | undefined {
+  private measure(schedule: number): Microseconds | undefined {
     const seed = scheduleSeed(this.options.seed, schedule);
     const spec = { seed, faults: [], knobs: this.knobsFor(seed) };
     const completion = this.factory.schedule(spec).run([]).completions.get(this.factory.spec.job);

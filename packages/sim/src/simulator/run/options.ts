@@ -7,6 +7,7 @@ import {
   type Split,
 } from '@lisping/core';
 import type { Microseconds, Timing } from '@lisping/core/protocol';
+import type { Excuse } from '../checkers/fault-excuses.ts';
 import type { ClusterConfig } from '../cluster/config.ts';
 import { replicasWithKnobs, type KnobGenerator, type Knobs } from '../cluster/knobs.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
@@ -101,6 +102,8 @@ export interface SimulationOptions {
   readonly trace?: (event: TraceEvent) => void;
   /** Returns additional observers for the schedule with the given zero-based index. */
   readonly observe?: (schedule: number) => readonly Observer[];
+  /** Called each time that a fault excuses what would otherwise be a violation. @internal */
+  readonly onExcuse?: (excuse: Excuse) => void;
   /** Called if the job emits from a timer or promise after its function has returned. */
   readonly onLate?: (error: LispingError) => void;
   /** Called after each schedule. Return false to stop. */

@@ -64,10 +64,10 @@ interface JobTimes {
    */
   readonly faultFree: Microseconds | null;
   /**
-   * Present if `faultFree` is null. Runs one schedule with its knobs and without its faults, and
-   * returns undefined unless the job succeeds.
+   * Runs one schedule with its knobs and without its faults, and returns undefined unless the job
+   * succeeds.
    */
-  readonly timeWithoutFaults?: (schedule: number) => Microseconds | undefined;
+  readonly timeWithoutFaults: (schedule: number) => Microseconds | undefined;
 }
 
 /** The statistics of the schedules that have run. */

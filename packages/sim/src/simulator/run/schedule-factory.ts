@@ -15,8 +15,8 @@ import {
   speculationDelay,
 } from '../cluster/deadline.ts';
 import { createCheckers, type CheckContext, type Checks } from '../checkers/index.ts';
-import { hasShuffleOutage } from '../checkers/support/shuffle-outage.ts';
-import { MemoizingExecutor, type Memo } from '../workload/memo.ts';
+import { ScheduleTrialRun } from '../trace/injection-points.ts';
+import { MemoizingExecutor, type Memo, type UserCodeRuns } from '../workload/memo.ts';
 import {
   expectFailure,
   INPUT_MISSING,
@@ -24,6 +24,7 @@ import {
   type Expected,
 } from '../oracle/expected.ts';
 import type { Fault } from '../cluster/faults/fault.ts';
+import type { TrialRun } from '../cluster/faults/injection-point.ts';
 import {
   configWithKnobs,
   replicasWithKnobs,
@@ -117,8 +118,7 @@ export class ScheduleFactory {
     return secondJob === undefined ? [first] : [first, { spec: this.secondSpec, after: secondJob }];
   }
 
-  /** @param verifyReruns Whether the first re-execution of each task bypasses the memo. */
-  work({ seed, knobs }: ScheduleSpec, verifyReruns: boolean): WorkloadPort {
+  work({ seed, knobs }: ScheduleSpec, userCode: UserCodeRuns): WorkloadPort {
     const { workload, memo } = this.options;
     const jobs = this.jobsFor(knobs);
     const nondeterministicMaps = this.variesMapOutput(knobs);
@@ -127,7 +127,7 @@ export class ScheduleFactory {
       jobs,
       workload,
       memo,
-      verifyReruns,
+      userCode,
       nondeterministicMaps,
       planError,
       seed,
@@ -139,7 +139,7 @@ export class ScheduleFactory {
     const { slots, timing, cluster: world } = this.options;
     const replicas = replicasWithKnobs(this.options.replicas, knobs);
     const {
-      work = this.work(scheduleSpec, false),
+      work = this.work(scheduleSpec, 'usual'),
       arena = this.arena,
       healNotBefore = 0,
     } = overrides;
@@ -165,21 +165,33 @@ export class ScheduleFactory {
     return schedule;
   }
 
+  /** Starts a trial run. It has the same events as the real run, but no work that only checks. */
+  trial({ seed, faults, knobs }: ScheduleSpec, healNotBefore: Microseconds = 0): TrialRun {
+    const spec = { seed, faults, knobs: { ...knobs, roundTripsMessages: undefined } };
+    const work = this.work(spec, 'fewest');
+    return new ScheduleTrialRun(this.schedule(spec, { work, healNotBefore }));
+  }
+
   /** Creates the checkers for a schedule. */
-  checks(schedule: Schedule, scheduleSpec: ScheduleSpec): Checks {
+  checks(
+    schedule: Schedule,
+    scheduleSpec: ScheduleSpec,
+    onExcuse: CheckContext['onExcuse'] = () => {},
+  ): Checks {
     return createCheckers(
-      this.jobsFor(scheduleSpec.knobs).map((job, jobIndex) =>
-        this.checkContext(schedule, scheduleSpec, job, jobIndex),
-      ),
+      this.jobsFor(scheduleSpec.knobs).map((job, jobIndex) => ({
+        onExcuse,
+        ...this.checkContext(schedule, scheduleSpec, job, jobIndex),
+      })),
     );
   }
 
   private checkContext(
     schedule: Schedule,
-    { seed, faults, knobs }: ScheduleSpec,
+    { seed, knobs }: ScheduleSpec,
     { spec: { job, output } }: SubmittedJob,
     jobIndex: number,
-  ): CheckContext {
+  ): Omit<CheckContext, 'faults' | 'onExcuse'> {
     const { reduces } = this.options;
     const { replicas, timing, slots } = schedule;
     const cluster = configWithKnobs(this.options.cluster, knobs);
@@ -192,11 +204,9 @@ export class ScheduleFactory {
       output,
       maps: this.maps,
       reduces,
-      faults,
       expected: this.expectedFor(knobs, jobIndex),
       nondeterministicMaps: this.variesMapOutput(knobs),
       isPartitioned: cluster.replicaGroups > 1,
-      hasShuffleOutage: hasShuffleOutage(knobs, faults, replicas),
       recovery: recoveryDelay(timing, cluster) + extraTransferBound(cluster, this.maps),
       latency: maxLatency(cluster),
       hasSlowTransfers: cluster.extraTransferTime > 0,

@@ -19,7 +19,6 @@ import { scheduleSeed } from '../kernel/random.ts';
 import { combinedHash } from '../kernel/trace-hash.ts';
 import type { Expected } from '../oracle/expected.ts';
 import { CommitCollector } from '../trace/committed-totals.ts';
-import { recordInjectionPoints } from '../trace/injection-points.ts';
 import { progressObservers } from '../trace/progress.ts';
 import { Timeline } from '../trace/timeline.ts';
 import { tracer } from '../trace/tracer.ts';
@@ -236,9 +235,12 @@ export class Simulation {
     observers: readonly Observer[],
   ): CheckedSchedule {
     const { factory } = this;
-    const work = new RecordingWorkload(factory.work(spec, verifyReruns), null);
+    const work = new RecordingWorkload(
+      factory.work(spec, verifyReruns ? 'verify-reruns' : 'usual'),
+      null,
+    );
     const schedule = factory.schedule(spec, { work });
-    const checks = factory.checks(schedule, spec);
+    const checks = factory.checks(schedule, spec, this.options.onExcuse);
     const outcome = schedule.run([...checks.observers, ...observers]);
     const completion = outcome.completions.get(factory.spec.job)?.result ?? null;
     const { seed, faults, knobs } = spec;
@@ -254,7 +256,6 @@ export class Simulation {
     };
     return decideVerdict(finished, {
       jobs: factory.jobsFor(knobs).map((submitted) => submitted.spec.job),
-      replicas: this.options.replicas,
       hasGeneratedFaults: typeof this.options.faults === 'function',
       failsInOracle: this.expected.kind === 'error',
       memo: this.memo,
@@ -266,7 +267,7 @@ export class Simulation {
    */
   replayForTimeline(checked: CheckedSchedule, others: readonly Observer[] = []): Timeline {
     const { factory } = this;
-    const work = new RecordingWorkload(factory.work(checked, false), checked.work);
+    const work = new RecordingWorkload(factory.work(checked, 'usual'), checked.work);
     const timeline = new Timeline(work.jobs.length);
     const schedule = factory.schedule(checked, { work });
     const { observers } = factory.checks(schedule, checked);
@@ -306,8 +307,8 @@ export class Simulation {
       reduces: this.options.reduces,
       timing: timingWithKnobs(this.timing, knobs),
       jobs: this.factory.jobsFor(knobs).length,
-      injectionPoints: (trialFaults) =>
-        recordInjectionPoints(this.factory.schedule({ seed, faults: trialFaults, knobs })),
+      startTrialRun: (trialFaults, healNotBefore) =>
+        this.factory.trial({ seed, faults: trialFaults, knobs }, healNotBefore),
       onScenario,
     });
   }

@@ -5,11 +5,9 @@
  */
 import { LispingError } from '@lisping/core';
 import type { JobCompleted, JobId } from '@lisping/core/protocol';
-import { isCausedByFault } from '../checkers/fault-excuses.ts';
+import { findExcuse } from '../checkers/fault-excuses.ts';
 import type { Check } from '../checkers/index.ts';
-import { hasShuffleOutage } from '../checkers/support/shuffle-outage.ts';
 import type { ScheduleOutcome } from '../cluster/cluster.ts';
-import { replicasWithKnobs } from '../cluster/knobs.ts';
 import type { PartContent } from '../cluster/task-result.ts';
 import { INPUT_MISSING, OUTPUT_CONFLICT } from '../oracle/expected.ts';
 import type { Memo } from '../workload/memo.ts';
@@ -37,8 +35,6 @@ type FinishedSchedule = Omit<CheckedSchedule, 'error' | 'verdict'>;
 interface VerdictContext {
   /** The jobs that the schedule has submitted, in order. */
   readonly jobs: readonly JobId[];
-  /** The number of replicas, unless a knob overrides it. */
-  readonly replicas: number;
   /** Whether a generator has drawn the faults. A fixed list of faults excuses no failure. */
   readonly hasGeneratedFaults: boolean;
   /** Whether the job fails in the oracle's sequential run too. */
@@ -77,8 +73,8 @@ function isAcceptable(
 /** Whether a knob or a generated fault explains the job's failure. */
 function isExpectedFailure(
   completion: JobCompleted,
-  { outcome: { applied }, knobs, faults }: FinishedSchedule,
-  { jobs, replicas, hasGeneratedFaults, failsInOracle }: VerdictContext,
+  { outcome: { applied }, knobs }: FinishedSchedule,
+  { jobs, hasGeneratedFaults, failsInOracle }: VerdictContext,
 ): boolean {
   // The job must fail if a map's output changes after a reduce has committed. The output checker
   // verifies that one had.
@@ -89,19 +85,14 @@ function isExpectedFailure(
     return true;
   }
   if (knobs.compaction === true && completion.error?.code === 'LISPING_E_JOB_EXPIRED') return true;
-  if (
-    knobs.permanentPartition !== undefined &&
-    completion.error?.code === 'LISPING_E_SHUFFLE_STALLED'
-  )
-    return true;
+  // The output checker verifies that fetches had failed for long enough.
+  if (completion.error?.code === 'LISPING_E_SHUFFLE_STALLED')
+    return hasGeneratedFaults || knobs.permanentPartition !== undefined;
   if (knobs.noInput === true) return completion.error?.code === INPUT_MISSING.code;
   if (knobs.outputExists !== undefined && completion.job === jobs[0]) {
     if (completion.error?.code === OUTPUT_CONFLICT[knobs.outputExists].code) return true;
   }
-  if (!hasGeneratedFaults) return false;
-  if (completion.error?.code === 'LISPING_E_SHUFFLE_STALLED')
-    return hasShuffleOutage(knobs, faults, replicasWithKnobs(replicas, knobs));
-  return isCausedByFault(completion.error, applied) && !failsInOracle;
+  return hasGeneratedFaults && !failsInOracle && findExcuse(completion.error, applied) !== null;
 }
 
 function errorOf(

@@ -105,13 +105,21 @@ function isTimeout(error: LispingError | null): boolean {
   return error?.code === 'LISPING_E_TASK_STUCK';
 }
 
+/**
+ * When user code runs although the memo has a result for its task.
+ * - `usual`: for a reduce whose input has other bytes than before.
+ * - `verify-reruns`: also for the first re-execution of each task.
+ * - `fewest`: as `usual`, but a reduce reads the usual outputs of the maps in place of their
+ *   equivalent variants.
+ */
+export type UserCodeRuns = 'usual' | 'verify-reruns' | 'fewest';
+
 export interface ExecutorOptions {
   /** The jobs to submit. All have the same code and input. */
   readonly jobs: readonly SubmittedJob[];
   readonly workload: JobWorkload;
   readonly memo: Memo;
-  /** Whether the first re-execution of each task bypasses the memo. */
-  readonly verifyReruns: boolean;
+  readonly userCode: UserCodeRuns;
   /** Whether about half of the map attempts produce equivalent output with different bytes. */
   readonly nondeterministicMaps: boolean;
   /** The error with which planning fails, or null if it succeeds. */
@@ -125,27 +133,19 @@ export class MemoizingExecutor implements WorkloadPort {
   readonly planError: TaskError | null;
   private readonly workload: JobWorkload;
   private readonly memo: Memo;
-  private readonly verifyReruns: boolean;
+  private readonly userCode: UserCodeRuns;
   private readonly variants: Draws | null;
   /** How often each task has executed in this schedule, indexed by {@link counterIndex}. */
   private readonly mapRuns: number[] = [];
   private readonly reduceRuns: number[] = [];
 
   constructor(options: ExecutorOptions) {
-    const {
-      jobs,
-      workload,
-      memo,
-      verifyReruns: suspicious,
-      nondeterministicMaps,
-      planError: refusal,
-      seed,
-    } = options;
+    const { jobs, workload, memo, userCode, nondeterministicMaps, planError, seed } = options;
     this.jobs = jobs;
-    this.planError = refusal;
+    this.planError = planError;
     this.workload = workload;
     this.memo = memo;
-    this.verifyReruns = suspicious;
+    this.userCode = userCode;
     this.variants = nondeterministicMaps ? new Draws(seed, 'other-bytes') : null;
   }
 
@@ -192,13 +192,12 @@ export class MemoizingExecutor implements WorkloadPort {
     return tasks;
   }
 
-  map(attempt: AttemptId): MapResult {
+  map(attempt: AttemptId, isVariant: boolean = this.isVariant(attempt)): MapResult {
     const { memo } = this;
     const { task, number } = attempt;
     const index = this.counterIndex(attempt);
     const run = (this.mapRuns[index] ?? 0) + 1;
     this.mapRuns[index] = run;
-    const isVariant = this.isVariant(attempt);
     const entries = ((isVariant ? memo.variantMaps : memo.maps)[task] ??= []);
     const memoized = entries.find((result) => appliesTo(result, number));
     if (memoized !== undefined && this.canReuse(run, memoized.error)) {
@@ -220,16 +219,20 @@ export class MemoizingExecutor implements WorkloadPort {
     return this.variants !== null && this.variants.below(2, attemptKey(attempt)) === 1;
   }
 
-  reduce(attempt: AttemptId, outputs: readonly StoredMapOutput[]): ReduceResult {
+  reduce(attempt: AttemptId, fetched: readonly StoredMapOutput[]): ReduceResult {
     const { memo } = this;
     const { task, number } = attempt;
     const index = this.counterIndex(attempt);
     const run = (this.reduceRuns[index] ?? 0) + 1;
     this.reduceRuns[index] = run;
     const entries = (memo.reduces[task] ??= []);
+    const hasVariants = fetched.some((output) => this.isVariant(output.attempt));
+    const skipsVariants = hasVariants && this.userCode === 'fewest';
+    const outputs = skipsVariants
+      ? fetched.map((output) => this.map(output.attempt, false))
+      : fetched;
     // Do not memoize reduces over variant map outputs: there are too many combinations.
-    const isMemoizable =
-      this.variants === null || !outputs.some(({ attempt: of }) => this.isVariant(of));
+    const isMemoizable = !hasVariants || skipsVariants;
     const memoized = isMemoizable
       ? entries.find(
           ({ result: made, segments }) =>
@@ -258,7 +261,7 @@ export class MemoizingExecutor implements WorkloadPort {
     if (!this.memo.enabled) return false;
     // Never wait for the same timeout twice.
     if (isTimeout(error)) return true;
-    return !(this.verifyReruns && run === 2);
+    return !(this.userCode === 'verify-reruns' && run === 2);
   }
 }
 
@@ -288,7 +291,7 @@ function appliesTo({ attempt }: MapResult | ReduceResult, number: number): boole
 
 /** Whether `segments` equal the given partition's segments of `outputs`, by checksum. */
 function sameSegments(
-  outputs: readonly StoredMapOutput[],
+  outputs: readonly Pick<MapResult, 'segments'>[],
   partition: number,
   segments: readonly Segment[],
 ): boolean {

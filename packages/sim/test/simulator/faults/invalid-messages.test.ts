@@ -75,15 +75,12 @@ function runnerOf(cluster: string): (tamper: (fields: Field[]) => void) => void 
     const knobs = { page: 2, secondJob: 5_000_000 };
     const schedule = factory.schedule({ seed: 'invalid', faults: FAULTS, knobs });
     const { world } = schedule;
-    world.codec = {
-      ...ROUND_TRIP,
-      transmit(from, to, message): Message {
-        // Whatever a node has received, the messages that it sends must still be valid.
-        const copy: Message = JSON.parse(encodeMessage(message));
-        const valid = ROUND_TRIP.transmit(from, to, message);
-        tamper(fieldsOf(copy, copy.kind));
-        return decodeMessage(encodeMessage(copy), routeOf(from, to)) ?? valid;
-      },
+    world.codec = (from, to, message): Message => {
+      // Whatever a node has received, the messages that it sends must still be valid.
+      const copy: Message = JSON.parse(encodeMessage(message));
+      const valid = ROUND_TRIP(from, to, message);
+      tamper(fieldsOf(copy, copy.kind));
+      return decodeMessage(encodeMessage(copy), routeOf(from, to)) ?? valid;
     };
     schedule.begin([
       {

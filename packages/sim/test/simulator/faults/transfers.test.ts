@@ -26,19 +26,19 @@ function run(knobs: Knobs, faults: readonly Fault[], ...observers: Observer[]): 
 describe('control messages', () => {
   test.each([
     ['arrive as they are, after the latency', {}],
-    ['arrive as equal copies, later by their size, with the codec', { roundTripsMessages: true }],
+    ['arrive as equal copies with the codec', { roundTripsMessages: true }],
   ] as const)('%s, and the largest is recorded', (_, knobs) => {
     const hasCodec = 'roundTripsMessages' in knobs;
     // By the time of arrival and the link.
     const inFlight = new Map<string, Message[]>();
     const sizes: number[] = [];
     const cost = noCost();
-    const { bytesPerMicrosecond, latency } = DEFAULT_CLUSTER_CONFIG.network;
+    const { latency } = DEFAULT_CLUSTER_CONFIG.network;
     const observer: Observer = {
       sent(now, from, to, message) {
         const size = Buffer.byteLength(encodeMessage(message));
         sizes.push(size);
-        const due = now + latency + (hasCodec ? Math.floor(size / bytesPerMicrosecond) : 0);
+        const due = now + latency;
         const key = `${due} ${from} ${to}`;
         inFlight.set(key, [...(inFlight.get(key) ?? []), message]);
       },

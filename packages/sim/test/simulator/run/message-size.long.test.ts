@@ -1,6 +1,6 @@
 // No control message exceeds 256 KB, however large the job or whatever its code does.
 import { encodeUtf8, job, type AnyJob } from '@lisping/core';
-import { encodedSize, type Message } from '@lisping/core/protocol';
+import { encodeMessage, type Message } from '@lisping/core/protocol';
 import { expect, test } from 'vitest';
 import type { Observer } from '../../../src/simulator/cluster/protocol.ts';
 import { simulateModel } from '../support/model/simulate-model.ts';
@@ -14,7 +14,7 @@ class Traffic implements Observer {
   errors: string[] = [];
 
   sent(_now: number, _from: number, _to: number, message: Message): void {
-    this.largest = Math.max(this.largest, encodedSize(message));
+    this.largest = Math.max(this.largest, Buffer.byteLength(encodeMessage(message)));
     if (message.kind === 'job-status' && message.error) this.errors.push(message.error.code);
   }
 }

@@ -5,7 +5,7 @@
  */
 import {
   attemptName,
-  encodedSize,
+  encodeMessage,
   type AttemptId,
   type Effect,
   type EffectResult,
@@ -82,7 +82,10 @@ export class CostObserver implements Observer {
   sent(_now: Microseconds, _from: NodeId, _to: NodeId, message: Message, fate: Fate): void {
     if (fate === 'duplicate') return;
     this.pending.messages++;
-    this.total.largestMessageBytes = Math.max(this.total.largestMessageBytes, encodedSize(message));
+    this.total.largestMessageBytes = Math.max(
+      this.total.largestMessageBytes,
+      Buffer.byteLength(encodeMessage(message)),
+    );
     if (message.kind === 'assign') this.total.attempts++;
     else if (message.kind === 'heartbeat') this.sample(message);
   }

@@ -6,7 +6,6 @@ import { attemptName, type Microseconds } from '@lisping/core/protocol';
 import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import type { WorldView } from '../../cluster/observer.ts';
 import { BaseChecker } from '../base-checker.ts';
-import { hasPrimaryClockJumpedAhead } from '../support/clock-faults.ts';
 
 export class LeakChecker extends BaseChecker {
   readonly name: string = 'nothing-leaks';
@@ -20,13 +19,11 @@ export class LeakChecker extends BaseChecker {
   end(now: Microseconds, how: 'converged' | 'stuck' | 'stopped'): void {
     const { world } = this;
     if (how !== 'converged' || world === null) return;
-    // A primary whose clock jumps ahead cleans up too early, so a delayed request can recreate an
-    // empty directory.
-    const mayLeaveEmptyDirectory = hasPrimaryClockJumpedAhead(this.context.faults);
     for (const { temporary } of world.store.outputs()) {
       for (const [job, files] of temporary) {
-        if (files.size > 0 || !mayLeaveEmptyDirectory)
-          this.violation.report(now, `_temporary/${job} is still in the store`);
+        if (files.size === 0 && this.context.faults.hasPrimaryClockJumpedAhead())
+          this.context.onExcuse('a clock jump leaves an empty directory');
+        else this.violation.report(now, `_temporary/${job} is still in the store`);
       }
     }
     for (let i = 0; i < this.context.replicas; i++) {

@@ -22,10 +22,6 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
   readonly name: string = 'one-slow-node-costs-little';
   readonly title: string = 'One slow replica delays the job by a bounded time';
   readonly failureTitle: string = 'One slow node delayed the job too much';
-  /**
-   * Whether one slow replica is the only fault, in a cluster and a job for which the bound holds.
-   */
-  private readonly applies: boolean;
   /** False once something other than the slow replica may have delayed the job. */
   private isComparable = true;
   private finishedAt: Microseconds | null = null;
@@ -33,8 +29,15 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
   constructor(context: CheckContext, journal: CommittedLog) {
     super(context);
     journal.subscribe(this);
-    const [only, ...others] = context.faults;
-    this.applies =
+  }
+
+  /**
+   * Whether one slow replica is the only fault, in a cluster and a job for which the bound holds.
+   */
+  private applies(): boolean {
+    const { context } = this;
+    const [only, ...others] = context.faults.acted;
+    return (
       only?.kind === 'slow' &&
       only.at === 0 &&
       others.length === 0 &&
@@ -47,7 +50,8 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
       // Stragglers are found by comparison, which fails if one node runs all the maps.
       context.maps > context.slots &&
       // A failing task may be retried on the slow node.
-      context.expected.kind === 'parts';
+      context.expected.kind === 'parts'
+    );
   }
 
   entry(_now: Microseconds, entry: JournalEntry): void {
@@ -60,12 +64,12 @@ export class StragglerChecker extends BaseChecker implements JournalReader {
   }
 
   jobCompleted(now: Microseconds, _node: NodeId, { job }: JobCompleted): void {
-    if (this.applies && job === this.context.job) this.finishedAt ??= now;
+    if (job === this.context.job) this.finishedAt ??= now;
   }
 
   override verdict(): Verdict {
     const { speculation } = this.context;
-    if (speculation === null || this.finishedAt === null || !this.isComparable)
+    if (speculation === null || this.finishedAt === null || !this.isComparable || !this.applies())
       return this.violation.verdict();
     const faultFree = this.context.faultFreeMakespan();
     const { timing, replicas, slots, reduces } = this.context;

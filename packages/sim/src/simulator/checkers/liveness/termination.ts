@@ -66,7 +66,7 @@ export class TerminationChecker extends BaseChecker {
 
   override verdict(): Verdict {
     const { finishedAt: toldAt, healedAt } = this;
-    if (toldAt === null || healedAt === null || this.context.faults.length === 0) {
+    if (toldAt === null || healedAt === null || this.context.faults.acted.length === 0) {
       return this.violation.verdict();
     }
     const late = Math.max(0, toldAt - healedAt);

@@ -23,7 +23,6 @@ import { nodeName } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
 import type { CheckContext } from '../checker.ts';
-import { hasPrimaryClockJumpedAhead } from '../support/clock-faults.ts';
 import type { JournalReader, CommittedLog } from '../support/committed-log.ts';
 
 /** The store operations that finish a job. They run one at a time. */
@@ -157,8 +156,10 @@ export class AtomicOutputChecker extends BaseChecker implements JournalReader {
   end(now: Microseconds, how: 'converged' | 'stuck' | 'stopped'): void {
     const { faults, job, output } = this.context;
     const ended = this.journal.ended?.entry.status ?? 'succeeded';
-    if (how !== 'converged' || ended === 'succeeded' || hasPrimaryClockJumpedAhead(faults)) return;
+    if (how !== 'converged' || ended === 'succeeded') return;
     if (this.world?.store.find(output)?.job !== job) return;
+    if (faults.hasPrimaryClockJumpedAhead())
+      return this.context.onExcuse('a clock jump leaves an empty directory');
     this.violation.report(now, `the job ended as ${ended}, but its output directory exists`);
   }
 }

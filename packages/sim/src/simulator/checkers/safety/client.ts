@@ -186,13 +186,14 @@ export class ClientChecker extends BaseChecker implements JournalReader {
     const { timing, recovery } = this.context;
     const round = FAILOVER_RETRIES * timing.clientPollInterval;
     let searchTime = 0;
-    for (const fault of this.context.faults) {
+    for (const fault of this.context.faults.acted) {
       if (!this.disruptsClient(fault)) continue;
       searchTime = Math.max(searchTime, fault.target.includes('->') ? round : recovery + round);
     }
-    const since =
-      Math.max(cancelledAt, this.quietSince) + searchTime + 3 * timing.clientPollInterval;
-    if (now <= since) return;
+    const due = Math.max(cancelledAt, this.quietSince) + 3 * timing.clientPollInterval;
+    if (now <= due) return;
+    if (now <= due + searchTime)
+      return this.context.onExcuse('a cancel is late, since the client searches for the primary');
     const late = formatSeconds(now - cancelledAt, 1);
     this.violation.report(now, `the job is ${entry.outcome} ${late} after the user cancelled it`);
   }

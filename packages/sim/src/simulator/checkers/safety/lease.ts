@@ -18,11 +18,10 @@ import {
   type RegisterRequest,
   type TimerId,
 } from '@lisping/core/protocol';
+import type { Fault } from '../../cluster/faults/fault.ts';
 import { nodeName, replicaIndex } from '../../cluster/nodes.ts';
 import type { Interest } from '../../cluster/protocol.ts';
 import { BaseChecker } from '../base-checker.ts';
-import type { CheckContext } from '../checker.ts';
-import { hasClockFault } from '../support/clock-faults.ts';
 
 /** An upper bound on the lease of one incarnation of a replica. */
 interface Lease {
@@ -53,12 +52,10 @@ export class LeaseChecker extends BaseChecker {
   };
   private readonly leases: Lease[] = [];
   /** A `tie` fault can postpone events by up to this much. */
-  private readonly grain: Microseconds;
+  private grain: Microseconds = 0;
 
-  constructor(context: CheckContext) {
-    super(context);
-    const grains = context.faults.map((fault) => (fault.kind === 'tie' ? fault.grain : 0));
-    this.grain = grains.reduce((max, grain) => Math.max(max, grain), 0);
+  faultApplied(_now: Microseconds, fault: Fault): void {
+    if (fault.kind === 'tie') this.grain = Math.max(this.grain, fault.grain);
   }
 
   processStarted(now: Microseconds, node: NodeId): void {
@@ -103,27 +100,19 @@ export class LeaseChecker extends BaseChecker {
   /** A delayed response may grant a lease that has already expired. It must start no work. */
   private checkNoneStarted(now: Microseconds, node: NodeId, effects: readonly Effect[]): void {
     const { until } = this.lease(node);
-    if (now <= until + DRIFT_MARGIN || hasClockFault(this.context, node)) return;
+    if (now <= until + DRIFT_MARGIN) return;
     for (const effect of effects) {
       const attempt = attemptStartedBy(effect);
       if (attempt === null) continue;
-      const detail = `${nodeName(node)} started or uploaded ${attemptName(attempt)}`;
-      return this.violation.report(
-        now,
-        `${detail} ${formatSeconds(now - until, 1)} after its lease expired`,
-      );
+      return this.reportWork(now, node, `started or uploaded ${attemptName(attempt)}`);
     }
   }
 
   /** The lease has its own timer, so work must have stopped before any later timer fires. */
   timerFired(now: Microseconds, node: NodeId, _timer: TimerId, effects: readonly Effect[]): void {
     const { until, resumedAt } = this.lease(node);
-    if (
-      now <= Math.max(until, resumedAt) + this.grain + DRIFT_MARGIN ||
-      hasClockFault(this.context, node)
-    )
-      return;
-    this.checkNoneRunning(now, node, until);
+    if (now <= Math.max(until, resumedAt) + this.grain + DRIFT_MARGIN) return;
+    this.checkNoneRunning(now, node);
     this.checkNoneStarted(now, node, effects);
   }
 
@@ -153,31 +142,34 @@ export class LeaseChecker extends BaseChecker {
     const { until, resumedAt } = this.lease(node);
     if (now <= until + this.context.timing.heartbeatInterval || now <= resumedAt + this.grain)
       return;
-    if (this.isClockStalled(node, now)) return;
-    this.checkNoneRunning(now, node, until);
+    this.checkNoneRunning(now, node);
   }
 
-  private checkNoneRunning(now: Microseconds, node: NodeId, until: Microseconds): void {
+  private checkNoneRunning(now: Microseconds, node: NodeId): void {
     const [attempt] = this.world?.replica(replicaIndex(node)).executing ?? [];
-    if (attempt === undefined) return;
-    const late = formatSeconds(now - until, 1);
-    this.violation.report(
-      now,
-      `${nodeName(node)} was running ${attemptName(attempt)} ${late} after its lease expired`,
-    );
+    if (attempt !== undefined) this.reportWork(now, node, `was running ${attemptName(attempt)}`);
+  }
+
+  private reportWork(now: Microseconds, node: NodeId, work: string): void {
+    if (this.isClockSlow(node, now)) return this.context.onExcuse('a slow clock extends a lease');
+    const late = formatSeconds(now - this.lease(node).until, 1);
+    this.violation.report(now, `${nodeName(node)} ${work} ${late} after its lease expired`);
   }
 
   /**
-   * A lease is measured on the replica's monotonic clock. After a backward jump that clock stalls
-   * until real time catches up, which extends the lease by the size of the jump.
+   * A lease is measured on the replica's monotonic clock. After a backward jump, that clock stalls
+   * until real time catches up. A fault may also make it drift by more than the protocol assumes.
+   * Either extends the leases that the replica holds meanwhile.
    */
-  private isClockStalled(node: NodeId, now: Microseconds): boolean {
-    const name = nodeName(node);
-    return this.context.faults.some((fault) => {
-      if (fault.kind !== 'clock' || fault.target !== name || fault.offset >= 0) return false;
-      const { leaseDuration: lease, heartbeatInterval: heartbeat } = this.context.timing;
-      return now >= fault.at && now <= fault.at - fault.offset + lease + heartbeat;
-    });
+  private isClockSlow(node: NodeId, now: Microseconds): boolean {
+    const { faults, timing } = this.context;
+    let slowUntil = -Infinity;
+    for (const { fault, from } of faults.spans) {
+      if (fault.kind !== 'clock' || fault.target !== nodeName(node)) continue;
+      if (fault.drift < -timing.driftPpm) return true;
+      if (fault.offset < 0) slowUntil = Math.max(slowUntil, from) - fault.offset;
+    }
+    return now <= slowUntil + timing.leaseDuration + timing.heartbeatInterval;
   }
 
   private lease(node: NodeId): Lease {

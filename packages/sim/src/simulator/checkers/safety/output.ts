@@ -1,15 +1,19 @@
 /** S1: the output equals the sequential run's byte for byte, or the job fails as that run does. */
+import { formatSeconds } from '@lisping/core';
 import type {
   AttemptId,
   ContentChecksum,
+  Effect,
   JobCompleted,
   JobId,
   Microseconds,
   NodeId,
   TaskError,
 } from '@lisping/core/protocol';
+import type { FaultKind } from '../../cluster/faults/fault.ts';
 import type { Execution, OutputView } from '../../cluster/observer.ts';
-import { faultsCausing } from '../fault-excuses.ts';
+import type { Interest } from '../../cluster/protocol.ts';
+import { findExcuse } from '../fault-excuses.ts';
 import { BaseChecker } from '../base-checker.ts';
 import {
   deathsByRecord,
@@ -19,6 +23,7 @@ import {
 import type { CheckContext, Verdict } from '../checker.ts';
 import type { ExpectedFailure } from '../../oracle/expected.ts';
 import { isBefore, type Committed, type CommittedLog } from '../support/committed-log.ts';
+import { measureFetchDisruption } from '../support/fetch-disruption.ts';
 
 /** Converts a line of output for a message. */
 type ShowLine = (line: string) => string;
@@ -27,16 +32,26 @@ export class OutputChecker extends BaseChecker {
   readonly name: string = 'output-equals-oracle';
   readonly title: string = 'Output equals the sequential run';
   readonly failureTitle: string = 'Output differs from the sequential run';
+  readonly interest: Interest = { of: 'primaries', effects: ['journal-write'] };
   private readonly journal: CommittedLog;
   /** By map: the checksums of its first execution. */
   private readonly produced: (readonly ContentChecksum[])[] = [];
   /** A map whose output changed on a re-run, or -1. Such a job has no single correct output. */
   private nondeterministicMap = -1;
   private cancelled = false;
+  /** When a primary last decided the job's outcome. The client may learn of it much later. */
+  private decidedAt: Microseconds | null = null;
 
   constructor(context: CheckContext, journal: CommittedLog) {
     super(context);
     this.journal = journal;
+  }
+
+  asked(now: Microseconds, _node: NodeId, effect: Effect): void {
+    if (effect.kind !== 'journal-write') return;
+    for (const entry of effect.entries) {
+      if (entry.kind === 'job-outcome' && entry.job === this.context.job) this.decidedAt = now;
+    }
   }
 
   executed(
@@ -82,18 +97,17 @@ export class OutputChecker extends BaseChecker {
     const code = error?.code ?? 'no error';
     // The client does not know the result. FinalStatusChecker checks that this is justified.
     if (code === 'LISPING_E_JOB_EXPIRED') return;
-    const mayStall = this.context.isPartitioned || this.context.hasShuffleOutage;
-    if (code === 'LISPING_E_SHUFFLE_STALLED' && mayStall) return;
-    const excuse = faultsCausing(error).find((kind) => this.hasFault(kind));
-    if (excuse !== undefined) {
-      if (excuse === 'task' && !this.hasExhaustedRetries(error)) {
-        this.violation.report(
-          now,
-          `the job failed with ${code} before any task had used up its retries`,
-        );
-      }
-      return;
+    const failedAt = this.decidedAt ?? now;
+    if (code === 'LISPING_E_SHUFFLE_STALLED') return this.checkStall(now, failedAt);
+    const injected = new Set(this.context.faults.actedBy(failedAt).map(({ kind }) => kind));
+    const excuse = findExcuse(error, injected);
+    if (excuse === 'a task fault fails the job' && !this.hasExhaustedRetries(error, injected)) {
+      return this.violation.report(
+        now,
+        `the job failed with ${code} before any task had used up its retries`,
+      );
     }
+    if (excuse !== null) return this.context.onExcuse(excuse);
     if (code === 'LISPING_E_NONDETERMINISTIC_MAP' && this.nondeterministicMap >= 0) {
       // Until a reduce commits, a new map output can simply replace the old one.
       if (this.journal.partsWon > 0) return;
@@ -117,13 +131,28 @@ export class OutputChecker extends BaseChecker {
     );
   }
 
+  /** A job may give up on its shuffle only after fetches have failed for the shuffle timeout. */
+  private checkStall(now: Microseconds, failedAt: Microseconds): void {
+    const { context } = this;
+    const { isPartitioned, timing } = context;
+    const disruption = isPartitioned ? failedAt : measureFetchDisruption(context, failedAt);
+    if (disruption < timing.shuffleTimeout) {
+      const cause = `faults had disrupted its fetches for only ${formatSeconds(disruption, 1)}`;
+      this.violation.report(now, `the job failed with LISPING_E_SHUFFLE_STALLED, but ${cause}`);
+    } else if (isPartitioned) {
+      context.onExcuse('a permanent partition fails the job');
+    } else {
+      context.onExcuse('a disruption of fetches fails the job');
+    }
+  }
+
   /**
    * Injected task faults may fail the job only if a task has failed `attemptsPerTask` times, or one
    * record has killed its process on three replicas. With fewer replicas, the record must have
    * killed it on all of them, and `attemptsPerTask` times in total.
    */
-  private hasExhaustedRetries(error: TaskError | null): boolean {
-    const { timing, replicas } = this.context;
+  private hasExhaustedRetries(error: TaskError | null, injected: ReadonlySet<FaultKind>): boolean {
+    const { timing, replicas, isPartitioned } = this.context;
     if (error?.code !== 'LISPING_E_TASK_DIED') {
       return this.journal.failures.some((last) => {
         const { kind, task } = last.entry.attempt;
@@ -137,7 +166,13 @@ export class OutputChecker extends BaseChecker {
       const nodes = countReplicas(deaths);
       if (nodes >= POISON_RECORD_REPLICAS) return true;
       if (deaths.length < timing.attemptsPerTask) return false;
-      return nodes >= replicas || this.mayHaveLostReplicas();
+      if (nodes >= replicas) return true;
+      // The primary counts only the replicas that are registered with it and can run the task,
+      // which the checker cannot see. That is all of them if only tasks are faulty.
+      const mayHaveLostReplicas = isPartitioned || injected.size > 1;
+      if (mayHaveLostReplicas)
+        this.context.onExcuse('a record is blamed on fewer replicas, since some may be lost');
+      return mayHaveLostReplicas;
     });
   }
 
@@ -150,18 +185,11 @@ export class OutputChecker extends BaseChecker {
     return isBefore(failure, committed) && isBefore(committed, outcome);
   }
 
-  /**
-   * The primary counts only the replicas that are registered with it and can run the task, which
-   * the checker cannot see. That is all of them if only tasks are faulty.
-   */
-  private mayHaveLostReplicas(): boolean {
-    const { faults, isPartitioned } = this.context;
-    return isPartitioned || faults.some(({ kind }) => kind !== 'task');
-  }
-
   private wasCancelled(): boolean {
     const { faults, jobIndex } = this.context;
-    return faults.some((fault) => fault.kind === 'cancel' && (fault.job ?? jobIndex) === jobIndex);
+    return faults.acted.some(
+      (fault) => fault.kind === 'cancel' && (fault.job ?? jobIndex) === jobIndex,
+    );
   }
 
   /**
@@ -171,10 +199,6 @@ export class OutputChecker extends BaseChecker {
    */
   private hasUniqueOutput(): boolean {
     return this.nondeterministicMap < 0 || this.context.nondeterministicMaps;
-  }
-
-  private hasFault(kind: string): boolean {
-    return this.context.faults.some((fault) => fault.kind === kind);
   }
 
   private compare(

@@ -63,7 +63,7 @@ export function baseFaultOfKind(kind: BaseFaultKind, draws: FaultDraws): BaseFau
  * write.
  */
 function startTime(draws: FaultDraws, target: string, at: Microseconds): Microseconds {
-  return target === 'primary' ? draws.pick(at, draws.moment()) : at;
+  return target === 'primary' ? draws.momentOr(at) : at;
 }
 
 function crash(draws: FaultDraws): CrashFault {

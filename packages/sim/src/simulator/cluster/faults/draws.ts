@@ -105,6 +105,11 @@ export class FaultDraws extends Choices {
     return written === undefined ? this.at() : written.at + after;
   }
 
+  /** Half of the time {@link moment}, and otherwise `at`, which needs no trial run. */
+  momentOr(at: Microseconds): Microseconds {
+    return this.oneIn(2) ? this.moment() : at;
+  }
+
   /** A task assignment of the fault-free run. */
   assignment(): InjectionPoint | undefined {
     return this.among(this.options.injectionPoints([]).filter(({ kind }) => kind === 'assign'));

@@ -1,7 +1,7 @@
 /** The interface of a fault generator: a function from a seed and a cluster to a fault schedule. */
 import type { Microseconds, Timing } from '@lisping/core/protocol';
 import type { Fault, FaultKind } from './fault.ts';
-import type { InjectionPoint } from './injection-point.ts';
+import type { StartTrialRun } from './injection-point.ts';
 
 /** The cluster and workload to generate faults for. Times are in microseconds. */
 export interface FaultGeneratorOptions {
@@ -20,8 +20,8 @@ export interface FaultGeneratorOptions {
    * @internal
    */
   readonly timing?: Timing;
-  /** Runs the schedule under these faults and returns its injection points. @internal */
-  readonly injectionPoints?: (faults: readonly Fault[]) => readonly InjectionPoint[];
+  /** Without it, no fault is aimed at an event. One trial may run at a time. @internal */
+  readonly startTrialRun?: StartTrialRun;
   /** Fault kinds to exclude. */
   readonly without?: readonly FaultKind[];
   /** Called with the name of each scenario that contributes faults to the schedule. @internal */

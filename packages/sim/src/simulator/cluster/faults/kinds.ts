@@ -40,7 +40,7 @@ export function faultOfKind(kind: FaultKind, draws: FaultDraws): Fault {
   const until = at + draws.duration();
   switch (kind) {
     case 'successor':
-      return { at: draws.pick(at, draws.moment()), kind, target: 'successor' };
+      return { at: draws.momentOr(at), kind, target: 'successor' };
     case 'corruption':
       return { at, kind, target: draws.replica(), partition: draws.pick(draws.below(64), null) };
     case 'corrupt-reads':
@@ -49,7 +49,7 @@ export function faultOfKind(kind: FaultKind, draws: FaultDraws): Fault {
       return { at, kind, target: draws.journal(), until, by: draws.duration() };
     case 'journal-cut':
     case 'journal-full': {
-      const start = draws.pick(at, draws.moment());
+      const start = draws.momentOr(at);
       return { at: start, kind, target: draws.journal(), until: start + draws.duration() };
     }
     case 'store-full':
@@ -57,11 +57,11 @@ export function faultOfKind(kind: FaultKind, draws: FaultDraws): Fault {
     case 'store-slow':
       return { at, kind, target: 'store', until, by: draws.duration() };
     case 'output-deleted':
-      return { at: draws.pick(at, draws.moment()), kind, target: 'store' };
+      return { at: draws.momentOr(at), kind, target: 'store' };
     case 'task':
       return taskFault(draws);
     case 'cancel':
-      return cancel(draws, draws.pick(at, draws.moment()));
+      return cancel(draws, draws.momentOr(at));
   }
 }
 

@@ -36,7 +36,7 @@ export function createSwarm(firstSeed: string): { faults: FaultGenerator; knobs:
 
 function drawFirstFaults(seed: string, options: FaultGeneratorOptions): Fault[] {
   // The random faults are not aimed at events, since each aim costs a trial run.
-  const { injectionPoints = () => [], ...unaimed } = options;
+  const { startTrialRun, ...unaimed } = options;
   let faults = swarmFaults(seed, { ...unaimed, without: FATAL_KINDS });
   const draws = new Draws(seed, 'first-schedule');
   const task = drawTask(draws, options);
@@ -47,7 +47,7 @@ function drawFirstFaults(seed: string, options: FaultGeneratorOptions): Fault[] 
   let lastCrash: Microseconds = 0;
   for (let left = 1 + draws.below(LOST_ATTEMPTS_MAX, KEYS.attempts); left > 0; left--) {
     const after = lastCrash;
-    const end = injectionPoints(faults).find((point) => isEnd(point) && point.at > after);
+    const end = startTrialRun?.(faults).runTo((point) => isEnd(point) && point.at > after);
     if (end === undefined) break;
     lastCrash = end.at + 1;
     faults = sortByTime([...faults, crash(end.node, lastCrash)]);

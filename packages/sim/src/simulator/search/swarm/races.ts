@@ -4,34 +4,25 @@
  *
  * A race has two steps. One replica falls behind, so that the primary runs its tasks a second time.
  * Then the network holds the reports until both attempts have ended, and releases them together.
+ *
+ * One trial run aims both. It stops at each event that a fault must follow, and goes on with that
+ * fault added. A fault whose end depends on a later event is added without one, and ended then.
  */
 import type { Microseconds } from '@lisping/core/protocol';
 import type { FaultDraws, SwarmOptions } from '../../cluster/faults/draws.ts';
-import type { Fault } from '../../cluster/faults/fault.ts';
-import { taskKindOf, type InjectionPoint } from '../../cluster/faults/injection-point.ts';
+import type { Fault, TaskFault } from '../../cluster/faults/fault.ts';
+import type {
+  InjectionPoint,
+  StartTrialRun,
+  TrialRun,
+} from '../../cluster/faults/injection-point.ts';
 
-/** An attempt that a preliminary run has shown, and the time at which its user code can start. */
-interface Attempt {
-  readonly replica: string;
-  readonly task: string;
-  readonly at: Microseconds;
-}
-
-/** A fault that makes an attempt fall behind, and the time from which reports must be held. */
-interface Setback {
-  readonly fault: Fault;
-  readonly holdFrom: Microseconds;
-}
-
-type TaskKind = 'map' | 'reduce';
-/**
- * Runs the job under the given faults, and returns its events, so that further faults can be timed
- * by them.
- */
-type TrialRun = SwarmOptions['injectionPoints'];
+type HoldFault = Extract<Fault, { kind: 'hold' }>;
 
 /** Long enough for the primary to expire a replica, and for another attempt to run. */
 const HOLD_TIME: Microseconds = 16_000_000;
+/** The end of a fault whose real end is not known yet: one day. */
+const OPEN_END: Microseconds = 86_400_000_000;
 
 /**
  * Returns the faults of one race between maps and one between reduces, which commit differently.
@@ -40,104 +31,84 @@ const HOLD_TIME: Microseconds = 16_000_000;
  */
 export function raceReports(
   draws: FaultDraws,
-  { replicas, reduces, injectionPoints }: SwarmOptions,
+  { replicas, maps, reduces, makespan, timing }: SwarmOptions,
   others: readonly Fault[],
+  startTrialRun: StartTrialRun,
 ): readonly Fault[] {
   if (replicas === 1) return [];
-  const maps = race(draws, 'map', (faults) => injectionPoints([...others, ...faults]));
-  if (reduces === 0) return maps;
-  const trial: TrialRun = (faults) => injectionPoints([...others, ...maps, ...faults]);
-  return [...maps, ...race(draws, 'reduce', trial)];
+  const trial = startTrialRun(others, 10 * makespan);
+  const speculates = timing.speculationDelay < OPEN_END;
+  const faults = race(draws, trial, `map-${draws.below(maps)}`, speculates);
+  if (reduces === 0) return faults;
+  return [...faults, ...race(draws, trial, `reduce-${draws.below(reduces)}`, speculates)];
 }
 
-/** Returns no faults if the chosen attempt cannot be made to fall behind. */
-function race(draws: FaultDraws, kind: TaskKind, baseline: TrialRun): readonly Fault[] {
-  const attempt = pickAttempt(draws, kind, baseline([]));
-  if (attempt === null) return [];
+/** Makes the next attempt of a task race. Returns no faults if the jobs end before it can. */
+function race(draws: FaultDraws, trial: TrialRun, task: string, speculates: boolean): Fault[] {
   // Make the attempt fail in three of five races. The replica's other attempts race too, and cover
   // success.
-  const failures = draws.below(5) < 3 ? [fail(draws, attempt)] : [];
-  const trial: TrialRun = (faults) => baseline([...failures, ...faults]);
-  const setback =
-    (draws.oneIn(5) ? null : straggle(draws, attempt, trial)) ?? expire(draws, attempt, trial);
-  if (setback === null) return [];
-  return [...failures, setback.fault, ...holdReports(draws, attempt, setback.holdFrom)];
-}
+  const failure = draws.below(5) < 3 ? drawFailure(draws, task, trial.now + 1) : null;
+  if (failure !== null) trial.add(failure);
+  const start = trial.runTo((point) => point.kind === 'start' && point.task === task);
+  if (start === undefined) return [];
+  const { node: replica } = start;
+  const at = trial.now + 1;
+  const faults: Fault[] = [];
+  if (failure !== null) {
+    trial.end(failure, at);
+    faults.push({ ...failure, target: replica, at: start.at - 1, until: at });
+  }
 
-/** Picks an attempt that runs until it sends a report. */
-function pickAttempt(
-  draws: FaultDraws,
-  kind: TaskKind,
-  points: readonly InjectionPoint[],
-): Attempt | null {
-  const report = draws.among(
-    points.filter((point) => point.kind === 'report' && taskKindOf(point.task) === kind),
-  );
-  if (report === undefined || report.task === null) return null;
-  const { node: replica, task } = report;
-  // A reduce waits for the maps after it has been assigned.
-  const start = points.findLast(
+  // The replica slows down until the task gets a speculative attempt. If its report comes first,
+  // it is cut off instead, so that the primary revokes the attempt.
+  const ownHold = holdReports(replica, at, OPEN_END);
+  const slow = { at, kind: 'slow', target: replica, until: OPEN_END, factor: 20 } as const;
+  const isSlow = speculates && !draws.oneIn(5);
+  trial.add(ownHold);
+  if (isSlow) trial.add(slow);
+  const isOvertaken = ({ kind, peer }: InjectionPoint): boolean =>
+    kind === 'assign' && peer !== replica;
+  const next = trial.runTo(
     (point) =>
-      point.at < report.at &&
-      ((point.kind === 'assign' && point.task === task && point.peer === replica) ||
-        (point.kind === 'map-committed' && kind === 'reduce')),
+      point.task === task &&
+      (isOvertaken(point) || (point.kind === 'report' && point.node === replica)),
   );
-  return start === undefined ? null : { replica, task, at: start.at };
+  if (next === undefined) return [];
+  const holdFrom = trial.now + 1;
+  if (isSlow) {
+    trial.end(slow, holdFrom);
+    faults.push({ ...slow, until: holdFrom });
+  }
+  const holdUntil = holdFrom + HOLD_TIME;
+  const ownUntil = holdUntil + drawLag(draws);
+  trial.end(ownHold, ownUntil);
+  const later: Fault[] = [holdReports('*', holdFrom, holdUntil)];
+  if (!isOvertaken(next)) {
+    const until = holdFrom + draws.pastExpiry();
+    later.push({ at: holdFrom, kind: 'cut', target: `${replica}->primary`, until });
+  }
+  for (const fault of later) trial.add(fault);
+  return [...faults, { ...ownHold, until: ownUntil }, ...later];
 }
 
-function fail(draws: FaultDraws, { replica, task, at }: Attempt): Fault {
-  const fault = { at, kind: 'task', target: replica, until: at + HOLD_TIME, task } as const;
-  return draws.pick<Fault>(
+/** Fails the task on whichever replica starts it. */
+function drawFailure(draws: FaultDraws, task: string, at: Microseconds): TaskFault {
+  const fault = { at, kind: 'task', target: '*', until: OPEN_END, task } as const;
+  return draws.pick<TaskFault>(
     { ...fault, effect: 'throws' },
     { ...fault, effect: 'killed', record: draws.pick(null, 0) },
   );
 }
 
-/** Slows the replica until the task gets a speculative attempt. Both attempts stay live. */
-function straggle(
-  draws: FaultDraws,
-  { replica, task, at }: Attempt,
-  trial: TrialRun,
-): Setback | null {
-  const until = at + 2 * draws.wholeRun();
-  const slow = { at, kind: 'slow', target: replica, until, factor: 20 } as const;
-  const second = trial([slow]).find(
-    (point) =>
-      point.kind === 'assign' && point.task === task && point.at > at && point.peer !== replica,
-  );
-  if (second === undefined) return null;
-  return { fault: { ...slow, until: second.at }, holdFrom: second.at };
+function holdReports(from: string, at: Microseconds, until: Microseconds): HoldFault {
+  return { at, kind: 'hold', target: `${from}->primary`, until, message: 'report' };
 }
 
-/**
- * Cuts the replica off just after it has sent the report, so that the primary revokes the attempt.
- */
-function expire(
-  draws: FaultDraws,
-  { replica, task, at }: Attempt,
-  trial: TrialRun,
-): Setback | null {
-  const report = trial([]).find(
-    (point) =>
-      point.kind === 'report' && point.task === task && point.at > at && point.node === replica,
-  );
-  if (report === undefined) return null;
-  const cutAt = report.at + 1;
-  const until = cutAt + draws.pastExpiry();
-  return {
-    fault: { at: cutAt, kind: 'cut', target: `${replica}->primary`, until },
-    holdFrom: report.at - 1,
-  };
-}
-
-/** Holds all reports. Those of the attempt's replica arrive with the others, or soon after them. */
-function holdReports(draws: FaultDraws, { replica }: Attempt, at: Microseconds): readonly Fault[] {
-  const until = at + HOLD_TIME;
-  const all = { at, kind: 'hold', target: '*->primary', until, message: 'report' } as const;
-  if (draws.oneIn(8)) return [all];
+/** Draws how long after the other reports those of the attempt's replica arrive. */
+function drawLag(draws: FaultDraws): Microseconds {
+  if (draws.oneIn(8)) return 0;
   // A journal write takes up to 3 ms, and a job ends soon after its last commit.
   const duringCommit = draws.between(1, 1_000);
   const afterCommit = draws.between(5_000, draws.pick(12_000, 12_000, 1_000_000));
-  const lag = draws.pick(duringCommit, afterCommit);
-  return [all, { ...all, target: `${replica}->primary`, until: until + lag }];
+  return draws.pick(duringCommit, afterCommit);
 }

@@ -1,5 +1,6 @@
 // Tests which schedules of the swarm are storms, and what a storm consists of.
 import { expect, test } from 'vitest';
+import { trialRunWith } from '../../../../test/simulator/support/trial.ts';
 import type { InjectionPoint } from '../../cluster/faults/injection-point.ts';
 import { swarmKnobs } from './swarm-knobs.ts';
 import { swarmFaults } from './swarm.ts';
@@ -21,7 +22,7 @@ const storms = Array.from({ length: 300 }, (_, i) => `seed ${i}`).flatMap((seed)
     replicas: 4,
     makespan,
     without: ['crash'],
-    injectionPoints: () => [lastEvent],
+    startTrialRun: () => trialRunWith([lastEvent]),
     onScenario: (name) => scenarios.push(name),
   });
   const knobs = swarmKnobs(seed, { makespan, reduces: 2 });

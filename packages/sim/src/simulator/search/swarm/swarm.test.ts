@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { clusterOptions } from '../../../../test/simulator/support/run-schedule.ts';
+import { trialRunWith } from '../../../../test/simulator/support/trial.ts';
 import type { Fault } from '../../cluster/faults/fault.ts';
 import type { FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
 import { parseFaults } from '../../cluster/faults/parse.ts';
@@ -61,7 +62,7 @@ test('a second fault is aimed at a journal write that the first faults cause', (
     swarmFaults(`seed ${i}`, {
       replicas: 4,
       makespan: 20_000_000,
-      injectionPoints: (faults) => (faults.length === 0 ? [] : [write]),
+      startTrialRun: (faults) => trialRunWith(faults.length === 0 ? [] : [write]),
     }),
   );
   const aimed = schedules.filter((faults) =>
@@ -86,11 +87,34 @@ test('the injection point of a journaled failure names the replica that reported
     task: '*',
     effect: 'throws',
   };
-  withGeneratorOptions('two replicas', ({ injectionPoints }) => {
-    for (const point of injectionPoints?.([fault]) ?? []) {
+  withGeneratorOptions('two replicas', ({ startTrialRun }) => {
+    for (const point of startTrialRun?.([fault]).finish() ?? []) {
       if (point.kind !== 'attempt-failed') continue;
       expect(point).toMatchObject({ source: 'journal', peer: 'replica-1' });
       expect(point.task).toMatch(/^(map|reduce)-\d+$/);
     }
   });
+});
+
+test('a trial run has the events of the real run, although it skips the codec and varied reduces', () => {
+  const reportTimes: number[] = [];
+  let aimedAt: number[] = [];
+  simulate({
+    ...clusterOptions('default'),
+    knobs: { roundTripsMessages: true, nondeterministicMaps: true },
+    faults: (_seed, { startTrialRun }) => {
+      const points = startTrialRun?.([]).finish() ?? [];
+      aimedAt = points.filter(({ kind }) => kind === 'report').map(({ at }) => at);
+      return [];
+    },
+    observe: () => [
+      {
+        sent(now, _from, _to, { kind }) {
+          if (kind === 'report') reportTimes.push(now);
+        },
+      },
+    ],
+  });
+  expect(aimedAt).not.toEqual([]);
+  expect(aimedAt).toEqual(reportTimes);
 });

@@ -12,6 +12,7 @@ import { nodeName, replicaNode } from '../../cluster/nodes.ts';
 import { FaultDraws, type SwarmOptions, type Theme } from '../../cluster/faults/draws.ts';
 import { FAULT_KINDS, type Fault } from '../../cluster/faults/fault.ts';
 import type { FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
+import type { InjectionPoint, StartTrialRun } from '../../cluster/faults/injection-point.ts';
 import { drawFaults } from './draw-faults.ts';
 import { raceReports } from './races.ts';
 import { SCENARIOS } from './scenarios/index.ts';
@@ -37,7 +38,8 @@ const WITH_RACES = 300;
 export function swarmFaults(seed: string, options: FaultGeneratorOptions): Fault[] {
   const { replicas, makespan, timing = DEFAULT_TIMING, without = [] } = options;
   const { maps = 1, reduces = 1, jobs = 1 } = options;
-  const injectionPoints = cacheTrialRuns(options.injectionPoints ?? (() => []));
+  const { startTrialRun } = options;
+  const injectionPoints = startTrialRun === undefined ? () => [] : cachePoints(startTrialRun);
   const setting: SwarmOptions = {
     replicas,
     makespan,
@@ -71,7 +73,8 @@ export function swarmFaults(seed: string, options: FaultGeneratorOptions): Fault
     ? (scenarios[draws.below(scenarios.length, 20)]?.(drawsOf(21)) ?? [])
     : [];
   const faults = single.length > 0 ? single : drawFaults(draws, allowed, scenarios, drawsOf);
-  const races = draws.perMille(WITH_RACES, 22) ? raceReports(drawsOf(23), setting, faults) : [];
+  const hasRaces = startTrialRun !== undefined && draws.perMille(WITH_RACES, 22);
+  const races = hasRaces ? raceReports(drawsOf(23), setting, faults, startTrialRun) : [];
   if (races.length > 0 && races.every(({ kind }) => allowed.includes(kind))) {
     options.onScenario?.('report-races');
     faults.push(...races);
@@ -80,14 +83,10 @@ export function swarmFaults(seed: string, options: FaultGeneratorOptions): Fault
 }
 
 /** Runs each list of faults at most once, however many further faults are aimed at its events. */
-function cacheTrialRuns(run: SwarmOptions['injectionPoints']): typeof run {
-  const runs = new Map<string, ReturnType<typeof run>>();
-  return (faults) => {
-    const key = JSON.stringify(faults);
-    const points = runs.get(key) ?? run(faults);
-    runs.set(key, points);
-    return points;
-  };
+function cachePoints(startTrialRun: StartTrialRun): SwarmOptions['injectionPoints'] {
+  const runs = new Map<string, readonly InjectionPoint[]>();
+  return (faults) =>
+    runs.getOrInsertComputed(JSON.stringify(faults), () => startTrialRun(faults).finish());
 }
 
 /** Draws the node and the time that most faults of the schedule cluster around, if any. */

@@ -7,9 +7,9 @@ import {
   type Timing,
 } from '@lisping/core/protocol';
 import type { FaultGenerator } from '../../../../src/simulator/cluster/faults/generator.ts';
-import { isCausedByFault } from '../../../../src/simulator/checkers/fault-excuses.ts';
+import { findExcuse } from '../../../../src/simulator/checkers/fault-excuses.ts';
 import { faultsAtRate } from '../../../../src/simulator/run/fail-rate.ts';
-import { recordInjectionPoints } from '../../../../src/simulator/trace/injection-points.ts';
+import { ScheduleTrialRun } from '../../../../src/simulator/trace/injection-points.ts';
 import type { Fault } from '../../../../src/simulator/cluster/faults/fault.ts';
 import { Schedule, type ScheduleOutcome } from '../../../../src/simulator/cluster/cluster.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../../../../src/simulator/cluster/config.ts';
@@ -144,7 +144,7 @@ class ModelSimulation {
     const seed = scheduleSeed(options.seed, number);
     const faults = this.generateFaults(seed);
     const schedule = this.schedule(seed, faults);
-    const { observers, checkers } = this.createCheckers(schedule, faults);
+    const { observers, checkers } = this.createCheckers(schedule);
     const extra = options.observe?.() ?? [];
     const outcome = schedule.run([...observers, ...extra]);
     const checks: Check[] = checkers.map((checker) => ({
@@ -157,14 +157,13 @@ class ModelSimulation {
     return { completion: first?.result ?? null, ...run };
   }
 
-  private createCheckers(schedule: Schedule, faults: readonly Fault[]) {
+  private createCheckers(schedule: Schedule) {
     const { replicas, slots, workload } = this.options;
     return createModelCheckers({
       workload,
       replicas,
       slots,
       timing: this.timing,
-      faults,
       stop: () => schedule.stop(),
     });
   }
@@ -180,7 +179,7 @@ class ModelSimulation {
     const timeline = new Timeline(jobs);
     if (outcome.events >= MAX_TIMELINE_EVENTS) return timeline.lines(checks);
     const schedule = this.schedule(seed, faults);
-    const { observers } = this.createCheckers(schedule, faults);
+    const { observers } = this.createCheckers(schedule);
     schedule.run([...observers, timeline]);
     return timeline.lines(checks);
   }
@@ -199,12 +198,13 @@ class ModelSimulation {
       maps,
       reduces,
       timing,
-      injectionPoints: (baseFaults) => recordInjectionPoints(this.schedule(seed, baseFaults)),
+      startTrialRun: (baseFaults, healNotBefore) =>
+        new ScheduleTrialRun(this.schedule(seed, baseFaults, healNotBefore)),
       onScenario,
     });
   }
 
-  private schedule(seed: string, faults: readonly Fault[]): Schedule {
+  private schedule(seed: string, faults: readonly Fault[], healNotBefore = 0): Schedule {
     const { timing, arena } = this;
     const { replicas, slots, workload } = this.options;
     const { jobs } = workload;
@@ -223,6 +223,7 @@ class ModelSimulation {
       seed,
       faults,
       arena,
+      healNotBefore,
       eventLimit: eventLimit(
         this.maps + this.reduces,
         replicas,
@@ -257,7 +258,7 @@ function addVerdict(
   }
   for (const { result } of outcome.completions.values()) {
     if (result.status !== 'failed' || result.error === null) continue;
-    if (areFaultsGenerated && isCausedByFault(result.error, outcome.applied)) continue;
+    if (areFaultsGenerated && findExcuse(result.error, outcome.applied) !== null) continue;
     const { code, message } = result.error;
     const error = new LispingError(code, `${result.job}: ${message}`, {
       hint: result.error.hint,

@@ -60,7 +60,7 @@ export const JOURNAL_SCENARIOS: readonly Scenario[] = [
     name: 'concurrent-recovery',
     weight: 2,
     make(draws) {
-      const at = draws.pick(draws.moment(), draws.at());
+      const at = draws.momentOr(draws.at());
       const restart = at + draws.pick(draws.between(1, 500_000), draws.duration());
       const faults = [restartPrimary(at, restart), startSuccessor(restart + draws.below(8_000))];
       if (draws.oneIn(2)) return faults;

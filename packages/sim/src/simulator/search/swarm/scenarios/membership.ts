@@ -167,7 +167,7 @@ export const MEMBERSHIP_SCENARIOS: readonly Scenario[] = [
     name: 'unreliable-link-after-failover',
     weight: 3,
     make(draws) {
-      const at = draws.pick(draws.at(), draws.moment(), draws.late());
+      const at = draws.oneIn(3) ? draws.moment() : draws.pick(draws.at(), draws.late());
       const restart = at + draws.between(1, 500_000);
       const replica = draws.replica();
       const cut = restart + draws.below(1_500_000);

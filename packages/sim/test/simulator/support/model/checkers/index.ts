@@ -16,7 +16,7 @@ import { AttemptHistory } from '../../../../../src/simulator/checkers/support/at
 import { LeaseChecker } from '../../../../../src/simulator/checkers/safety/lease.ts';
 import { LeakChecker } from '../../../../../src/simulator/checkers/liveness/leaks.ts';
 import { SlotLimitChecker } from '../../../../../src/simulator/checkers/safety/slot-limit.ts';
-import type { Fault } from '../../../../../src/simulator/cluster/faults/fault.ts';
+import { FaultHistory } from '../../../../../src/simulator/checkers/support/fault-history.ts';
 import { DEFAULT_CLUSTER_CONFIG } from '../../../../../src/simulator/cluster/config.ts';
 import type { ModelWorkload } from '../model.ts';
 import { ModelFinalStatusChecker } from './final-status.ts';
@@ -29,13 +29,13 @@ export interface ModelCheckOptions {
   readonly replicas: number;
   readonly slots: number;
   readonly timing: Timing;
-  readonly faults: readonly Fault[];
   readonly stop: () => void;
 }
 
 /** Creates fresh checkers for one run. */
 export function createModelCheckers(options: ModelCheckOptions): Checks {
-  const { workload, replicas, slots, timing, faults, stop } = options;
+  const { workload, replicas, slots, timing, stop } = options;
+  const faults = new FaultHistory();
   const context: CheckContext = {
     replicas,
     slots,
@@ -45,7 +45,6 @@ export function createModelCheckers(options: ModelCheckOptions): Checks {
     jobIndex: 0,
     nondeterministicMaps: false,
     isPartitioned: false,
-    hasShuffleOutage: false,
     output: '',
     maps: 0,
     reduces: 0,
@@ -58,6 +57,7 @@ export function createModelCheckers(options: ModelCheckOptions): Checks {
     speculation: speculationDelay(timing, DEFAULT_CLUSTER_CONFIG),
     faultFreeMakespan: () => 0,
     onViolation: stop,
+    onExcuse: () => {},
   };
   const commits = new CommitTable(workload);
   const checkers: Checker[] = [
@@ -71,5 +71,5 @@ export function createModelCheckers(options: ModelCheckOptions): Checks {
     new LeakChecker(context),
   ];
   // The commit table observes each event first, and notifies the checkers that subscribe to it.
-  return combineChecks([commits, ...checkers], checkers);
+  return combineChecks([faults, commits, ...checkers], checkers);
 }
