@@ -75,7 +75,7 @@ describe('the page', { tags: 'needs-chromium' }, () => {
     });
     const page = await open((await serveCluster({ ...cluster, replicas })).url);
     expect(await page.innerText('#totals')).toMatch(
-      /Healthy replicas\s+1\s+Slots in use\s+4\s+of 4/,
+      /Healthy replicas\s+1\s+1 draining\s+Slots in use\s+4\s+of 4/,
     );
   });
 

@@ -160,7 +160,7 @@ events.onmessage = async ({ data }) => {
 addEventListener('hashchange', () => {
   if (builtAt === undefined) return; // `loadNetwork` will read the address
   for (const input of [from, to]) input.value = linkedStop(input);
-  return search();
+  void search();
 });
 $('rebuild').onclick = () => request('build', 'PUT');
 $('cancel').onclick = () => request('build', 'DELETE');

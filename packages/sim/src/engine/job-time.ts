@@ -89,8 +89,8 @@ export function measureJobTime(results: readonly Figures[]): JobTime | null {
 }
 
 /**
- * Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.54× its own 28.0 s)` and
- * `27.0 s without faults`. If no fault was injected, it leaves out the ratios, which would show
+ * Returns phrases such as `mean 37.0 s (1.37×)`, `slowest 43.0 s (1.54× its 28.0 s without faults)`
+ * and `27.0 s without faults`. If no fault was injected, it leaves out the ratios, which would show
  * only how the seeds differ. In a swarm, only the slowest schedule has a ratio.
  */
 export function describeJobTime(
@@ -102,7 +102,7 @@ export function describeJobTime(
   const withRatio = (microseconds: number, base: number | null): string => {
     const seconds = formatSeconds(microseconds, 1);
     if (!hasFaults || base === null) return seconds;
-    const of = base === faultFree ? '' : ` its own ${formatSeconds(base, 1)}`;
+    const of = base === faultFree ? '' : ` its ${formatSeconds(base, 1)} without faults`;
     return `${seconds} (${(microseconds / base).toFixed(2)}×${of})`;
   };
   const isOwn = time.baseline === 'slowest';

@@ -127,7 +127,7 @@ function* jobSummaries(state: PrimaryState, now: Microseconds): Generator<JobSum
       name: plan.name,
       status,
       error,
-      progress: progressWithoutLostMaps(job),
+      progress: progressWithoutLostMaps(state, job),
       wait: waitReason(state, now, job),
     };
     yield summarizeJob(plan.job, summary, sumCounters(job));
@@ -141,9 +141,11 @@ function* jobSummaries(state: PrimaryState, now: Microseconds): Generator<JobSum
  * A client's progress never falls, but an operator wants to see the work that is left. So a map
  * whose output is lost counts as unfinished here.
  */
-function progressWithoutLostMaps(job: Job): JobProgress {
+function progressWithoutLostMaps({ awaitedReplicas }: PrimaryState, job: Job): JobProgress {
   const progress = progressOf(job);
   if (job.status !== 'running' || progress.reduces === 0) return progress;
+  // After a restart, the primary learns of the outputs only as their replicas register.
+  if (awaitedReplicas.size > 0) return progress;
   const { maps, mapsDone, mapProgress } = progress;
   const lost = mapsDone - job.mapsAvailable;
   return {

@@ -73,18 +73,21 @@ function totals(status: ClusterView): Node {
       h('dt', {}, label),
       h('dd', {}, h('b', {}, value), h('span', { class: isBad ? 'bad' : 'faint' }, detail)),
     );
-  const unhealthy = inState('suspect', 'lost', 'newer-epoch');
+  // A draining replica may have exited already, and a joining one may never register.
+  const others = Object.entries({
+    joining: inState('joining'),
+    draining: inState('draining'),
+    suspect: inState('suspect'),
+    lost: inState('lost', 'newer-epoch'),
+  }).filter(([, count]) => count > 0);
   return h(
     'dl',
     { id: 'totals' },
     tile(
       'Healthy replicas',
-      // A draining replica takes no work, and may have exited already.
-      formatCount(status.replicas.length - unhealthy - inState('draining')),
-      unhealthy === 0
-        ? ''
-        : `${inState('suspect')} suspect, ${inState('lost', 'newer-epoch')} lost`,
-      true,
+      formatCount(inState('idle', 'mapping', 'shuffling', 'reducing')),
+      others.map(([state, count]) => `${count} ${state}`).join(', '),
+      inState('suspect', 'lost', 'newer-epoch') > 0,
     ),
     tile('Slots in use', sum('running'), `of ${sum('slots')}`),
     tile('Map outputs', sum('mapOutputs'), ''),

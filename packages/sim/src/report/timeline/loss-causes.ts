@@ -113,6 +113,7 @@ export class CauseFinder {
       const span = onNode(this.#spansBetween(0, end), ['cancel'], 'client');
       return { reason: 'The job was canceled', span };
     }
+    if (ending !== undefined) return { reason: 'The job ended first', span: undefined };
     const fetch = this.#failedFetches.findLast(
       (failed) => failed.attempt === bar.attempt && !this.#wasRetriedSuccessfully(failed),
     );
@@ -120,11 +121,9 @@ export class CauseFinder {
       const reason = `It was stopped after failed fetches from ${fetch.replica}`;
       return { reason, span: this.#findFetchFault(fetch, start) };
     }
-    if (ending !== undefined) return { reason: 'The job ended first', span: undefined };
     if (outcome === 'superseded')
       return { reason: 'It finished, but the primary did not use its result', span: undefined };
-    const reason = id.kind === 'reduce' ? 'The primary preempted it' : 'The primary killed it';
-    return { reason, span: undefined };
+    return { reason: 'The primary killed it', span: undefined };
   }
 
   /** Explains why the primary ran a map again at `until`, although its output still existed. */

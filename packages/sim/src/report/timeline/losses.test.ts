@@ -96,7 +96,7 @@ test('blames a crash for the reruns that it started, although its replica came b
     target: 'replica-1',
     disk: 'kept',
   });
-  expect(losses.some(({ reason }) => reason.startsWith('A rerun in vain'))).toBe(true);
+  expect(losses.some(({ reason }) => reason.startsWith('This rerun was not used'))).toBe(true);
   expect(losses.filter(({ fault, bar }) => fault !== 'crash' && bar.id.kind === 'map')).toEqual([]);
 });
 

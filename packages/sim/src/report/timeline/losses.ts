@@ -10,6 +10,9 @@ import type { Bar } from './bars.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import { CauseFinder, type Cause } from './loss-causes.ts';
 
+/** The primary learns of a free slot from the next heartbeat, and fills it at once. */
+const HANDOVER_MAX: Microseconds = 1_500_000;
+
 /** A loss, with its bar and its fault instead of their indexes. */
 interface Loss extends Cause, Pick<ReportedLoss, 'what' | 'at' | 'isCounted'> {
   readonly bar: Bar;
@@ -29,19 +32,20 @@ export function findLosses(
     .filter((bar) => !explained.has(bar))
     .flatMap((bar) => findUnused(bar, tasks, causes) ?? []);
   const indexes = new Map(bars.map((bar, index) => [bar, index]));
-  /** The fault that has made each rerun necessary. It also explains the loss of that rerun, and of a reduce that the rerun preempts. */
+  // The fault that has made each rerun necessary. It also explains the loss of that rerun, and of a
+  // reduce that the rerun preempts.
   const startedBy = new Map<Bar, FaultSpan>();
   return [...destroyed, ...others]
     .sort((a, b) => a.at - b.at)
     .map(({ bar, span: ownSpan, ...loss }) => {
-      const successor = tasks.findPreempting(bar);
-      const span = ownSpan ?? startedBy.get(bar) ?? (successor && startedBy.get(successor));
+      const preemptingMap = tasks.findPreempting(bar);
+      const span = ownSpan ?? startedBy.get(bar) ?? (preemptingMap && startedBy.get(preemptingMap));
       const rerun = tasks.findRerun(bar, loss.at);
       if (rerun !== undefined && span !== undefined) startedBy.getOrInsert(rerun, span);
       return {
         ...loss,
         ...(ownSpan === undefined &&
-          startedBy.has(bar) && { reason: `A rerun in vain. ${loss.reason}` }),
+          startedBy.has(bar) && { reason: `This rerun was not used. ${loss.reason}` }),
         bar: indexes.get(bar) ?? 0,
         fault: span === undefined ? null : spans.indexOf(span),
         rerun: (rerun && indexes.get(rerun)) ?? null,
@@ -124,7 +128,7 @@ class Tasks {
     const next = this.#all.find(
       (bar) => bar.node === node && bar.slot === slot && bar.start >= end,
     );
-    return next?.id.kind === 'map' ? next : undefined;
+    return next?.id.kind === 'map' && next.start < end + HANDOVER_MAX ? next : undefined;
   }
 
   /** Returns when the primary assigned a map again, after it had accepted `bar`. */

@@ -232,7 +232,7 @@ export class App {
     this.#hasFollowedLink = false;
   }
 
-  /** Another tab and a new search each get an entry, to which Back returns. Other changes do not. */
+  /** Only another tab and a new search each get an entry, to which Back returns. */
   #updateHistory(): void {
     const view = this.#view;
     const hash = hashOf(view, this.#run);
@@ -277,7 +277,8 @@ export class App {
     const { diagram, overview } = shown;
     const matches = this.#matches;
     const isDiagram = hasDiagram(view.tab);
-    const key = isDiagram ? view.tab : `${view.tab} ${view.run} ${isDark()}`;
+    const isOfAllRuns = TABS_OF_ALL_RUNS.includes(view.tab);
+    const key = isDiagram || isOfAllRuns ? view.tab : `${view.tab} ${view.run} ${isDark()}`;
     if (main.dataset['shown'] !== key || main.childElementCount === 0) {
       main.dataset['shown'] = key;
       this.#pages.leave();

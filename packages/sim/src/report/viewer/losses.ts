@@ -43,7 +43,8 @@ function tablesOf(run: Run, events: SummaryEvents): HTMLElement[] {
   if (run.losses.length === 0) return [h('p', { class: 'faint' }, 'No work was lost.')];
   // The headline counts these crashes too.
   const harmless = run.faults.filter(
-    ({ kind }, index) => kind === 'crash' && !run.losses.some(({ fault }) => fault === index),
+    ({ kind }, index) =>
+      kind.startsWith('crash') && !run.losses.some(({ fault }) => fault === index),
   );
   const counted = run.losses.filter(({ isCounted }) => isCounted);
   const others = run.losses.filter(({ isCounted }) => !isCounted);

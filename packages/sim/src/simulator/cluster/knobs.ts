@@ -83,7 +83,7 @@ export type KnobGenerator = (seed: string, context: KnobContext) => Knobs;
 export const NO_KNOBS: Knobs = {};
 
 /** A speculation delay that no schedule reaches: one year. */
-const NEVER: Microseconds = 365 * 86_400_000_000;
+export const NEVER: Microseconds = 365 * 86_400_000_000;
 
 /** Returns the timing of a live cluster, with the values in which `timing` is not the default. */
 function liveTiming(timing: Timing, lease: Microseconds): Timing {

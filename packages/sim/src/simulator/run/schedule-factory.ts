@@ -139,7 +139,7 @@ export class ScheduleFactory {
     const { slots, timing, cluster: world } = this.options;
     const replicas = replicasWithKnobs(this.options.replicas, knobs);
     const {
-      work = this.work(scheduleSpec, 'usual'),
+      work = this.work(scheduleSpec, 'memoized'),
       arena = this.arena,
       healNotBefore = 0,
     } = overrides;
@@ -168,7 +168,7 @@ export class ScheduleFactory {
   /** Starts a trial run. It has the same events as the real run, but no work that only checks. */
   trial({ seed, faults, knobs }: ScheduleSpec, healNotBefore: Microseconds = 0): TrialRun {
     const spec = { seed, faults, knobs: { ...knobs, roundTripsMessages: undefined } };
-    const work = this.work(spec, 'fewest');
+    const work = this.work(spec, 'skip-variants');
     return new ScheduleTrialRun(this.schedule(spec, { work, healNotBefore }));
   }
 

@@ -236,7 +236,7 @@ export class Simulation {
   ): CheckedSchedule {
     const { factory } = this;
     const work = new RecordingWorkload(
-      factory.work(spec, verifyReruns ? 'verify-reruns' : 'usual'),
+      factory.work(spec, verifyReruns ? 'verify-reruns' : 'memoized'),
       null,
     );
     const schedule = factory.schedule(spec, { work });
@@ -267,7 +267,7 @@ export class Simulation {
    */
   replayForTimeline(checked: CheckedSchedule, others: readonly Observer[] = []): Timeline {
     const { factory } = this;
-    const work = new RecordingWorkload(factory.work(checked, 'usual'), checked.work);
+    const work = new RecordingWorkload(factory.work(checked, 'memoized'), checked.work);
     const timeline = new Timeline(work.jobs.length);
     const schedule = factory.schedule(checked, { work });
     const { observers } = factory.checks(schedule, checked);

@@ -106,13 +106,13 @@ function isTimeout(error: LispingError | null): boolean {
 }
 
 /**
- * When user code runs although the memo has a result for its task.
- * - `usual`: for a reduce whose input has other bytes than before.
- * - `verify-reruns`: also for the first re-execution of each task.
- * - `fewest`: as `usual`, but a reduce reads the usual outputs of the maps in place of their
- *   equivalent variants.
+ * How a schedule uses the memo.
+ * - `memoized`: user code runs only if the memo has no result for its input.
+ * - `verify-reruns`: it also runs for the first re-execution of each task.
+ * - `skip-variants`: a reduce gets the memoized result even if its maps have written variant
+ *   outputs, which are equivalent. That suffices for a trial run, which checks nothing.
  */
-export type UserCodeRuns = 'usual' | 'verify-reruns' | 'fewest';
+export type UserCodeRuns = 'memoized' | 'verify-reruns' | 'skip-variants';
 
 export interface ExecutorOptions {
   /** The jobs to submit. All have the same code and input. */
@@ -227,7 +227,7 @@ export class MemoizingExecutor implements WorkloadPort {
     this.reduceRuns[index] = run;
     const entries = (memo.reduces[task] ??= []);
     const hasVariants = fetched.some((output) => this.isVariant(output.attempt));
-    const skipsVariants = hasVariants && this.userCode === 'fewest';
+    const skipsVariants = hasVariants && this.userCode === 'skip-variants' && memo.enabled;
     const outputs = skipsVariants
       ? fetched.map((output) => this.map(output.attempt, false))
       : fetched;

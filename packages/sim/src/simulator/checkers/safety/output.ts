@@ -135,6 +135,7 @@ export class OutputChecker extends BaseChecker {
   private checkStall(now: Microseconds, failedAt: Microseconds): void {
     const { context } = this;
     const { isPartitioned, timing } = context;
+    // A permanent partition has lasted since time 0.
     const disruption = isPartitioned ? failedAt : measureFetchDisruption(context, failedAt);
     if (disruption < timing.shuffleTimeout) {
       const cause = `faults had disrupted its fetches for only ${formatSeconds(disruption, 1)}`;
@@ -149,7 +150,8 @@ export class OutputChecker extends BaseChecker {
   /**
    * Injected task faults may fail the job only if a task has failed `attemptsPerTask` times, or one
    * record has killed its process on three replicas. With fewer replicas, the record must have
-   * killed it on all of them, and `attemptsPerTask` times in total.
+   * killed it on all of them, and `attemptsPerTask` times in total. Reports the excuse if it
+   * has to assume that some replicas were lost.
    */
   private hasExhaustedRetries(error: TaskError | null, injected: ReadonlySet<FaultKind>): boolean {
     const { timing, replicas, isPartitioned } = this.context;
@@ -169,7 +171,8 @@ export class OutputChecker extends BaseChecker {
       if (nodes >= replicas) return true;
       // The primary counts only the replicas that are registered with it and can run the task,
       // which the checker cannot see. That is all of them if only tasks are faulty.
-      const mayHaveLostReplicas = isPartitioned || injected.size > 1;
+      const mayHaveLostReplicas =
+        isPartitioned || injected.values().some((kind) => kind !== 'task');
       if (mayHaveLostReplicas)
         this.context.onExcuse('a record is blamed on fewer replicas, since some may be lost');
       return mayHaveLostReplicas;

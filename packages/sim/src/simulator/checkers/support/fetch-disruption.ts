@@ -3,7 +3,7 @@
  * with `LISPING_E_SHUFFLE_STALLED` only if that is at least the shuffle timeout.
  *
  * For example, all links are cut from 10 s to 40 s and from 42 s to 200 s. A job that fails at 50 s
- * has seen a disruption of 38 s. One that fails at 600 s has seen none, since it had time to recover.
+ * has seen a disruption of 38 s. One that fails at 600 s has seen none, as it could recover.
  */
 import type { Microseconds } from '@lisping/core/protocol';
 import type { Fault } from '../../cluster/faults/fault.ts';

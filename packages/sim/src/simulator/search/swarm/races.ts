@@ -6,7 +6,7 @@
  * Then the network holds the reports until both attempts have ended, and releases them together.
  *
  * One trial run aims both. It stops at each event that a fault must follow, and goes on with that
- * fault added. A fault whose end depends on a later event is added without one, and ended then.
+ * fault added. A fault whose end depends on a later event gets a distant one at first.
  */
 import type { Microseconds } from '@lisping/core/protocol';
 import type { FaultDraws, SwarmOptions } from '../../cluster/faults/draws.ts';
@@ -16,6 +16,7 @@ import type {
   StartTrialRun,
   TrialRun,
 } from '../../cluster/faults/injection-point.ts';
+import { NEVER } from '../../cluster/knobs.ts';
 
 type HoldFault = Extract<Fault, { kind: 'hold' }>;
 
@@ -36,8 +37,9 @@ export function raceReports(
   startTrialRun: StartTrialRun,
 ): readonly Fault[] {
   if (replicas === 1) return [];
+  // Healing would end the races' faults, so it must wait until they have all been aimed.
   const trial = startTrialRun(others, 10 * makespan);
-  const speculates = timing.speculationDelay < OPEN_END;
+  const speculates = timing.speculationDelay < NEVER;
   const faults = race(draws, trial, `map-${draws.below(maps)}`, speculates);
   if (reduces === 0) return faults;
   return [...faults, ...race(draws, trial, `reduce-${draws.below(reduces)}`, speculates)];
@@ -56,6 +58,7 @@ function race(draws: FaultDraws, trial: TrialRun, task: string, speculates: bool
   const faults: Fault[] = [];
   if (failure !== null) {
     trial.end(failure, at);
+    // A task fault affects the attempts that start while it is active.
     faults.push({ ...failure, target: replica, at: start.at - 1, until: at });
   }
 
