@@ -142,7 +142,7 @@ test.each<[Declaration, json: string, advised: Declaration, value: unknown]>([
   [['int'], '"[1]"', 'string', '[1]'],
 ])('the hint for %j with %s advises %s, which reads the value', (type, json, advised, v) => {
   const text = `{"v":${json}}`;
-  expect(/declare it as '(.*?)'/.exec(errorOf(columnOf(type), text).hint ?? '')?.[1]).toBe(advised);
+  expect(/declare (?:it|the column) as '(.*?)'/.exec(errorOf(columnOf(type), text).hint ?? '')?.[1]).toBe(advised);
   expect(read(columnOf(advised), text).rows).toEqual([{ v }]);
 });
 
