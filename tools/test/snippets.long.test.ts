@@ -9,17 +9,12 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join, posix } from 'node:path';
+import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
 import { useSandbox } from '../../test/support/lisping.ts';
 import { blocksIn } from './markdown.ts';
 import { searchPath, testPage } from './snippets.ts';
-
-function linksIn(page: string, pattern: RegExp): string[] {
-  const links = readFileSync(join(ROOT, page), 'utf8').matchAll(pattern);
-  return Array.from(links, ([, link = '']) => posix.join(posix.dirname(page), link));
-}
 
 /**
  * These pages need an installation or a metastore. `package.long.test.ts` runs the tutorial. The
@@ -27,31 +22,20 @@ function linksIn(page: string, pattern: RegExp): string[] {
  */
 const NEEDS_SETUP = /tutorial|install|hive-warehouse/;
 
-/** The numbered pages in reading order, since later ones use the files of earlier ones. */
-const numbered = linksIn('docs/README.md', /^\d+\. \[.*?\]\((.*?)\)/gm);
-/** The pages whose files later ones use. They run first, in an otherwise fresh project. */
-const OPENING = ['docs/guide/datasets.md', 'docs/guide/tables.md', 'docs/jobs/writing-a-job.md'];
-const linkedByReadme = linksIn('README.md', /\((docs\/.*?\.md)/g);
-
 const pages = [
   'README.md',
-  ...linksIn('docs/README.md', /\(((?:guide|jobs)\/.*?\.md)/g).filter(
-    (path) => !NEEDS_SETUP.test(path),
-  ),
+  ...readdirSync(join(ROOT, 'docs/guide'))
+    .filter((name) => !NEEDS_SETUP.test(name))
+    .map((name) => `docs/guide/${name}`),
   ...readdirSync(join(ROOT, 'examples')).map((name) => `examples/${name}/README.md`),
 ].map((path) => ({ path, blocks: blocksIn(join(ROOT, path)) }));
 
 const scratch = useSandbox({ 'package.json': '{ "type": "module" }' }, { checksTypes: true }).path;
 const bin = join(scratch, 'bin');
 
-/**
- * Returns the working directory of a page. A page that the README links to must not need the files
- * of another.
- */
+/** Returns the working directory of a page. No page may need the files of another. */
 function homeOf(path: string): string {
-  const before = linkedByReadme.includes(path) ? [] : numbered.slice(0, numbered.indexOf(path) + 1);
-  const owner = before.findLast((page) => OPENING.includes(page)) ?? path;
-  return join(scratch, owner.replaceAll(/[/.]/g, '-'));
+  return join(scratch, path.replaceAll(/[/.]/g, '-'));
 }
 
 beforeAll(() => {
