@@ -1,6 +1,5 @@
-// Follows docs/guide/tutorial.md as a newcomer would: in a directory that has nothing but the
-// tarball, with the global install and the project's own. package.long.test.ts follows it with a
-// shared installation.
+// Follows docs/guide/tutorial.md as a newcomer would: in an empty directory, with the global
+// install and the project's own. package.long.test.ts follows it with a shared installation.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -12,7 +11,12 @@ import { testTutorial } from './tutorial.ts';
 const sandbox = useSandbox({}, { checksTypes: true });
 
 beforeAll(() => {
-  execFileSync('node', ['tools/scripts/pack.mjs', sandbox.file('home/lisping.tgz')], { cwd: ROOT });
+  const tarball = sandbox.file('home/lisping.tgz');
+  execFileSync('node', ['tools/scripts/pack.mjs', tarball], { cwd: ROOT });
+  const prefix = ['--global', '--prefix', sandbox.file('global')];
+  execFileSync('npm', ['install', ...prefix, '--ignore-scripts', tarball], {
+    env: { ...process.env, ...REGISTRY_ENV },
+  });
 });
 
 describe('the tutorial', () => {
@@ -20,7 +24,6 @@ describe('the tutorial', () => {
     home: sandbox.file('home'),
     env: {
       PATH: searchPath(sandbox.file('global/bin')),
-      npm_config_prefix: sandbox.file('global'),
       ...REGISTRY_ENV,
     },
   });
