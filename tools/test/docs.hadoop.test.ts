@@ -11,9 +11,9 @@ import { blocksIn } from './markdown.ts';
 import { isShownBy } from './output-pattern.ts';
 import { searchPath } from './snippets.ts';
 
-const PAGES = ['hadoop.md', 'hadoop-resuming.md', 'hadoop-reference.md'];
+const PAGES = ['docs/deploy/hadoop.md', 'docs/reference/hadoop.md'];
 
-const blocks = PAGES.flatMap((page) => blocksIn(join(ROOT, 'docs/deploy', page)));
+const blocks = PAGES.flatMap((page) => blocksIn(join(ROOT, page)));
 const readme = blocksIn(join(ROOT, 'README.md'));
 const commands = blocks.filter(({ language, info }) => language === 'sh' && !info.has('fragment'));
 
