@@ -1,10 +1,15 @@
-// Passes the client's analysis of the user's functions to every task (ADR 65). Tasks have no
-// analyzer, yet all tasks must drop the same columns. So the client records the analyzer's answers,
-// and each task replays them after verifying that it has evaluated the same program.
+// Passes the client's analysis of the user's functions to every task. Tasks have no analyzer, yet
+// all tasks must drop the same columns. So the client records the analyzer's answers, and each task
+// replays them after verifying that it has evaluated the same program.
 //
 // The analyzer reads the source of a function. For `(sale) => sale.amount > 0`, it answers that
 // only the column `amount` is read, that the context is not used, and that no outer variable is
 // assigned.
+//
+// Only the client has the analyzer, because it needs V8's inspector, which a replica's sandbox
+// denies. A task verifies its program by a fingerprint, which does not cover captured values. On a
+// cluster, the fingerprint covers only the operators and the columns that functions name. So a
+// program must not choose its functions by the machine.
 import {
   hashText,
   assert,

@@ -1,6 +1,10 @@
-// The one module that generates code (ADR 60). An object literal is an order of magnitude faster
-// than assigning properties by name. Names from the input or the program enter the source only
-// through `escapeAll`, and values never do. Every caller also works if code cannot be generated.
+// The one module that generates code. An object literal is an order of magnitude faster than
+// assigning properties by name. Names from the input or the program enter the source only through
+// `escapeAll`, and values never do. Every caller also works if code cannot be generated.
+//
+// V8 optimizes a closure for all its uses at once, so generic code between a Parquet page and an
+// accumulator is slow everywhere. Generated code gives each schema and each use its own machine
+// code. Each fast path has a plain one beside it, which reports the errors.
 
 /**
  * Writes every UTF-16 code unit as `\uXXXX`, which is inert in a string literal and in a RegExp.

@@ -1,8 +1,10 @@
-// The libraries that only some jobs need, which are loaded on first use (ADR 50). Tasks are
-// synchronous, so they cannot use `import()`. A portable bundle is a job packed with its
-// dependencies, to run on machines without node_modules. For such a bundle, @lisping/runtime/bundle
-// removes the definition of `require`, and esbuild then includes the libraries of the functions in
-// use.
+// The libraries that only some jobs need, which are loaded on first use. Tasks are synchronous, so
+// they cannot use `import()`. A portable bundle is a job packed with its dependencies, to run on
+// machines without node_modules. For such a bundle, @lisping/runtime/bundle removes the definition
+// of `require`, and esbuild then includes the libraries of the functions in use.
+//
+// hyparquet's synchronous functions are not its public API, and we also use internals of
+// hyparquet-writer. So both have exact versions, and a user gets the releases that were tested.
 // oxlint-disable typescript/consistent-type-imports
 import { createRequire } from 'node:module';
 

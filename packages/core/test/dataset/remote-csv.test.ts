@@ -1,4 +1,4 @@
-// A remote CSV file is divided tentatively, and scanned if a split begins within quotes (ADR 84).
+// A remote CSV file is divided tentatively, and scanned if a split begins within quotes.
 import { csv } from '@lisping/core/formats';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
-// Skipping row groups, stripes and partitions in a task never changes the rows or the counters
-// (ADR 102). FC_RUNS sets the number of random cases.
+// Skipping row groups, stripes and partitions in a task never changes the rows or the counters.
+// FC_RUNS sets the number of random cases.
 import { readFileSync } from 'node:fs';
 import type { InputBytes, InputFormat, OutputFormat, TableFile } from '@lisping/core';
 import { csv, hive, jsonLines, orc, parquet } from '@lisping/core/formats';

@@ -1,5 +1,5 @@
 // DuckDB and Lisping must read the values of flat columns from our pages, and DuckDB must find the
-// right statistics (ADR 78). `FC_RUNS=1000` runs more cases.
+// right statistics. `FC_RUNS=1000` runs more cases.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

@@ -8,6 +8,10 @@
 //   f2 = __name(() => 1, "f")                    f2 = ({ "f": (() => 1) })["f"]
 //   use(f); function f() {} __name(f, "f")       use(f); function f() {}
 //   use(f2); function f2() {} __name(f2, "f")    Object.defineProperty(f2, "name", …); use(f2); function f2() {}
+//
+// We need `keepNames` because a bundler renames whatever collides in its one scope, and a job may
+// use a function's `name` as a key. A renamed declaration still pays for a call each time that it
+// is created.
 import type { AnyNode } from 'acorn';
 import { applyEdits, isNode, parseModule, type Edit, type GeneratedCode } from './code-edits.ts';
 

@@ -1,6 +1,5 @@
 // Bundles code for another machine. A job and Lisping are separate modules, so that neither affects
-// how the other is compiled (ADR 115). The host module has Lisping, and passes its API to the job
-// module.
+// how the other is compiled. The host module has Lisping, and passes its API to the job module.
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseJson, type PassOutline, type Warning } from '@lisping/core';

@@ -1,5 +1,9 @@
 // Finds the compiler options that esbuild applies to a source file. esbuild does not report them,
 // but the build cache and the hash of a job depend on them.
+//
+// Each file is compiled by its nearest tsconfig.json, because the options decide what its aliases,
+// class fields and decorators mean. If esbuild would silently use other options than `tsc`, the
+// build fails.
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

@@ -1,6 +1,8 @@
 // Notices when a library asks for the type metadata that `tsc` would have emitted for a decorator.
 // The bundler emits none, so `Reflect.getMetadata('design:type', Order.prototype, 'cents')` gives
 // undefined, and a library such as class-transformer then leaves the field unconverted.
+//
+// We watch the calls, because a search of the bundle's text would refuse every NestJS project.
 import { type Locate } from './stack.ts';
 import { describeLine } from '@lisping/core';
 import { replaceCalls } from './intercept.ts';

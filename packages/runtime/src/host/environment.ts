@@ -40,13 +40,10 @@ export interface JobEnvironment {
 /** Adds a warning to `counters` if the job has read unpassed variables since the last call. */
 export type ReportReads = (counters: Counters, locate: Locate) => Counters;
 
-/**
- * The major version of this process's Node. A job can compute other results on another one
- * (ADR 57).
- */
+/** The major version of this process's Node. A job can compute other results on another one. */
 export const NODE_MAJOR: number = Number.parseInt(process.versions.node);
 
-/** What a pure job's results depend on in this process (ADR 57). */
+/** What a pure job's results depend on in this process. */
 export const NODE_BUILD: NodeBuild = { nodeMajor: NODE_MAJOR, architecture: process.arch };
 
 const LOCALE = 'en-US';

@@ -1,6 +1,15 @@
-// Gives a program the same time and the same random numbers whenever it is evaluated during one run
-// (ADR 85). Each task evaluates the job file anew, so a top-level `const cutoff = Date.now()` would
+// Gives a program the same time and the same random numbers whenever it is evaluated during one
+// run. Each task evaluates the job file anew, so a top-level `const cutoff = Date.now()` would
 // otherwise differ between tasks.
+//
+// The clock and the generators are real again after the evaluation. Making them throw, as the
+// sandbox of the workflow engine Temporal does, would reject jobs that only parse dates or log
+// timings. `check` loads a program without these conditions, so that it still finds an output that
+// depends on the clock.
+//
+// Top-level code that waits for `Date.now()` to change never ends. A library that names a temporary
+// file at random while it is imported gets the same name in all tasks. `performance.now()` is not
+// replaced.
 import crypto from 'node:crypto';
 import { FixedSources } from './fixed-sources.ts';
 import { interceptMath, substituteSources } from './impure-sources.ts';

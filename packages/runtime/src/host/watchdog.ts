@@ -1,12 +1,16 @@
 /**
  * Stops user code that makes no progress, so that an infinite loop becomes an error instead of
- * hanging `sim` or `check` (ADR 9). The watchdog can only abort or restart an action; it never
- * changes a completed result.
+ * hanging `sim` or `check`. The watchdog can only abort or restart an action; it never changes a
+ * completed result.
  *
  * Synchronous code can be stopped only by a deadline that is set before it starts. So the action
  * reports each step of progress, and the time of its last step tells a hang from slow work. With a
  * timeout of 10 s, the first deadline is 12 s. If the last step was at 1 s, the action hangs. If it
  * was at 11 s, the action starts again, with a deadline of 12 + 3 × 11 = 45 s.
+ *
+ * The deadline is a timeout of `node:vm`, which user code cannot catch. Terminating the thread
+ * would lose the current record, and a limit on a whole task would fail correct jobs on a busy
+ * machine. A long built-in call, such as sorting a huge array, is stopped only after it returns.
  */
 import { performance } from 'node:perf_hooks'; // fake timers stop the global one
 import vm from 'node:vm';

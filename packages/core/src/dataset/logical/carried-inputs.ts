@@ -1,6 +1,6 @@
 // Finds the inputs that a program carries to each of its outputs. The driver knows which input is
 // the table that the run writes, and decides from this whether the program may update that table,
-// or append to it (ADR 91).
+// or append to it.
 //
 // For example, `orders.filter(isOpen).lookup(shops, …)` carries `orders`, and its `filter` may drop
 // some of them. It only consults `shops`.

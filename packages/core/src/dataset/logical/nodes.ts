@@ -211,7 +211,7 @@ export interface AttachNode extends UnaryNode<'attach'> {
   readonly columns: readonly LookupColumn[];
 }
 
-/** Passes on the rows of its parent, after a separate pass has tested all of them (ADR 87). */
+/** Passes on the rows of its parent, after a separate pass has tested all of them. */
 export interface ExpectNode extends UnaryNode<'expect'> {
   /** The API gives a node one rule. `addVerdicts` merges the rules that one pass can test. */
   readonly expectations: readonly Expectation[];

@@ -1,5 +1,5 @@
-// Lists the operators of a program, for the summary of a run (ADR 88). Optimizer rules copy and
-// replace nodes, so an operator is identified by the method call that created it.
+// Lists the operators of a program, for the summary of a run. Optimizer rules copy and replace
+// nodes, so an operator is identified by the method call that created it.
 import { assert, type ProgramOperator } from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';

@@ -1,8 +1,8 @@
 // Decides whether the tasks of a long program may share one evaluation of its file.
 //
-// Each task normally evaluates the file afresh, so that it gets its own module-level variables
-// (ADR 32). A union of 500 filters has 500 tasks, and each would build all 500 filters again. If no
-// function of the program uses state, no task can tell that an earlier task has used its instance.
+// Each task normally evaluates the file afresh, so that it gets its own module-level variables. A
+// union of 500 filters has 500 tasks, and each would build all 500 filters again. If no function of
+// the program uses state, no task can tell that an earlier task has used its instance.
 import { isBuiltInOutput, type SourceAnalyzer } from '@lisping/core';
 import type { Node, Plan } from './nodes.ts';
 import { functionsOf } from './parent-uses.ts';

@@ -1,4 +1,4 @@
-// Finds out whether `--update` can keep files of its table (ADR 91).
+// Finds out whether `--update` can keep files of its table.
 //
 // In `orders.deleteWhere(isVoid).write(format)`, an old row either reaches the output unchanged, or
 // is deleted. So a file without a void order would be written again as it is. The operators that

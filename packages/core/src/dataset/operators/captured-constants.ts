@@ -1,8 +1,11 @@
-// Gives a filter's analysis the values that only a task knows (ADR 102).
+// Gives a filter's analysis the values that only a task knows.
 //
 // After `const wanted = Number(parameter('id'))`, the analysis of `(row) => row.id === wanted` has
 // only the name `wanted`. The driver may have computed another value than a task, so each task
 // reads its own from the filter's closure.
+//
+// That takes V8's inspector, which a replica's sandbox denies. So a computed constant skips nothing
+// on a live cluster.
 import { hashWords, toConstant, type ComparedColumn, type ProgramHost } from '@lisping/core';
 import type { TestableFilter } from './range-test.ts';
 

@@ -1,10 +1,15 @@
 // Tests the rules that a program states about its rows, with methods such as `expect()` and
-// `expectCount()` (ADR 87).
+// `expectCount()`.
 //
 // Each row is turned into a "finding", which lists the rules that the row breaks. The "verdict" is
 // a shuffle that adds up all findings in one reduce task, and fails the run if a rule is broken too
 // often. For example, if 3 of 100 rows break a rule with `maxFailed: 0.02`, the run fails, and its
 // error shows those rows.
+//
+// The verdict is a pass of its own, which repeats the steps since the last shuffle. Counters could
+// not carry it: a Hadoop cluster may report none, and they hold no example rows. Counting within
+// the main pass would be faster, but later functions would then get the very rows that a rule
+// should keep from them, and could throw before the rule reports those rows.
 import { formatCount, plural, type RowCodec } from '@lisping/core';
 import { callError } from '../logical/call.ts';
 import { toleratesFailures } from '../logical/program-operators.ts';

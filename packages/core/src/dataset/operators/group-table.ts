@@ -1,5 +1,4 @@
-// The hash table in which a map task adds up the groups of built-in aggregates before the shuffle
-// (ADR 82).
+// The hash table in which a map task adds up the groups of built-in aggregates before the shuffle.
 //
 // Groups are numbered as they appear, and their state lies in arrays under that number. Numeric
 // accumulators are "packed" in one array of doubles, and updated in place. A count takes 1 double
@@ -10,6 +9,9 @@
 // Encoding a key for the shuffle is slow. So a row finds its group by a cheaper `TypedKey`, and a
 // key is encoded only when its group is new. A full table writes all groups to the shuffle, and
 // starts again.
+//
+// A custom fold, the audit of `check` and the simulator's reference run do not use this table, and
+// emit each row instead. So the simulator compares the two ways.
 import { appendEncoded, ByteWriter, type TotalsSink } from '@lisping/core';
 import { createAddRow, type AddRow } from './add-row.ts';
 import type { Aggregate, Totals } from './aggregate.ts';

@@ -1,10 +1,14 @@
 // Finds out whether a filter rejects all rows of a partition, a table's file, a row group or a
-// stripe (ADR 102).
+// stripe.
 //
 // The filter is called with every case that it can tell apart. Take
 // `({ id, shop }) => id === 5 && shop === 'a'`, and ids from 10 to 20. `id` has one case, a
 // symbolic value that stands for the whole range, since 5 lies outside. `shop` has two: 'a', and a
 // symbolic value for all other shops. Both calls return false, so no row can pass.
+//
+// A wrong decision to skip would lose rows silently. So a column is used only if the analysis of
+// the filter's source has found that its cases are complete. A test such as `set.has(row.id)`
+// therefore skips nothing.
 import type { ColumnRange, ComparedColumn, Constant } from '@lisping/core';
 import type { LeadingFilter } from '../logical/nodes.ts';
 import { Choices } from './choices.ts';

@@ -1,5 +1,4 @@
-// Decides whether the first filters and joins of a task drop all rows of a file or of a row group
-// (ADR 102).
+// Decides whether the first filters and joins of a task drop all rows of a file or of a row group.
 //
 // For example, a join whose other side has only the day 2026-03-01 drops every row of
 // `day=2026-03-02/part-00000`.

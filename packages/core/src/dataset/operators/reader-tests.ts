@@ -1,11 +1,15 @@
-// Pushes filters and joins down into the file reader before them, as tests on single columns
-// (ADR 81).
+// Pushes filters and joins down into the file reader before them, as tests on single columns.
 //
 // After `read(…).filter((row) => row.shop === 'a')`, the reader gets a test for `shop`. It can then
 // drop a row by that column, without decoding the others. The test calls the user's filter with a
 // row that has only `shop`. A join "offers" its own tests, which reject the keys that its other
 // side lacks. The filters and joins still run on the remaining rows, so a test that cannot decide
 // keeps the row.
+//
+// Other engines push a predicate into the reader, but our filters are JavaScript functions, with
+// closures and helpers that no analyzer can translate. A filter is thus called more or less often
+// than once per row, and must be pure. A bad value or an exception in a dropped row may go
+// unreported.
 import {
   adaptParsers,
   copyRow,

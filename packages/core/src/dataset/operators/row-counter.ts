@@ -1,9 +1,13 @@
 // Counts the rows into and out of the operators of one pass, and reports them at the end of each
-// task (ADR 88).
+// task.
 //
 // Each operator counts the rows that it emits. When the task ends, it passes that number to the
 // next operator, as the number of its input. In `read → filter → flatMap`, the read reports 100
 // rows to the filter, and the filter 5 to the flatMap.
+//
+// The counts travel as counters, so a retried attempt counts once on every engine. Counting changes
+// no plan: where an optimization hides a figure, the summary says so, and does not guess. Time is
+// measured only for a whole pass, since a task pushes each row through all its operators.
 import {
   adaptParsers,
   counterOf,

@@ -145,8 +145,8 @@ class Planner {
   /**
    * Returns true if `node` is the limit on rejected rows, and records its verdict for the end of
    * the program. No step relies on that limit, so the rows need not wait for it. The first pass
-   * that uses them counts them, which usually makes the verdict needless (ADR 87). A limit in a
-   * loop applies to each round, and so cannot wait for the end.
+   * that uses them counts them, which usually makes the verdict needless. A limit in a loop applies
+   * to each round, and so cannot wait for the end.
    */
   #defersVerdict(node: StepNode): boolean {
     if (node.kind !== 'expect' || node.verdict === undefined) return false;

@@ -1,8 +1,8 @@
 // expect(rows)  →  the same rows, which wait for a pass that tests them all and gives the verdict
 //
 // The verdict is a second consumer of the rows, and needs all of them. So no later filter or join
-// can remove a row before it (ADR 87). Consecutive calls of `expect()` and `expectCount()` share
-// one verdict, and so one pass.
+// can remove a row before it. Consecutive calls of `expect()` and `expectCount()` share one
+// verdict, and so one pass.
 //
 // Sharing would be wrong if the first call had another consumer, because its expectation would then
 // be tested and counted twice. It would also be wrong for `expectUnique()`, whose pass groups the

@@ -1,7 +1,7 @@
 // read  →  read, of only the columns that the program can observe
 //
 // The rule also sets the `projection` of every node, so that passes shuffle and store only the
-// observed part of each row (ADR 65).
+// observed part of each row.
 //
 // Dropping a column would be wrong if anything could notice. That includes uses that name no
 // column: `distinct` compares whole rows, a sort breaks ties by them, and `JSON.stringify(row)`

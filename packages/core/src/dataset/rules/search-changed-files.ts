@@ -1,6 +1,6 @@
 // write(path(read))  →  write(path(read of the changed files)), after a search for those files
 //
-// This is how `--update` keeps the other files of its table (ADR 91). For
+// This is how `--update` keeps the other files of its table. For
 // `orders.merge(changes, 'id', 'id')`, the search is, in effect:
 //
 //   orders.semiJoin(changes, 'id', 'id').map(fileOfRow).distinct()

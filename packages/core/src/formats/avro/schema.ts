@@ -3,6 +3,9 @@
 // Avro data has no field names or type tags, so the schema alone says what comes next. For example,
 // the union `["null", "string"]` becomes a function that reads the index of a branch, and then
 // nothing or a string.
+//
+// We do not use avsc, because it trusts lengths and drops the key `__proto__`. Values are decoded
+// by the writer's schema alone: Avro's resolution against a reader's schema is not implemented.
 import type { Cursor } from '../binary/cursor.ts';
 import { exactly, structOf, unsupported, widened } from '../binary/description.ts';
 import { declaredFields, declaredParts, matchFields } from '../binary/dialect.ts';

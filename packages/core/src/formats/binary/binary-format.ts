@@ -1,5 +1,9 @@
 // What Parquet, ORC, Avro and SequenceFiles have in common: a file is a sequence of blocks, each of
 // which is read whole and holds many records. A split is a range of whole blocks.
+//
+// Hosts push the bytes of a text format into its parser, but Parquet must start at the end of a
+// file, and skip unused columns. So a binary format is a generator that yields the ranges that it
+// needs, and still does no I/O.
 import {
   compressionOf,
   errorMessage,

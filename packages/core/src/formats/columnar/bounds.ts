@@ -1,5 +1,4 @@
-// Converts the statistics of a column in a row group to the range of the values that its rows have
-// (ADR 102).
+// Converts the statistics of a column in a row group to the range of the values that its rows have.
 //
 // Only signed integers, days and times are used, because all writers agree on their order. Writers
 // have ordered strings, decimals, unsigned integers and INT96 wrongly, have corrupted the bounds of

@@ -1,5 +1,5 @@
 // Selects the rows of a columnar file that its table has not deleted, and that pass a task's column
-// tests (ADR 81). A test judges each entry of a dictionary once, however many rows have it.
+// tests. A test judges each entry of a dictionary once, however many rows have it.
 //
 // A column test predicts from one column that the program's filters will drop a row. For
 // `row.country === 'DE'` and the dictionary DE, FR, it is called twice, and the rows with FR are

@@ -1,5 +1,10 @@
 // Streaming decompression of inputs. A file is any number of complete members, each of which may be
 // followed by zero padding. Memory use does not depend on the compression ratio.
+//
+// A task reads synchronously, but Node's zlib can stream only asynchronously. A helper thread would
+// copy every byte, and a temporary file would need disk space. So libraries in JavaScript and
+// WebAssembly decompress whole files. The versions of zstddec, hysnappy and unbzip2-stream are
+// pinned, since we depend on their internals.
 import { errorMessage, LispingError, type Compression, type RecordParser } from '@lisping/core';
 import { isLimitError, limitError, MIB, withFileName } from '../limit-error.ts';
 import { createBzip2Decoder } from './bzip2.ts';

@@ -1,5 +1,8 @@
 // A synchronous binding to the streaming decoder of libzstd. The WebAssembly comes from the package
-// zstddec, whose own binding starts asynchronously and ignores the library's error codes (ADR 25).
+// zstddec, whose own binding starts asynchronously and ignores the library's error codes.
+//
+// We use the reference library because fzstd, a decoder in JavaScript, returned wrong bytes for
+// some matches more than 32 MiB back, which `zstd --long` writes.
 import { limitError } from '../limit-error.ts';
 import { OUT_BYTES } from './decoder.ts';
 import { readZstddecText } from './zstddec-text.ts';

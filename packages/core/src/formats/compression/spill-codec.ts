@@ -1,4 +1,4 @@
-// Compresses the blocks of map output with Snappy (ADR 31).
+// Compresses the blocks of map output with Snappy.
 import type { SpillCodec } from '@lisping/core';
 import { hysnappy } from '../libraries.ts';
 import { uncompressSnappy } from './snappy.ts';

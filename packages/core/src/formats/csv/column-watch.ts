@@ -1,7 +1,11 @@
-// Notices that the job reads a column that its file lacks (ADR 54).
+// Notices that the job reads a column that its file lacks.
 //
 // Without a schema, a misspelled `row.pirce` is just undefined. So the rows are watched for reads
 // of missing properties, which stop the run.
+//
+// The proxy is a row's prototype, because a proxy of the row itself would make `structuredClone`
+// throw. Lisping's own code must therefore compare prototypes with `classOf`. A copy of a row is
+// not watched, so the driver also compares the headers of the files.
 import type { FormatContext } from '@lisping/core';
 import { findCandidates, findNearName } from '../schema/names.ts';
 import { missingColumnError } from '../schema/read-row.ts';

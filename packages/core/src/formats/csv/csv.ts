@@ -1,5 +1,11 @@
 // The CSV format. A quoted field can contain a line break, so a file is not splittable unless
 // the job rules that out.
+//
+// Spreadsheets and exports add titles, totals and blank rows, and have their own spellings. A
+// reader that guesses from a sample is sometimes silently wrong, and two tasks may guess
+// differently. So a row depends only on the options, its record and its file, and never on the
+// splits. The schema may find the header and the delimiter, since that tests a declared fact. The
+// encoding is never detected, and nothing that could be data is dropped without an option.
 import {
   builtInOutput,
   isBuiltInOutput,

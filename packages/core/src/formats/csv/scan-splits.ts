@@ -28,7 +28,7 @@ export function hasPairedQuotes(options: CheckedCsvOptions): boolean {
  * The scan reads most of the file.
  *
  * A cut moves only if a parser would otherwise fail. So a tentative pass, which skips the scan, has
- * had exactly these ranges if it succeeds (ADR 84).
+ * had exactly these ranges if it succeeds (`runtime/src/driver/planning/tentative.ts`).
  */
 export function* scanSplits(
   options: CheckedCsvOptions,

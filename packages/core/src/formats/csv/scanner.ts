@@ -1,11 +1,15 @@
 // The fast path of CSV: finds the fields of a well-formed record in its bytes. It declines every
-// other record, which csv-parse then reads, so csv-parse defines the syntax and reports every error
-// (ADR 44).
+// other record, which csv-parse then reads, so csv-parse defines the syntax and reports every
+// error.
 //
 // For example, for `7,"a,b",x` it records only the positions of the two delimiters and of the end.
 // Text is decoded on demand. A record is also declined if it has an "unusual string": one that
 // needs the slow path, such as the comment prefix, a separate escape character, or the U+FFFD that
 // stands for invalid bytes.
+//
+// csv-parse alone is slow, and the faster libraries differ from it on dirty input. Differential
+// tests keep the scanner equal to csv-parse. A file of unusual records is read at the speed of
+// csv-parse.
 import type { Decoder } from '@lisping/core';
 import type { CheckedCsvOptions } from './options.ts';
 import { FIELDS_MAX } from './width.ts';

@@ -4,6 +4,9 @@
 // A label that is just a term for a total is enough. A weaker label also needs the sum of a column:
 // one with further words, `All`, or an empty one. A label that recurs in its column is a category,
 // as in a table of statistics with the rows `Female`, `Male` and `Total` for each year.
+//
+// Only the other rows can tell a category from a total. So a split that has such a record near an
+// end of the file reads the whole file again. A total in the middle of a file is not seen.
 import { DECIMAL_MARKS, toPlainNumeral, type DecimalMark } from '../types/number-spellings.ts';
 import { isBlankField } from './non-rows.ts';
 

@@ -1,7 +1,10 @@
-// Finds out whether an output fits a file of the table that it is loaded into (ADR 76).
+// Finds out whether an output fits a file of the table that it is loaded into.
 //
 // Old and new files must stay readable with one schema. For example, if a file has the columns `id`
 // and `price`, an output that adds a nullable `note` fits it, and one that lacks `price` does not.
+//
+// A directory has no schema, so the table's own files serve as one. We keep no file with the
+// schema, because other programs write to the table too, and would not update that file.
 import {
   assert,
   compressionOf,

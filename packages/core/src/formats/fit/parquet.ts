@@ -1,4 +1,8 @@
 // Compares an output's columns with those in the footer of a Parquet file.
+//
+// A column fits if the output has the type that `lisping head` prints, so following the hint works
+// for every type that Lisping can write. Nullability is not compared, since most writers mark every
+// column as optional.
 import type { FileSchema, RangeReader } from '@lisping/core';
 import type { SchemaElement, SchemaTree } from 'hyparquet';
 import { describeLeaf, sizedKindOf } from '../parquet/describe.ts';

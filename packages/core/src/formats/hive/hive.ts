@@ -1,4 +1,12 @@
 // The format of Hive's tables.
+//
+// It is a format of its own, because Hive does not read a file as the file's format specifies. Hive
+// ignores case, matches some columns by position, converts times by the server's zone, and reads
+// bad text as null. One table may also have files of five formats. `hive()` has those rules, and
+// passes them to the readers of Parquet, Avro and ORC as a dialect.
+//
+// If a table is read by its path, the schema stands in for the metastore's, and may be wrong. So
+// surplus fields are an error, although Hive would ignore them.
 import type { InputFormat, OutputFormat } from '@lisping/core';
 import { findTimeZone } from '../legacy-time/time-zone.ts';
 import type { MalformedOption } from '../malformed.ts';

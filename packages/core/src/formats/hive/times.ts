@@ -1,6 +1,9 @@
 // Hive's TIMESTAMP is a local time, and so a `datetime`. Text and ORC store it as such. For Parquet
 // and Avro, Hive converts it from the server's zone to UTC, and converts it back when it reads the
 // file.
+//
+// A local time in a column that is declared as an instant is an error. A table of mixed formats
+// would otherwise be off by its zone in only some rows.
 import { LispingError } from '@lisping/core';
 import { createToGregorian, type AdjustTime } from '../legacy-time/file-calendar.ts';
 import {

@@ -1,4 +1,4 @@
-// The fast path of JSON Lines with a schema: it reads a line straight into a row (ADR 92).
+// The fast path of JSON Lines with a schema: it reads a line straight into a row.
 //
 // With the schema `{ price: 'decimal(9,2)' }`, the line `{"price":1.50,"note":[]}` gives a Decimal
 // from the digits 150, and the note is only checked. The general path in `rows.ts` would build all

@@ -3,6 +3,9 @@
 //
 // For example, the stored day -719,162 is 0001-01-01 if Hive 3.1 wrote it, and 0001-01-03 if Spark
 // 2 did. Their ORC files have no mark that tells them apart.
+//
+// There is no option for the calendar, since one table may have files of both calendars, and
+// readers of both.
 import type { FormatContext } from '@lisping/core';
 import { hasFourDigitYear, printDate } from '../types/time-text.ts';
 import { fromHybridTime } from './hybrid-calendar.ts';

@@ -3,6 +3,9 @@
 //
 // All times are milliseconds since 1970. A local time is counted as if it were UTC: in New York,
 // the instant 2016-01-16T04:30Z has the local time 2016-01-15T23:30, which is five hours less.
+//
+// A zone's rules come from Node's ICU, so two versions of Node can differ on a zone that has just
+// changed its rules.
 import { DAY_MS } from '../types/time-text.ts';
 
 /**

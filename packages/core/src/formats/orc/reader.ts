@@ -1,4 +1,12 @@
-// Reads the stripes of an ORC file, and fetches only the streams of the columns in use (ADR 98).
+// Reads the stripes of an ORC file, and fetches only the streams of the columns in use.
+//
+// The reader is our own, because npm had none that a task can use: norc is native code, and
+// orcwasmjs needs the whole file in memory. A scalar is decoded to the physical values of the
+// matching Parquet type, so both formats convert values with the same code. No length or count in a
+// file is trusted.
+//
+// Row indexes and Bloom filters are not used. So a column test saves fetching a stripe's other
+// columns only if it drops all rows of the stripe.
 import type { FormatContext, InputFormat, RangeReader } from '@lisping/core';
 import { binaryFormat } from '../binary/binary-format.ts';
 import type { Project } from '../binary/table-input.ts';

@@ -1,6 +1,10 @@
-// Encodes the values of a leaf as they arrive, and writes them as the pages of a chunk (ADR 78). A
-// leaf is a scalar column, or a scalar within a nested one. `nested/levels.ts` explains its entries
-// and their levels.
+// Encodes the values of a leaf as they arrive, and writes them as the pages of a chunk. A leaf is a
+// scalar column, or a scalar within a nested one. `nested/levels.ts` explains its entries and their
+// levels.
+//
+// hyparquet-writer writes only the page headers and the footer. It takes a bigint or a `Uint8Array`
+// for most values, and walks them five times, which was more than half of a pass that copies a
+// table. Giving it explicit encodings and typed arrays saved little, and made files larger.
 import { ByteWriter } from '@lisping/core';
 import type { ByteWriter as FileWriter, ParquetWriter } from 'hyparquet-writer';
 import { ReusedArray } from '../columnar/reused-array.ts';

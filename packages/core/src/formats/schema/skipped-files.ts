@@ -1,5 +1,5 @@
 // Skips a file whose partition the task rejects, as a join does if its other side lacks the
-// partition's value (ADR 102).
+// partition's value.
 //
 // The file's rows still count as input, so that no counter depends on the strategy of a join. So
 // the file is read without any column. Parquet and ORC then need only the footer, and other formats

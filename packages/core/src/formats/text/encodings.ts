@@ -1,6 +1,9 @@
 // The character encodings of text formats. iconv-lite decodes all but UTF-8, and is loaded only if
 // a program names one of them. Node's TextDecoder is not used, since its results differ between
 // builds of Node.
+//
+// iconv-lite stays at 0.7. Version 1 decodes latin1, KOI8-U and GBK to other characters, which
+// would change the rows of existing programs.
 import { LispingError } from '@lisping/core';
 import { iconv } from '../libraries.ts';
 import type { RecordLimitOption } from './record-limit.ts';

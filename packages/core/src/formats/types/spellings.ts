@@ -3,6 +3,9 @@
 // still decides what fits. A spelling with two readings needs an option.
 //
 // Paths, Hive's text and written rows do not use this module, and have only the usual spellings.
+//
+// `15/02/2026` has only one reading, but needs `dateOrder` like `03/04/2026`. Otherwise a file
+// would be read only in part.
 import { hasTooManyDigits } from '@lisping/core';
 import { assertChoice, optionError } from '../options.ts';
 import type { ColumnType, ScalarType } from './column-type.ts';

@@ -10,6 +10,11 @@
  *
  * A link may have healed since it failed. A new attempt tries every source again, so the reader is
  * at fault only if the reporting attempt confirms several of its broken links.
+ *
+ * We compare shares because counts would be biased: one reader tries every source, and few replicas
+ * read. If a cluster is split into two nearly equal groups, the shares are too close to tell which
+ * group is larger. A job may then fail with `LISPING_E_SHUFFLE_STALLED`, although the larger group
+ * could finish it.
  */
 import type { Microseconds, NodeId } from '../ids.ts';
 import type { LiveAttempt, PrimaryState, ReplicaRecord } from './state.ts';

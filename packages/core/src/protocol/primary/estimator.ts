@@ -2,6 +2,12 @@
  * Estimates when a running attempt will finish, and how long a new attempt would take. Speculation
  * compares the two, like Hadoop's speculator and LATE (Zaharia et al., "Improving MapReduce
  * Performance in Heterogeneous Environments", OSDI 2008).
+ *
+ * Running time alone cannot tell a large task from one on a slow node. LATE compares the progress
+ * rates of running tasks, which still mistakes a skewed task for a slow one, and says nothing about
+ * a job's only reduce. So we scale the expected duration by the size of a task's input. A reduce
+ * with one expensive key is still speculated, and a large task that hangs is found later than a
+ * small one.
  */
 import type { Microseconds } from '../ids.ts';
 import { advance } from './progress.ts';

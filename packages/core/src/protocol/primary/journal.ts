@@ -13,6 +13,11 @@
  *
  * To compact, atomically replace the file with a new checkpoint. Both versions replay to the same
  * state, so it does not matter which one a successor reads. The highest marker is never deleted.
+ *
+ * A lock with a timeout could not replace this check, because a paused primary cannot notice that
+ * its lock has expired. Consensus would need three nodes. The price is that the storage must
+ * support exclusive creation, which some network file systems lack. Appends also wait while a
+ * checkpoint is written, and a restart fails if the disk has no room for one.
  */
 import { assert, unreachable } from '@lisping/core';
 import {

@@ -1,6 +1,11 @@
 /**
  * A job's location log, from which reducers learn where to fetch their segments. A reducer reads it
  * in pages that describe only its own partition, so no message grows with the number of reduces.
+ *
+ * The log only grows, like Hadoop's task completion events, and a replica sends its cursor in each
+ * heartbeat. The cursor is also the acknowledgment, so a lost or reordered message only costs time.
+ * Pushing each change instead would need acknowledgments, retries and ordering. Replicas get no
+ * membership list, which could disagree with the log.
  */
 import { assert } from '@lisping/core';
 import { incarnation, type AttemptId, type NodeId } from '../ids.ts';

@@ -8,6 +8,15 @@
  * An attempt is *stuck* if the remedy for its failed fetch would exceed a task's budget. The job
  * then fails, unless another attempt of that reduce can go on.
  * Time alone never fails a job: if fetches take long to fail, no remedy may have been tried yet.
+ *
+ * The progress of one reduce does not restore the budgets of the others. In a cluster that cannot
+ * shuffle, some reduce keeps finding a few more segments on its own replica, which would keep the
+ * job alive for many times the shuffle timeout.
+ *
+ * A job may still fail later than that timeout, since it first spends its restarts. Several outages
+ * that together outlast the timeout can fail a job, if its reduces do not get back to their marks
+ * in between. If the only replicas that can fetch cannot start the task or reach the output store,
+ * the job retries until one of the two faults ends.
  */
 import type { Microseconds } from '../ids.ts';
 import type { FetchFailure } from '../messages.ts';

@@ -6,6 +6,9 @@
  * earlier one. It neither fetches nor reduces while it knows of unread entries. This batches the
  * segments of one source into one request, and avoids using a version that the next page replaces.
  * A request that fails is retried with exponential backoff.
+ *
+ * A new version of a map's output does not restart an attempt that is still shuffling. Each remedy
+ * for a failed fetch would otherwise undo the progress of all reduces.
  */
 import { versionElement } from '../digest.ts';
 import type { FetchStatus } from '../effects.ts';

@@ -1,5 +1,5 @@
 // The values that a filter tests a column against, in the form in which the analysis passes them to
-// tasks (ADR 102).
+// tasks.
 import { hashText } from '../bytes/checksum.ts';
 
 /** A primitive value, in a form that JSON can hold. */

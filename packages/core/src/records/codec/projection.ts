@@ -121,7 +121,7 @@ export interface FunctionAnalyzer {
 
 /**
  * A column whose every use in a filter is either noticed by a proxy, or a test against one of
- * `constants` (ADR 102).
+ * `constants`.
  */
 export interface ComparedColumn {
   readonly column: string;

@@ -1,7 +1,12 @@
-// Exact decimal numbers, for money and for the DECIMAL columns of SQL (ADR 61). A value is an
-// integer and a scale. The integer is a number while that is exact, and a bigint beyond.
+// Exact decimal numbers, for money and for the DECIMAL columns of SQL. A value is an integer and a
+// scale. The integer is a number while that is exact, and a bigint beyond.
 //
 // For example, 19.99 is the integer 1999 with scale 2.
+//
+// Money in a double prints as `94205.60999999999`. Scaled bigints would make every program track
+// scales, and strings would sort and add wrongly without an error. The class is our own, because
+// the codecs must know it, and because Parquet, rows and sums use its integer directly. With a
+// library, each of them went through text, which made a query ten times as slow.
 import { EXAMPLE_RESULT } from '../codec/projection.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';

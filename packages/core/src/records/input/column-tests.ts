@@ -1,5 +1,5 @@
-// The tests with which a columnar reader drops rows before it builds them (ADR 81). A test only
-// predicts what the task would do: every filter still runs, so keeping a row is always correct.
+// The tests with which a columnar reader drops rows before it builds them. A test only predicts
+// what the task would do: every filter still runs, so keeping a row is always correct.
 //
 // For example, with `filter((row) => row.country === 'DE')`, the test of `country` rejects the
 // value 'FR'.
@@ -18,8 +18,7 @@ export interface ColumnTest {
 }
 
 /**
- * Judges many rows of one file at once, by the file's partition and by the ranges of their columns
- * (ADR 102).
+ * Judges many rows of one file at once, by the file's partition and by the ranges of their columns.
  */
 export interface RangeTest {
   /** The columns whose ranges can matter. */

@@ -1,4 +1,8 @@
-// Gives one map task several small files, as Spark's FilePartition does (ADR 67).
+// Gives one map task several small files, as Spark's FilePartition does.
+//
+// Tables with thousands of small files are common, and a task costs seconds of CPU time on YARN.
+// The protocol sees only the first file and the total length of a packed split, so its messages
+// keep their size. A task is therefore placed near its first file only.
 import { assert } from '../errors/assert.ts';
 import type { ByteRange } from './format.ts';
 import type { FileRange, InputFile, Split } from './plan-splits.ts';

@@ -1,11 +1,14 @@
 // Lets a task write several files. Its part is then an archive, so that every engine still stores,
-// verifies and commits one stream of bytes per task (ADR 47):
+// verifies and commits one stream of bytes per task:
 //
 //   pieces of the files, in any order among the files
 //   the index: `[directory, suffix, bytes, records]` for each piece, as JSON
 //   the length of the index in bytes, as 10 digits
 //
 // A task without output writes an empty part.
+//
+// A failed attempt thus cannot leave one of its files behind. The price is that partitioned output
+// is written twice: as an archive, and again when that is unpacked.
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/native-text.ts';
 import { utf8Length, writeUtf8 } from '../bytes/utf8-encode.ts';

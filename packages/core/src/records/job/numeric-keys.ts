@@ -1,6 +1,5 @@
 // A job without `map` shuffles keys with their types, so 1 and 1n would be two keys. These
-// functions send equal keys to one reduce task, where they are adjacent, and fail the job there
-// (ADR 58).
+// functions send equal keys to one reduce task, where they are adjacent, and fail the job there.
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { hashKey, partitionOfHash } from '../bytes/hash.ts';
 import { decodeUtf8 } from '../bytes/native-text.ts';

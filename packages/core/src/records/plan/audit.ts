@@ -1,5 +1,5 @@
 // The interface through which `lisping check` observes the user's functions in a dataset program.
-// The program only passes each call to an auditor, which applies the rules (ADR 72).
+// The program only passes each call to an auditor, which applies the rules.
 
 /** The arguments of one call of a user's function. */
 export interface Invocation {

@@ -1,4 +1,4 @@
-// What the driver and a dataset program tell each other about the parts of an output (ADR 71).
+// What the driver and a dataset program tell each other about the parts of an output.
 
 /**
  * The auxiliary passes that replace an output pass if the output needs one more shuffle to get the

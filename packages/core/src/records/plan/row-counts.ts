@@ -1,5 +1,5 @@
-// The rows into and out of the operators of a dataset (ADR 88). A task reports them as counters,
-// which name an operator by its position among the counted operators of its pass.
+// The rows into and out of the operators of a dataset. A task reports them as counters, which name
+// an operator by its position among the counted operators of its pass.
 //
 // For example, `lisping.rows.2.out` counts the rows that leave the third counted operator.
 import type { SourceRef } from '../errors/lisping-error.ts';
@@ -22,7 +22,7 @@ export interface ProgramOperator {
   readonly input?: string;
   /** True if a `maxRejected` limits its rejected rows. */
   readonly hasLimit?: boolean;
-  /** That limit, if the counts can spare the pass that gives its verdict (ADR 87). */
+  /** That limit, if the counts can spare the pass that gives its verdict. */
   readonly rejectionLimit?: { readonly fraction: number; readonly verdictPass: number } | undefined;
   /** True for a `tryRead` or `tryMap` of which the program uses only the rejected rows. */
   readonly usesOnlyRejected?: boolean;

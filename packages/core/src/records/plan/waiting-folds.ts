@@ -1,4 +1,4 @@
-// Decides for which folds a map task may let values wait (ADR 127).
+// Decides for which folds a map task may let values wait.
 //
 // Suppose that `map` sets a variable `hour`, and `add` reads it. A value that has waited would be
 // added under the hour of a later record. Whether values wait depends on the task's memory, and so

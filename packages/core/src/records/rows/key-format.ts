@@ -13,6 +13,9 @@
 //
 // Every byte is greater than TAB, so `key TAB value` lines sort in the same order. END is the
 // smallest, and is left out at the end of a key.
+//
+// Equal numeric values share an encoding because one table may have an id as `int`, and another as
+// `bigint`. With one encoding per type, a join would lose rows, and a group would be split.
 import { isDecimal } from '../decimal/decimal.ts';
 import { compareStrings } from '../strings.ts';
 import { isStruct } from './row.ts';

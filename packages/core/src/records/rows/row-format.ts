@@ -1,6 +1,6 @@
-// The encoding of rows in shuffles, between passes and in broadcasts (ADR 79). It is UTF-8 without
-// a byte below 0x10, so a row is a line that needs no escaping on any host. A value is a tag and
-// its content. A digit is a character from 0x40 to 0x7f, and holds 6 bits.
+// The encoding of rows in shuffles, between passes and in broadcasts. It is UTF-8 without a byte
+// below 0x10, so a row is a line that needs no escaping on any host. A value is a tag and its
+// content. A digit is a character from 0x40 to 0x7f, and holds 6 bits.
 //
 //   ! " #  null, false, true            (  an array: its items, and END
 //   $      0 to 2^18: 3 digits          )  an object: its values, END, and its shape (shapes.ts)
@@ -14,6 +14,14 @@
 //
 // The bytes of a row depend only on the row and on the program, never on what a task has written
 // before. That lets them break ties alike on every host.
+//
+// JSON with column names took twice the space of the CSV that the rows came from, and most of the
+// CPU time of a join or a sort. A binary encoding would be a quarter smaller than this one, but
+// would need Hadoop's `rawbytes` protocol and a second path in every engine.
+//
+// Only the build that wrote a row may read it, so a run is resumed only with the same bundle. Ties
+// put the integers from 0 to 2^42 in order, but not negative numbers, or Decimals of different
+// scales.
 
 export const END = 0x10;
 export const NULL = 0x21;

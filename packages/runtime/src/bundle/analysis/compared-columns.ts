@@ -1,5 +1,5 @@
 // Finds the columns for which a filter may be given a symbolic value: an object that stands for
-// many values, as in symbolic execution (ADR 102).
+// many values, as in symbolic execution.
 //
 // An object notices `>=`, which converts it to a primitive, and the reading of a property. It does
 // not notice `=== 'a'`, but behaves there like every value except 'a', so the filter is also tried

@@ -1,4 +1,9 @@
 // Answers the optimizer's questions about the user's functions, from their source.
+//
+// Most programs use a few columns of a wide table, but their functions are JavaScript, and not
+// expressions that an optimizer can inspect. Whatever the analysis does not understand counts as a
+// use of the whole value. The analysis assumes that built-in objects and their prototypes are
+// unmodified.
 import { unionOf, WHOLE, type Projection, type SourceAnalyzer } from '@lisping/core';
 import type { Node } from 'estree';
 import { isOpaque } from './bindings.ts';

@@ -1,4 +1,4 @@
-// Finds out whether a function uses state that other code can change or observe (ADR 127).
+// Finds out whether a function uses state that other code can change or observe.
 //
 // For example, `(counts, n) => counts[hour] += n` shares state after `let hour`, if any code
 // assigns `hour`. After `const hour = 12`, it does not. The analysis looks at each outer variable

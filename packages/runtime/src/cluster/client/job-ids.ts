@@ -1,12 +1,12 @@
 // The ids of a run's jobs. Each pass is one job on the cluster. The only job of a run is
 // `DIGEST-START`, and the jobs of a run with at most three passes are `DIGEST-START3-1`,
-// `DIGEST-START3-2` and `DIGEST-START3-3`. So the id of any job gives those of the others (ADR 40).
-// The 3 is not set apart, since many runs need fewer jobs than their maximum.
+// `DIGEST-START3-2` and `DIGEST-START3-3`. So the id of any job gives those of the others. The 3 is
+// not set apart, since many runs need fewer jobs than their maximum.
 //
 // With `--attach ID`, a second client continues a run. DIGEST is a hash of everything that
 // determines the output, so that only the same command can attach. START is the time at which the
 // run started and some random digits, so that the second client can evaluate the job file with the
-// same clock and random numbers as the first (ADR 85).
+// same clock and random numbers as the first.
 import { createHmac, randomBytes } from 'node:crypto';
 import { sha256Of } from '@lisping/runtime/bundle';
 import { formatCount, LispingError } from '@lisping/core';

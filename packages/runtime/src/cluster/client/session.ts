@@ -1,8 +1,12 @@
 // Runs the passes of a run on a cluster, one job each. The output of every pass stays on the
-// primary until the run has ended, so that a client can attach to a pipeline at any point (ADR 40).
+// primary until the run has ended, so that a client can attach to a pipeline at any point.
 //
 // To attach is to continue the run of a client that has gone away, by repeating its command with
 // `--attach JOB_ID`.
+//
+// The client drives the pipeline, because the protocol knows only single jobs, and the primary
+// never runs user code. So a program pauses after its current pass while no client is attached. The
+// client stores no state, so another machine can attach.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Of } from '@lisping/runtime/bundle';
@@ -376,7 +380,7 @@ class Session implements ClusterSession {
 
   /**
    * Gives the replicas access to the remote input. A client that attaches takes over the job's
-   * credentials instead, because running tasks use them (ADR 40).
+   * credentials instead, because running tasks use them.
    */
   async #delegate(
     { connection, fileSystems, signal }: TransferContext,

@@ -1,11 +1,18 @@
-// Starts task processes, and keeps each for a short while for the next attempt of its job (ADR 39).
-// A process has one directory, which is deleted after it has exited:
+// Starts task processes, and keeps each for a short while for the next attempt of its job. A
+// process has one directory, which is deleted after it has exited:
 //
 //   host.mjs, job.mjs   the job's bundle
 //   side-file-N         the side files
 //   fetched             the segments of the running reduce
 //   record              the current record, if the process traces records
 //   scratch/            the working directory, which is all that the process can write
+//
+// A replica runs code next to the cluster's secret and the data of other jobs. Node's permission
+// model applies only to a whole process, so attempts cannot run on threads. Starting a process
+// takes far longer than a small task, so a job may reuse one.
+//
+// The replica must not follow a link that a live process can make. So it opens nothing in
+// `scratch/`, and exchanges input and output with the process through pipes.
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { removeWithRetry } from '../disk.ts';

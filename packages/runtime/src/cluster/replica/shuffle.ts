@@ -9,6 +9,9 @@
 //
 // If a segment arrives damaged, the source's checksum tells whether its copy is corrupt, or the
 // transfer has failed. Spark diagnoses a corrupt shuffle block in the same way (SPARK-35275).
+//
+// The primary could only guess from the pattern of reports. If several disks were corrupt, it would
+// blame healthy readers, and spend their restarts without repairing anything.
 import { constants, open, type FileHandle } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';

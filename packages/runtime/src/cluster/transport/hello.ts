@@ -1,5 +1,11 @@
 // The hello, with which the primary and a replica or client identify themselves when they connect.
 // It travels in a header of the WebSocket handshake.
+//
+// Even a pure job can compute different results on two major versions of Node, for example if it
+// emits the message of an error. The last digits of `Math` can also differ between arm64 and x64.
+// So the primary refuses a replica whose major version or architecture is not its own. A client
+// only gets a warning, since an arm64 laptop with an x64 cluster is normal. Minor versions are not
+// compared: they rarely change a result, and a security update must not split a cluster.
 import { LispingError, parseJson, type NodeBuild } from '@lisping/core';
 import { NODE_BUILD, NODE_MAJOR } from '@lisping/runtime/host';
 import { PROTOCOL_VERSION } from '@lisping/core/protocol';
@@ -75,7 +81,7 @@ export function checkHello(header: unknown, primary: Hello): Hello | LispingErro
         : undefined;
     return new LispingError('LISPING_E_CLUSTER_MISMATCH', message, { hint });
   }
-  // A client runs no tasks, so it may differ (ADR 57).
+  // A client runs no tasks, so it may differ.
   if (hello.role === 'replica' && hello.nodeMajor !== NODE_MAJOR) {
     const message = `The primary runs on Node ${NODE_MAJOR}, but the replica runs on Node ${hello.nodeMajor}`;
     const hint = `Install Node ${NODE_MAJOR} on the replica's machine, and start the replica with it. Tasks can write different bytes on different major versions.`;

@@ -1,5 +1,8 @@
 // A node's one port: HTTP routes and WebSocket upgrades behind TLS. No byte reaches the HTTP parser
 // before the peer has proved that it knows the secret.
+//
+// Control messages use one WebSocket to the primary. Files and segments use other connections, so
+// that they do not delay those messages.
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server as HttpsServer } from 'node:https';

@@ -1,4 +1,10 @@
-// TLS 1.3 with a pre-shared key, which authenticates both ends without certificates (ADR 38).
+// TLS 1.3 with a pre-shared key, which authenticates both ends without certificates.
+//
+// A cluster runs the code that it is sent, so it must never be reachable without authentication.
+// Its owner has a handful of machines and no certificate authority, and with a shared key only has
+// to copy one file. Everyone who has that file is fully trusted. Browsers, Prometheus and proxies
+// that terminate TLS cannot connect, so `lisping status --web` serves the dashboard and the
+// metrics.
 import type { ConnectionOptions, TlsOptions } from 'node:tls';
 import type { Secret } from './secret.ts';
 

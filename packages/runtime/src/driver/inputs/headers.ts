@@ -1,7 +1,7 @@
 // Warns if the CSV files of one input have different columns, as when `jan.csv` has `id,price` and
-// `feb.csv` has `id,cost`. A task sees only its own files, so the driver compares the headers
-// (ADR 54). A task stops if the job reads a missing column from a row of the file. This warning
-// covers the reads that it cannot see: those from a copy of the row, or after a shuffle.
+// `feb.csv` has `id,cost`. A task sees only its own files, so the driver compares the headers. A
+// task stops if the job reads a missing column from a row of the file. This warning covers the
+// reads that it cannot see: those from a copy of the row, or after a shuffle.
 import {
   createWarning,
   shorten,

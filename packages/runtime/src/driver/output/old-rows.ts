@@ -1,12 +1,17 @@
-// Refuses a program that could lose or repeat old rows of the table that it writes (ADR 91). A
-// program "carries" a table if rows of its current version can reach the output. There are two
-// rules:
+// Refuses a program that could lose or repeat old rows of the table that it writes. A program
+// "carries" a table if rows of its current version can reach the output. There are two rules:
 //
 // 1. Under `--update`, some path must carry every row that the program does not delete by name.
 // 2. Under `--append` and `--overwrite-partitions written`, the program must not carry the table.
 //
 // A third rule depends on the rows, so the commit applies it
 // (`storage/src/io/load-rules/shrink.ts`).
+//
+// The order of operators cannot show the author's intent: `orders.filter(isSeven)` is both a right
+// "keep only 7" and a wrong `DELETE … WHERE id = 7`. That is why a delete has its own name.
+// Counting rows at the commit could not replace the first rule, since inserts would hide a loss.
+// Some right programs are refused, such as one with a `flatMap` that drops nothing. The second rule
+// is stricter than Spark or dbt, because a plain directory has no restore.
 import {
   shellCommand,
   usageError,

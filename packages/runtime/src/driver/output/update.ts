@@ -1,11 +1,18 @@
-// The driver's part of `--update`, with which a program reads a table and replaces it by its result
-// (ADR 91).
+// The driver's part of `--update`, with which a program reads a table and replaces it by its
+// result.
 //
 // For example, `orders.merge(changes, 'id', 'id')` may change rows in only 3 of a lake table's
 // 1,000 files. An extra pass, the search, lists those 3 files. The later passes read and rewrite
-// only them, and the commit keeps the other
-// 997. This file decides whether a search is possible, and hands its result to the later passes and
-//      to the commit.
+// only them, and the commit keeps the other 997. This file decides whether a search is possible,
+// and hands its result to the later passes and to the commit.
+//
+// The program gives all rows of the table, and keeping files is only an optimization. A command
+// such as SQL's MERGE would need its own semantics, and its own support in `check` and `sim`. This
+// way, a property test can compare any update with the plain program.
+//
+// The search reads the key columns of every file, and a file with one changed row is copied whole,
+// since Lisping writes no deletion vectors. Any other commit to the table during the run is a
+// conflict, since it may have added a matching row.
 import {
   assert,
   instructionsIn,

@@ -1,10 +1,14 @@
-// Decides how many reduce tasks a pass of a dataset gets, and so how many parts an output has
-// (ADR 71).
+// Decides how many reduce tasks a pass of a dataset gets, and so how many parts an output has.
 //
 // A pass gets one reduce task per 256 MiB that it is estimated to shuffle. A small output gets
 // smaller parts, so that several cores have work. For example, outputs of 200 MiB, 2 GiB and 10 GiB
 // get 4, 16 and 40 parts. A large one gets larger parts: 500 GiB give 1,000 parts, and 2 TiB give
 // 2,048.
+//
+// The number of parts is visible, so it must not depend on the host. The bytes of intermediate
+// output do depend on it, and on the optimizer, so an output is sized only by input bytes and by
+// row counts. A selective filter or join directly before an output can therefore still give many
+// small parts. Without Hadoop's counters, an output may get more parts than on another host.
 import {
   LispingError,
   compressionOf,

@@ -1,4 +1,4 @@
-// Divides the files of a pass into splits, one for each map task (ADR 67).
+// Divides the files of a pass into splits, one for each map task.
 //
 // The output of a `job()` may depend on its splits, so it gets exactly Hadoop's. The rows of a
 // dataset do not, so its splits may be sized for the engine, and may combine small files. For

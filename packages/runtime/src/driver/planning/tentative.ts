@@ -1,7 +1,17 @@
-// Tentative passes (ADR 84). A remote CSV file whose fields may contain line breaks is slow to scan
-// for the ends of its records. The driver first divides it without a scan, and each task starts at
-// the next line. If that line starts within quotes, the preceding task fails. The driver then scans
-// the file, and repeats the pass if a cut was wrong.
+// Tentative passes. A remote CSV file whose fields may contain line breaks is slow to scan for the
+// ends of its records. The driver first divides it without a scan, and each task starts at the next
+// line. If that line starts within quotes, the preceding task fails. The driver then scans the
+// file, and repeats the pass if a cut was wrong.
+//
+// Most files have no quoted line break, so the risk usually pays. A pass that succeeds has had
+// exactly the splits of a scan. The first task starts at a record. If a task starts at a record and
+// its last line break is within quotes, it ends with an open quote, and fails. Otherwise the next
+// task starts at a record too. That matters because each split may become a part, and all hosts
+// must write the same parts.
+//
+// The argument fails for an option that could swallow the open quote, such as `relaxQuotes` or
+// `malformed: 'skip'`, so such a file is not divided. In a pass that is then discarded, the user's
+// functions may be called with wrong records.
 import {
   isLispingError,
   isUrl,

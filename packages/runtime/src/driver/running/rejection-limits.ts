@@ -1,6 +1,5 @@
-// Decides whether the verdict pass of a `maxRejected` must run (ADR 87). That pass follows all
-// outputs, and reads the rows once more to count them. But an earlier pass has usually counted them
-// already.
+// Decides whether the verdict pass of a `maxRejected` must run. That pass follows all outputs, and
+// reads the rows once more to count them. But an earlier pass has usually counted them already.
 //
 // For example, with `maxRejected: 0.1`, a pass that has rejected 5 of 100 records makes the verdict
 // pass needless. If it has rejected 20, the verdict pass runs at once, and fails the run with

@@ -1,5 +1,5 @@
 // Adds up the rows that the tasks have counted for each operator of a dataset, for the summary of a
-// run (ADR 88).
+// run.
 //
 // Most counts are plain sums over tasks and passes. A broadcast join is the exception: if 4 tasks
 // each build a broadcast table of the same 100 shops, the counters say 400 rows, and the summary

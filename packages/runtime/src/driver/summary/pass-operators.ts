@@ -1,4 +1,4 @@
-// Lists the operators that each pass has run, with their rows (ADR 88).
+// Lists the operators that each pass has run, with their rows.
 import type { ChainStep, PassOutline, ProgramOperator, ProgramOutline } from '@lisping/core';
 import {
   summarizeOperator,

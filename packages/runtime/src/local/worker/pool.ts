@@ -1,4 +1,12 @@
-// The workers of one run: threads for a job file, or the calling thread for job objects (ADR 32).
+// The workers of one run: threads for a job file, or the calling thread for job objects.
+//
+// On Hadoop each task is a new process, so tasks never share module-level state. A thread or an
+// import per task would be slow, and imports are never unloaded. So the job file is compiled once,
+// into a function that a thread calls for every attempt. Changes to built-in objects remain for the
+// later attempts of that thread. A job object cannot be copied, so its tasks do share their state.
+//
+// We do not use piscina or tinypool. Each worker needs its own input buffer, record position and
+// stdout, and those libraries hide which worker runs a task.
 import { setImmediate } from 'node:timers/promises';
 import type { FileSystems } from '@lisping/storage/io';
 import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';

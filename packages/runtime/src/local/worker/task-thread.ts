@@ -1,5 +1,5 @@
 // The main thread's side of a thread that runs tasks. It serves one run at a time, and may go on to
-// another (ADR 95).
+// another.
 import { Writable } from 'node:stream';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { withClientFacts, type JobModule } from '@lisping/runtime/bundle';

@@ -1,6 +1,6 @@
 // The main thread's side of a thread that runs `simulate()` or `check()`. A property test makes a
 // hundred such calls, and a new thread costs far more than one of them. So the thread may go on to
-// another call (ADR 95).
+// another call.
 import { Writable } from 'node:stream';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { compileJobModule, type RunningCopy } from '@lisping/runtime/bundle';

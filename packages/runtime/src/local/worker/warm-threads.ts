@@ -1,6 +1,10 @@
-// Keeps the threads of `run()`, `simulate()` and `check()` for a later call with the same program
-// (ADR 95). To start a thread and evaluate the engine costs far more than a small run does, which
-// matters to a service that calls `run()` for each request, and to a property test.
+// Keeps the threads of `run()`, `simulate()` and `check()` for a later call with the same program.
+// To start a thread and evaluate the engine costs far more than a small run does, which matters to
+// a service that calls `run()` for each request, and to a property test.
+//
+// Every task evaluates the program afresh, so an idle thread holds no variables of the job, and
+// `thread-state.ts` looks for whatever else the job has left. State inside Node's modules, such as
+// a patch of `fs`, is not noticed. That is why only the same program may reuse a thread.
 import type { JobModule } from '@lisping/runtime/bundle';
 import { workersThatFit } from '@lisping/runtime/host';
 import { TaskThread, type ThreadRun } from './task-thread.ts';

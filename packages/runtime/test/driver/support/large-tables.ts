@@ -144,7 +144,7 @@ export async function expectPlan(
   const tables = name === 'join' ? 2 : 1;
   const planned = await plan(PROGRAMS[name], table);
   expect(planned).toMatchObject(expected);
-  // The input is listed twice, to notice a commit in between (ADR 77).
+  // The input is listed twice, to notice a commit in between.
   expect(planned.requests.length).toBeLessThanOrEqual(2 * new Set(planned.requests).size);
   expect(planned.requests.length).toBeLessThanOrEqual(2 * tables * (table.directories + 12));
   const files = tables * table.directories * table.filesPerDirectory;

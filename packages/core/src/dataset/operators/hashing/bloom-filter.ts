@@ -1,7 +1,7 @@
-// A Bloom filter with one hash function, with which a join drops rows that can have no match
-// (ADR 81). It holds "codes", the 32-bit hashes of keys from `TypedKey.code`. Each code sets one
-// bit. After `add(7)`, `mayContain(7)` is true, and so is the answer for any code that shares its
-// bit. A lookup takes a few nanoseconds, so a file reader can make one for every row.
+// A Bloom filter with one hash function, with which a join drops rows that can have no match. It
+// holds "codes", the 32-bit hashes of keys from `TypedKey.code`. Each code sets one bit. After
+// `add(7)`, `mayContain(7)` is true, and so is the answer for any code that shares its bit. A
+// lookup takes a few nanoseconds, so a file reader can make one for every row.
 import { FIBONACCI } from './typed-key.ts';
 
 /** With this many bits per code, at most about 3% of other codes pass. */

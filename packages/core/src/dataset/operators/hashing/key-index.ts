@@ -1,7 +1,7 @@
 // A hash table that numbers keys in the order in which they are added: after 'b' and then 'a',
 // `find` gives 1 for 'a'. Callers keep their data, such as the groups of an aggregate, in arrays
 // under those numbers. The table uses open addressing in typed arrays, so the garbage collector has
-// no object per key to trace (ADR 82).
+// no object per key to trace.
 //
 // A `TypedKey` is a list of 32-bit "words" with a 32-bit "code". An integer from 0 to 2³¹ - 1 is
 // its own code, so the code alone identifies it. Any other key has a negative hash as its code, so

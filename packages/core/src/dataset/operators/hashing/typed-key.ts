@@ -1,7 +1,7 @@
-// A key as a short list of 32-bit words, for hash tables and Bloom filters (ADR 82). For example, 7
-// is the one word 7, and `[7, null]` is the four words ARRAY, 2, 7, NULL. This is much cheaper to
-// build than the key's encoding for the shuffle, which must be text, and must sort in the order of
-// the keys.
+// A key as a short list of 32-bit words, for hash tables and Bloom filters. For example, 7 is the
+// one word 7, and `[7, null]` is the four words ARRAY, 2, 7, NULL. This is much cheaper to build
+// than the key's encoding for the shuffle, which must be text, and must sort in the order of the
+// keys.
 import {
   assert,
   checkNesting,

@@ -1,4 +1,4 @@
-// The broadcast table: the hash table in which each task holds the small side of a join (ADR 82).
+// The broadcast table: the hash table in which each task holds the small side of a join.
 //
 // Rows stay encoded, in the blocks of bytes in which they were read, so the garbage collector has
 // little to trace. The rows of one key form a linked list, from the last to the first. The first

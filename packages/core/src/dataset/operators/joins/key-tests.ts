@@ -1,5 +1,5 @@
 // Turns the keys of one side of a join into tests on single columns, with which the file reader of
-// the opposite side drops rows that can have no match (ADR 81).
+// the opposite side drops rows that can have no match.
 //
 // The tests consult a Bloom filter of "codes", the 32-bit hashes of keys. A reader tests one column
 // at a time, so the compound key `['a', 7]` adds three codes: for the whole key, for 'a' as the

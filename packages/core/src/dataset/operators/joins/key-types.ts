@@ -4,6 +4,10 @@
 //
 // Each side records the types that occur at each position in its keys, with one key as an example
 // of each. Only those few examples need to be compared with the other side.
+//
+// In a shuffle join, 7 and '7' reach different reduce tasks. So each map task sends its examples
+// through the shuffle to one reduce task. Counters cannot carry them, since Hadoop allows only a
+// few short names.
 import { fieldNamesOf, isDecimal, isStruct, oppositeOf, type JoinSide } from '@lisping/core';
 import { TIME_SPELLINGS, TIME_TYPES, type TimeType } from '@lisping/core/formats';
 

@@ -5,6 +5,8 @@
 // For example, the change { id: 1, n: 5 } and the rows { id: 1, n: 2 } and { id: 1, n: 3 } make two
 // calls of `resolve`. Without those rows, the change makes one call, with null as the row. A row
 // without a change passes unchanged.
+//
+// A merge always shuffles, so its errors and its order of rows depend on no choice of strategy.
 import { DELETE, type Selector } from '../../logical/expressions.ts';
 import type { Join } from '../../logical/nodes.ts';
 import { KeyBuffer } from '../encoding.ts';

@@ -1,11 +1,15 @@
-// The runtime filter of a shuffle join, as in Spark and Impala (ADR 83). Say all orders are joined
-// with the customers of one country, who are too many to broadcast. An extra pass builds a Bloom
-// filter from the keys of those customers. The map tasks of the orders read that filter, and drop
-// most orders of other customers before the shuffle.
+// The runtime filter of a shuffle join, as in Spark and Impala. Say all orders are joined with the
+// customers of one country, who are too many to broadcast. An extra pass builds a Bloom filter from
+// the keys of those customers. The map tasks of the orders read that filter, and drop most orders
+// of other customers before the shuffle.
 //
 // The filter holds "codes", the 32-bit hashes of keys. It is stored as rows: the number of its
 // codes, which decides its size, then its bits in pieces, then an example of each type of key, for
 // the warning about mismatched types.
+//
+// The shuffle gives the same bytes with and without a filter, so hosts may choose differently. If
+// every row has a match, storing one side and building the filter is wasted work, which
+// `{ broadcast: false }` avoids.
 import { assert, oppositeOf, type JoinSide, type Span } from '@lisping/core';
 import type { Join, JoinKeysNode, RuntimeFilterNode } from '../../logical/nodes.ts';
 import { BloomFilter } from '../hashing/bloom-filter.ts';

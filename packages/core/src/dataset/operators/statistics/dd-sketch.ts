@@ -6,6 +6,8 @@
 // Two things differ from the paper. A bucket's index is the leading bits of a double, and not a
 // logarithm, which could differ between hosts. And buckets are never collapsed, because the result
 // would then depend on the order of rows.
+//
+// Changing the width of the buckets would change users' results.
 import type { Aggregate } from '../aggregate.ts';
 import type { Getter } from '../keys.ts';
 import { asMeasurement, interpolate } from './exact.ts';

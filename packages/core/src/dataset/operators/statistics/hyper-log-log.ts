@@ -7,6 +7,8 @@
 // HyperLogLog sketches", 2017), which needs no table of corrections. A sketch depends only on the
 // set of its values. No library is used, because a sketch crosses the shuffle, and so may hold only
 // values that a row can hold.
+//
+// Changing the hash or the number of registers would change users' results.
 import { mix32 } from '@lisping/core';
 import type { Aggregate } from '../aggregate.ts';
 import { KeyBuffer, textOf } from '../encoding.ts';

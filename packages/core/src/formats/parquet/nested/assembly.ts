@@ -4,6 +4,9 @@
 // A tree of parts says what to build. For `[{ sku: 'string' }]`, it is a list of a struct of a
 // scalar. Each part becomes a function that reads one value, and leaves every leaf within it at the
 // entry after that value.
+//
+// Reading a column with hyparquet, and then converting the result to the schema, would build every
+// value two or three times. Here a schema changes the tree of parts instead (`typed-parts.ts`).
 import { assert } from '@lisping/core';
 import { createFromGetters } from '../../compile.ts';
 import type { Convert } from '../values.ts';

@@ -7,6 +7,11 @@
 // Reading the size of the heap is cheap, but includes garbage. So that size only raises a
 // suspicion. The table then measures its accumulators if it can see all of them, and otherwise asks
 // by how much the live objects have grown, which takes a garbage collection.
+//
+// The moment at which such a table drains varies from run to run, which cannot change the output of
+// an associative and commutative fold. The simulator and the live cluster do not watch the heap,
+// because their protocol takes a map whose attempts write different bytes for a nondeterministic
+// job.
 import type { HeapGauge } from '../config.ts';
 
 /** The young generation alone can hold half as much garbage, so less growth means nothing. */

@@ -8,6 +8,10 @@
 //
 // A value that waits is folded after `map` has gone on to other records. So values wait only if the
 // client has found that the fold reads nothing which can change (see `plan/waiting-folds.ts`).
+//
+// A warning about the thrashing would not do, since nothing enlarges the table on Hadoop. If `add`
+// fails on several values, the error need not name the first of them. If it hangs or runs out of
+// memory on a value that has waited, the error names no record.
 import type { Position } from '../position.ts';
 import { estimateAccumulatorBytes } from './accumulator-size.ts';
 import { RecordLog } from './record-log.ts';

@@ -2,6 +2,10 @@
 //
 // A run is a sorted sequence of pairs. A task that spills three buffers for two partitions writes
 // up to six runs, one after another. The segment of a partition is the list of its runs.
+//
+// The combiner runs once per spill, so the bytes of a segment depend on the task's memory budget,
+// although the job's output does not. The primary compares the checksums of a map's attempts, so
+// all replicas must use the same budget.
 import { ByteWriter } from '../../bytes/byte-writer.ts';
 import type { RecordStore } from '../segment/record-store.ts';
 import { appendPairs } from '../segment/segment.ts';

@@ -1,4 +1,4 @@
-// Chooses how to run each join for which the user has set no strategy (ADRs 66 and 83).
+// Chooses how to run each join for which the user has set no strategy (ADR 66).
 //
 // For example, in `sales.join(shops, ...)` with a large `sales`, the driver first runs an extra
 // pass that stores the rows of `shops` and measures them. There are three outcomes:
