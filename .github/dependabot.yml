@@ -7,7 +7,7 @@ updates:
     groups:
       compatible:
         update-types: [minor, patch]
-    # docs/internals/adr/0007-pinned-tools.md says why iconv-lite is held back.
+    # CONTRIBUTING.md says why iconv-lite is held back.
     ignore:
       - { dependency-name: iconv-lite, update-types: ['version-update:semver-major'] }
 
@@ -18,7 +18,7 @@ updates:
     groups:
       compatible:
         update-types: [minor, patch]
-    # docs/internals/adr/0007-pinned-tools.md says why TypeScript is held back.
+    # CONTRIBUTING.md says why TypeScript is held back.
     ignore:
       - { dependency-name: typescript, update-types: ['version-update:semver-major'] }
 

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { ENVIRONMENT_JOB } from '../support/jobs.ts';
 import { useSandbox, parseJson } from '../support/lisping.ts';
 
-// `sim` rejects output that depends on the default locale (ADR 85). So its job formats in Swedish
-// if the machine's locale has reached it, and otherwise in English.
+// `sim` rejects output that depends on the default locale. So its job formats in Swedish if the
+// machine's locale has reached it, and otherwise in English.
 const SIMULATED_JOB = ENVIRONMENT_JOB.source
   .replace(
     'const local =',

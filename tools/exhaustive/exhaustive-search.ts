@@ -1,6 +1,13 @@
 /**
- * The entry points of the exhaustive search (ADR 15). The first stage tries every single fault in
- * every variant. The second stage adds another fault, and can be sharded across threads.
+ * The entry points of the exhaustive search. The first stage tries every single fault in every
+ * variant. The second stage adds another fault, and can be sharded across threads.
+ *
+ * A random search cannot show that a bug is absent. But a run in a tiny cluster has only a few
+ * hundred points at which a fault can occur, so all of them can be tried.
+ *
+ * The search does not cover three faults, larger clusters, clock drift, crashes of the journal or
+ * the store, or every way to tear a write. It compares states by a 53-bit hash, so an unlikely
+ * collision would make it skip a state.
  */
 import { VARIANTS, type Variant } from '@lisping/test-support/variants';
 import { SearchStats, VariantSearch, type Branch, type FailingSchedule } from './variant-search.ts';

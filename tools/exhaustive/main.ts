@@ -1,5 +1,5 @@
-// Tries every placement of up to two faults in a set of tiny clusters (ADR 15). Exits with 1 at the
-// first violation, and prints its minimized schedule.
+// Tries every placement of up to two faults in a set of tiny clusters. Exits with 1 at the first
+// violation, and prints its minimized schedule.
 //
 //   npm run -s soak -- exhaustive [--max-faults 0|1|2] [--workers N]
 import { availableParallelism } from 'node:os';

@@ -1,5 +1,10 @@
 // Selects the test files of the tiers in LISPING_TIERS. Vitest does not load the files of other
 // tiers.
+//
+// Starting processes and YARN applications takes most of the time of CI, so most jobs on YARN are
+// in the weekly tier `full`. A bug that only such a job shows is not found at each commit.
+// `.ci/run` limits the number of YARN applications, and not their time, so that a slow machine gets
+// the same verdict.
 import type { Reporter } from 'vitest/node';
 import { IS_QUICK_RUN, TIERS, type Tier } from '../../test/support/tiers.ts';
 

@@ -98,7 +98,7 @@ interface Upload {
   readonly naming: PartNaming;
   /** The URL of the attempt's directory, whose content Hadoop commits. It does not exist yet. */
   readonly directory: string;
-  /** If set, the files go there, and `directory` gets their pending uploads as JSON (ADR 52). */
+  /** If set, the files go there, and `directory` gets their pending uploads as JSON. */
   readonly s3Output: string | undefined;
   readonly onProgress: () => void;
 }

@@ -17,7 +17,7 @@ export interface PartDestination {
   readonly naming: PartNaming;
   /** Creates a file in HDFS. `name` is relative to the directory of the pass. */
   readonly create: (name: string, content: Content) => Promise<void>;
-  /** If set, the files go there, and HDFS gets their pending uploads as JSON (ADR 52). */
+  /** If set, the files go there, and HDFS gets their pending uploads as JSON. */
   readonly s3: { readonly bucket: Pick<S3FileSystem, 'upload'>; readonly directory: string } | null;
   readonly signal?: AbortSignal;
 }

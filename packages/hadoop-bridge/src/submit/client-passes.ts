@@ -1,6 +1,11 @@
 // Runs the small passes of a dataset on the client, which is the machine that runs
 // `lisping submit`, to save the start of a YARN application. It stores their output files as Hadoop
-// would (ADR 69).
+// would.
+//
+// An application costs many seconds before it reads a row, and a loop may have dozens of small
+// passes. Hadoop's uber mode would save less than half of that cost, so Lisping follows Hive's
+// local mode. Later passes need not know where a pass has run. But the user's functions then run on
+// the client, and a small input does not guarantee that a pass has little work.
 import { assert, isLispingError, LispingError, withMemoryRemedy } from '@lisping/core';
 import { CallerWatch, type Engine, type PassPlan } from '@lisping/runtime/driver';
 import { childOf, DEFAULT_NAMING, inParallel, type FileSystem } from '@lisping/storage/io';

@@ -4,6 +4,11 @@
 // For example, the client's files set `mapreduce.job.tags` to `${env.TEAM}`. The client expands
 // that for the submission. job.xml gets the value as it is written, as with Hadoop's own client, so
 // no variable copies a secret into that file.
+//
+// A job inherits the client's files because cluster managers put the settings of jobs there, and
+// the daemons may lack them. A reserved property is left out without a warning, since the files
+// serve all jobs of a site. The ResourceManager's /conf is not copied into job.xml, since it has a
+// daemon's paths and redacted values.
 import {
   expandConfiguration,
   parseCommaList,

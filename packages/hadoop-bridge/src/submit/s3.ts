@@ -1,5 +1,8 @@
 // S3 support for submissions. Tasks read and upload objects themselves, so the cluster needs no S3
 // library.
+//
+// Hadoop's own `s3a://` is not used. It needs hundreds of megabytes of jars, commits a Streaming
+// job by copying its output, and shows its secret key to every task.
 import { isLispingError, LispingError } from '@lisping/core';
 import type { InputArgument, RunSettings } from '@lisping/runtime/driver';
 import { FileSystems, isS3 } from '@lisping/storage/io';

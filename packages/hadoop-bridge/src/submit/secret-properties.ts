@@ -1,5 +1,8 @@
 // Recognizes the properties that hold passwords and keys. They must stay out of job.xml, which the
 // history server keeps and shows, and which Streaming copies into the environment of each task.
+//
+// Secrets are recognized only by name. One under an unusual name, or within a list of variables or
+// JVM options, does reach job.xml.
 import { LispingError } from '@lisping/core';
 import { parseCommaList, type Configuration } from '@lisping/storage/hdfs';
 

@@ -1,9 +1,17 @@
-// Fits containers to YARN's limit on virtual memory (ADR 126). YARN kills a container whose
-// processes have reserved more virtual memory than its size times a ratio, which is 2.1 by default,
-// however little of it they use.
+// Fits containers to YARN's limit on virtual memory. YARN kills a container whose processes have
+// reserved more virtual memory than its size times a ratio, which is 2.1 by default, however little
+// of it they use.
 //
 // For example, a task that copies Parquet would reserve over 20 GiB. With the flags of this file,
 // it reserves at most 5,256 MB, so its container needs 2,503 MB.
+//
+// A user of a shared cluster cannot turn that check off, and Hadoop 3.1 has it on by default. So
+// `lisping submit` assumes the limit unless the configuration shows otherwise. The garbage
+// collector frees the virtual memory of a WebAssembly instance too late, so Lisping's own code must
+// keep a fixed number of instances.
+//
+// The bound on glibc needs its version 2.26. On older nodes, only the NodeManager's own
+// `MALLOC_ARENA_MAX` applies.
 import type { Configuration } from '@lisping/storage/hdfs';
 
 const IS_CHECKED = 'yarn.nodemanager.vmem-check-enabled';

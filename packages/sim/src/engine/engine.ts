@@ -1,6 +1,10 @@
 // The simulator as an engine. A schedule is one run of the whole program, with its faults. The
 // engine runs all schedules of a pass before the next pass, since they share its input and the
 // results of its tasks.
+//
+// The driver sizes tasks for real machines, so a small input would be one task, and most crashes
+// would hit idle replicas. The engine therefore tells the driver its slots, and that a few bytes
+// are worth a task. The parts of the output stay the same.
 import {
   assert,
   BLOCK_BYTES_DEFAULT,

@@ -1,5 +1,8 @@
-// Simulates the start of a dataset's input if the whole would not fit in memory (ADR 73), and tells
-// which errors and warnings may come from that.
+// Simulates the start of a dataset's input if the whole would not fit in memory, and tells which
+// errors and warnings may come from that.
+//
+// The simulator holds every record in memory, so the rows beyond the start of a table meet no
+// fault.
 import {
   ERRORS,
   isSideFileOfPass,

@@ -1,5 +1,8 @@
-// Divides a few rows in memory among several tasks (ADR 73). A real run gives them one map and one
-// reduce, so a test of that run would never merge the results of two tasks.
+// Divides a few rows in memory among several tasks. A real run gives them one map and one reduce,
+// so a test of that run would never merge the results of two tasks.
+//
+// That may change the parts of the output. So `simulate()` takes the output that it reports from
+// one more schedule, with the tasks of a real run and no faults.
 import type { InputBytes } from '@lisping/core';
 import type { PreparedSimulation } from './prepare.ts';
 

@@ -21,7 +21,7 @@ const BORROWED = '=';
 
 /**
  * Returns the function that connects one run to its clusters. Credentials are a delegation token. A
- * cluster that the user has not named gets none, and no Kerberos ticket (ADR 90).
+ * cluster that the user has not named gets none, and no Kerberos ticket.
  *
  * @example
  * const files = new FileSystems(

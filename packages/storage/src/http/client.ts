@@ -1,5 +1,12 @@
 // Sends single HTTP requests over pooled connections. It never retries, since only a service knows
 // what is safe to repeat, and it follows no redirect, which could send credentials to another host.
+//
+// The client is built on `node:http`. `fetch` does not fit: it rejects the unsolicited
+// `100 Continue` of a DataNode, blocks some port numbers, and decompresses an object that is stored
+// with a `Content-Encoding`. The library `got` has none of these faults, but was slower to start
+// and to send small requests, and every task on Hadoop would pay for that.
+//
+// Only S3 and the REST catalog use a proxy, since a company's proxy rarely reaches its own cluster.
 import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { TLSSocket, type ConnectionOptions } from 'node:tls';

@@ -1,7 +1,11 @@
-// Decides whether two locations are the same, or whether one contains the other (ADR 97). The
-// guards against lost rows depend on the answer, and cannot get it from the text: `sales` may also
-// be reached through a symbolic link, through a second mount, or as `SALES` on a disk that ignores
-// case.
+// Decides whether two locations are the same, or whether one contains the other. The guards against
+// lost rows depend on the answer, and cannot get it from the text: `sales` may also be reached
+// through a symbolic link, through a second mount, or as `SALES` on a disk that ignores case.
+//
+// Local directories are compared by device and inode, and by the names that the disk lists. Neither
+// is enough alone: a second mount has other names, and some FUSE file systems give each spelling
+// its own inode. A mount of only a subdirectory hides its parents, so a run does not see that such
+// a directory belongs to a table.
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, posix } from 'node:path';
 import { isUrl } from '@lisping/core';

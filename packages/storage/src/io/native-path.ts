@@ -1,5 +1,5 @@
-// Converts paths and URLs to locations (ADR 97). A path of this machine differs from its location
-// only on Windows:
+// Converts paths and URLs to locations. A path of this machine differs from its location only on
+// Windows:
 //
 //   native path             location
 //   .\data\orders.csv       ./data/orders.csv
@@ -7,6 +7,11 @@
 //   \\server\share\data     //server/share/data
 //
 // Windows accepts both forms, so a location is never converted back.
+//
+// Globs, partitions and the guards against lost rows all split paths at `/`, and `\` is an escape
+// in Hadoop's globs. So a path is converted once, where it enters. What is derived from a
+// `Location` is a plain string, since a brand on every derived path would add casts, and no safety.
+// The paths of job files, reports and data directories go only to Node, and stay native.
 import { resolve, win32 } from 'node:path';
 import { isUrl } from '@lisping/core';
 import { STORES } from './stores.ts';

@@ -1,4 +1,11 @@
 // Implements the interface `Metastore` by calls to a Hive metastore.
+//
+// The client takes none of Hive's locks, so an `ALTER` between its read of a table or a partition
+// and its write is lost. A change removes the statistics from the properties, but the metastore
+// keeps column statistics separately, and those stay. Hive no longer answers a query from them, but
+// an optimizer may use them for estimates.
+//
+// With Kerberos, the user's ticket must still be valid when a long run registers its partitions.
 import { LispingError } from '@lisping/core';
 import { escapePathName } from '@lisping/core/formats/partitions';
 import type {

@@ -1,4 +1,7 @@
 // Sends signed requests to one bucket, and retries them.
+//
+// aws4fetch signs them, since Amazon's SDK is about a hundred times as large. Only the SDK's
+// credential providers are used (`aws-providers.ts`).
 import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { buffer } from 'node:stream/consumers';

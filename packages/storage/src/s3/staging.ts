@@ -1,5 +1,9 @@
-// The staging area in S3, which has no rename (ADR 52). A staged file is a multipart upload to its
-// final key, which stays invisible until it is completed.
+// The staging area in S3, which has no rename. A staged file is a multipart upload to its final
+// key, which stays invisible until it is completed.
+//
+// The commit completes the uploads, as the "magic" committer of Hadoop's S3A does. So each file
+// appears atomically, but the directory does not. A client that is killed leaves unfinished
+// uploads.
 import {
   inParallel,
   isWithin,

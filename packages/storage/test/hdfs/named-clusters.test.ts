@@ -1,4 +1,4 @@
-// Only a cluster that the user has named gets a token or a ticket (ADR 90).
+// Only a cluster that the user has named gets a token or a ticket.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,8 @@
 // Serves the dashboard, its data and Prometheus metrics. The server has no authentication, so it
 // listens only on loopback, and leaves out the texts of errors.
+//
+// A node of the cluster cannot serve these itself. Its only port uses TLS with a pre-shared key, to
+// which browsers and Prometheus cannot connect.
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';

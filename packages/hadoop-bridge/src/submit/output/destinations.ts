@@ -2,7 +2,7 @@
 //
 // In HDFS, tasks write to a directory that the commit moves. S3 cannot move, so tasks upload to the
 // final keys, but leave the uploads pending, and write a receipt for each to HDFS. The client
-// completes the uploads at the commit (ADR 52).
+// completes the uploads at the commit (`storage/src/s3/staging.ts`).
 import { LispingError, parseJson } from '@lisping/core';
 import { parentOf } from '@lisping/storage/hdfs';
 import {

@@ -1,6 +1,9 @@
 // Stages and commits the output of a submission. Tasks write to the workspace of the run, and the
 // client commits. For a lake table, they write a new directory as they would write any other, and
 // one commit then adds its files.
+//
+// Hadoop could commit a single pass by itself, in place. But a retry could not tell its own partial
+// output from another job's, and so could not safely delete it.
 import { assert } from '@lisping/core';
 import { asOutputFile, commitJob, loadLayouts, type CommitResult } from '@lisping/runtime/driver';
 import { childOf, isS3, isWithin, type CommitTracker, type StagingArea } from '@lisping/storage/io';

@@ -1,5 +1,5 @@
 // Decides what becomes of a failed run: it is kept, so that the same command resumes it, or it is
-// deleted (ADR 70).
+// deleted.
 import { isLispingError, shellQuote, type ErrorCode } from '@lisping/core';
 import { splitOrigin } from '@lisping/storage/io';
 import type { Context } from '../context.ts';

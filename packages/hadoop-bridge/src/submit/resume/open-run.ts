@@ -1,6 +1,5 @@
 // Decides whether a submission resumes the run that an earlier client of the same command has left,
-// or starts a new run (ADR 70). It never refuses, so that a scheduler can always repeat the
-// command.
+// or starts a new run. It never refuses, so that a scheduler can always repeat the command.
 import { randomUUID } from 'node:crypto';
 import { plural, type Warning } from '@lisping/core';
 import { restartWith, type OutputPlan, type ResolvedInputs } from '@lisping/runtime/driver';

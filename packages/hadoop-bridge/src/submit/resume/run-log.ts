@@ -1,5 +1,5 @@
 // The log of one command of `lisping submit`, from which a repetition of the command continues its
-// run (ADR 70).
+// run.
 //
 // The log is a directory in HDFS with a file for each entry, which is created exclusively and
 // atomically. The client that has appended the last entry owns the run. So a client takes over by
@@ -10,6 +10,16 @@
 //
 // If the run cannot be continued, its new owner starts another one in the same log, with a further
 // `started`.
+//
+// A scheduler repeats one command until it succeeds, and the earlier client may have died at any
+// point, or may still be running on another machine. The log is named by a digest of the command
+// (`identity.ts`), so a second client with the same command displaces even a living one. Another
+// user, or another build of Lisping, has another log.
+//
+// The log is deleted last. If a client dies after that, but before it exits, the repeated command
+// is a new run. No protocol can close that gap without an id from the scheduler. With `--via cli`,
+// a client that dies while it submits can leave an application that the log lacks, whose output is
+// never used.
 import { randomBytes } from 'node:crypto';
 import { assert, compareStrings, isLispingError, LispingError } from '@lisping/core';
 import type { CommitResult, PassPlan } from '@lisping/runtime/driver';

@@ -1,6 +1,6 @@
-// Implements `lisping check` for a dataset program (ADR 72). A task may be retried, or get other
-// rows on another cluster, so a user's function must give the same result for a row wherever and
-// whenever it runs. The check has three phases, which share a budget of time or rows:
+// Implements `lisping check` for a dataset program. A task may be retried, or get other rows on
+// another cluster, so a user's function must give the same result for a row wherever and whenever
+// it runs. The check has three phases, which share a budget of time or rows:
 //
 // 1. The audit runs the program on its real input, without writing output, and repeats some calls
 //    of each function. For example, `map((row) => ({ ...row, id: next++ }))` fails, since two calls
@@ -12,6 +12,11 @@
 //
 // If the budget does not cover all rows, the result says how many each function got in the audit,
 // and how many the two runs have compared.
+//
+// The audit does not run on a sample, as the check of a `job()` does. A sample of each table would
+// lose the matches of a join, and the functions after the join would get no rows. It tests single
+// calls, because Lisping's own operators depend neither on splits nor on order. Only the user's
+// functions can be wrong, and most of their bugs show in one call.
 import {
   createWarning,
   LispingError,

@@ -1,5 +1,5 @@
-// The rules with which `lisping check` tests one of the user's functions in one task (ADR 72). The
-// rules make extra calls, called probes, whose results the run never uses:
+// The rules with which `lisping check` tests one of the user's functions in one task. The rules
+// make extra calls, called probes, whose results the run never uses:
 //
 // - Repeat: probe a row twice. This finds `(row) => next++`, and a function that modifies its row.
 // - Replay: probe the task's first rows again later. This finds

@@ -1,6 +1,6 @@
-// Compares two runs of a program on all of its input, or on as many rows as the budget
-// allows (ADR 72). The first run reads the rows in order, in one task. The second reads them in
-// reverse order, in several tasks, and has another clock, other random numbers and another locale.
+// Compares two runs of a program on all of its input, or on as many rows as the budget allows. The
+// first run reads the rows in order, in one task. The second reads them in reverse order, in
+// several tasks, and has another clock, other random numbers and another locale.
 //
 // This finds the bugs that need a rare row, which no sample is likely to have. For example, a
 // fold that keeps the first of two tied rows keeps the other one in the second run, even if the
@@ -9,6 +9,10 @@
 // A run that is late has no output, and the cost of a program is not known in advance. So on a
 // large input, a first comparison takes only a few rows. Its cost tells how many the next one can
 // afford, and its result stands if the next one is late.
+//
+// The comparison misses a bug that gives the same output in both runs, as a cache with too short a
+// key often does. A difference shows rows of the output, and not the input rows that have caused
+// it.
 import { Budget } from '../budget.ts';
 import type { TaskFailure } from '../engine/engine.ts';
 import { describeHead, type Head } from '../engine/head.ts';

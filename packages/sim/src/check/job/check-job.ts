@@ -1,4 +1,4 @@
-// Implements `lisping check` for a job or a pipeline (ADR 42). The check has two phases:
+// Implements `lisping check` for a job or a pipeline. The check has two phases:
 //
 // 1. Each property is tested on a sample of a few thousand records (`sampling-engine.ts`).
 // 2. If the job has passed, and the sample is not its whole input, two whole runs are compared in
@@ -6,6 +6,14 @@
 //
 // The second phase adds records, and no demands. It fails a job only for what the first phase would
 // also reject, had its sample held the same records (`blame.ts`).
+//
+// A job can be wrong in ways that no fault reveals. For example, a combiner that averages averages
+// is correct on one split, and a CSV file is often one split. So the properties work on parsed
+// records, which can be split anywhere, whatever their format, and which stay well-formed when they
+// are shrunk. They run the job dozens of times, so they get only a sample.
+//
+// How many records the second phase compares depends on the machine. So `sim` leaves that phase
+// out, and so does `toPassCheck` unless it is given a time limit.
 import type { ErrorCode } from '@lisping/core';
 import {
   compareWholeRuns,

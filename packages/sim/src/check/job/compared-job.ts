@@ -1,5 +1,8 @@
 // Presents a job or a pipeline to the compared runs of `compare/`. A dataset's operators tell the
 // monitor when they call the user's code. A job has no operators, so its functions are wrapped.
+//
+// The first run does not combine the small groups of a task, so that a wrong combiner cannot spoil
+// both runs alike.
 import { passAt, type AnyCombine, type AnyJob } from '@lisping/core';
 import type { PassPlan, Program, ResolvedInputs } from '@lisping/runtime/driver';
 import { withGroupSteps } from '@lisping/runtime/host/instruments';

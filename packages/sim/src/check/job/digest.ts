@@ -10,6 +10,9 @@
 // A run also keeps a table of such sums for `map`, in which the offset of a record selects the
 // entry for its pairs. If an entry differs between two runs, one of its few records has given other
 // pairs.
+//
+// The first sum that differs gives the earliest candidate, and not a proof. A later phase may
+// remove that difference, and cause one of its own.
 import { crc32 } from 'node:zlib';
 import { isDate, isDecimal, isTangled, type AnyJob } from '@lisping/core';
 import { hashText, mixKey } from '@lisping/runtime/host/instruments';

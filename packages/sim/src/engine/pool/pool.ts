@@ -1,6 +1,6 @@
-// Spreads the schedules of a simulation over helper threads (ADR 34). The simulation worker never
-// waits for a helper: it runs later schedules meanwhile, and eventually the missing one. A helper
-// that is slow or dies therefore costs only time.
+// Spreads the schedules of a simulation over helper threads (`simulator/run/run-schedules.ts`). The
+// simulation worker never waits for a helper: it runs later schedules meanwhile, and eventually the
+// missing one. A helper that is slow or dies therefore costs only time.
 import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { type SchedulePool, type ScheduleSummary, type SimulationOptions } from '@lisping/sim';
 import { Claims } from './claims.ts';

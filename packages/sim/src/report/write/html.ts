@@ -1,5 +1,9 @@
 // Renders a report or the dashboard as one self-contained HTML page. Its Content-Security-Policy
 // allows only the embedded script and style sheet, and the dashboard's requests to its own server.
+//
+// People open a report later, on another machine. So the page must work offline, stay small, and
+// never execute text from the job. The viewer uses no framework. It lies outside the simulator, so
+// that a change to it does not invalidate replay ids.
 import { createHash } from 'node:crypto';
 import type { Report } from '../format/report.ts';
 import { readAsset } from './assets.ts';

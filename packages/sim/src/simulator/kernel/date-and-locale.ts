@@ -2,6 +2,10 @@
  * Changes the date and the default locale for the duration of a call. Two runs in one process
  * share both, so a determinism check would miss code that reads them. The check therefore runs its
  * second execution under this shift.
+ *
+ * Making the date and the locale throw, as the sandbox of Temporal's workflows does, would reject
+ * code that only parses dates or logs timings. The shift does not change the time zone, so the
+ * check misses code that depends on it.
  */
 import {
   replaceClock,

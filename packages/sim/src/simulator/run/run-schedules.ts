@@ -3,11 +3,14 @@
  *
  * The loop always visits the schedules in order. A pool may run them ahead of time on other
  * threads, but the loop accepts such a summary only if running the schedule itself would have
- * produced the same one. The result is therefore the same with any pool, or with none (ADR 34).
+ * produced the same one. The result is therefore the same with any pool, or with none.
  *
  * A schedule is one simulated run of the job. Schedules affect each other only through the memo,
  * the cache of task results, of which each thread has its own. So a summary lists the entries of
  * its thread's memo. If the loop's memo lacks one of them, the loop runs the schedule itself.
+ *
+ * Giving each thread its own range of schedules would be simpler. But a nondeterministic job caches
+ * whichever result comes first, so the verdict would depend on the number of threads.
  */
 import { LispingError } from '@lisping/core';
 import type { JobCompleted, Microseconds } from '@lisping/core/protocol';

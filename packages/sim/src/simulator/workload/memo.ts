@@ -7,6 +7,9 @@
  *
  * A memo would hide a nondeterministic job. So some schedules bypass it for the first re-execution
  * of each task, and the protocol sees the result of that real run.
+ *
+ * That finds a nondeterministic map with high probability, but not with certainty. The memo also
+ * keeps every segment of the job in memory.
  */
 import { createHash } from 'node:crypto';
 import type { LispingError, Segment } from '@lisping/core';

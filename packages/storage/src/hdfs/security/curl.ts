@@ -1,4 +1,6 @@
 // Authenticates with `curl --negotiate`, on a machine where GSSAPI cannot be called directly.
+//
+// Unlike `gssapi.ts`, it does not verify the server's reply.
 import { execFile } from 'node:child_process';
 import { devNull } from 'node:os';
 import {

@@ -1,6 +1,11 @@
 // Authenticates to a server with the user's ticket cache, and verifies the server's reply. GSSAPI
 // blocks while it waits for the KDC. It runs in a child process, because Node cannot exit while one
-// of its threads is in a native call (docs/internals/adr/0041-spnego.md).
+// of its threads is in a native call.
+//
+// Users expect every tool to use the ticket from `kinit`, and only the system's library knows a
+// site's settings. The child calls that library through koffi, an optional dependency, so a cluster
+// without Kerberos needs no native code. The npm package `kerberos` is not used, because it
+// downloads or compiles a binary when it is installed.
 import { fork, type ChildProcess } from 'node:child_process';
 import type { GssapiRequest, GssapiResult } from './gssapi-process.ts';
 import { KDC_TIMED_OUT, KDC_TIMEOUT_MS, kerberosError, noTokenError } from './kerberos-error.ts';

@@ -1,7 +1,12 @@
-// Decides which servers may get the user's token or Kerberos ticket (ADR 90). A table's metadata
-// can name any host, so only the clusters that the user has named qualify. One cluster has many
-// names, such as `hdfs://prod`, `hdfs://nn:8020` and `webhdfs://nn:9870`, so names are compared by
-// the web addresses to which they resolve.
+// Decides which servers may get the user's token or Kerberos ticket. A table's metadata can name
+// any host, so only the clusters that the user has named qualify. One cluster has many names, such
+// as `hdfs://prod`, `hdfs://nn:8020` and `webhdfs://nn:9870`, so names are compared by the web
+// addresses to which they resolve.
+//
+// The connector asks once for each origin, so the code for tables needs no checks of its own. A
+// command that fails to pass on its paths is denied access, and leaks nothing. A catalog's reply
+// names no cluster, and a DNS alias counts as another cluster. A named NameNode is trusted to
+// choose its DataNodes.
 import { isLispingError } from '@lisping/core';
 import { parseServer, urlOf } from '../client/http/server.ts';
 import { createHdfsResolver, type ResolverOptions } from '../client/resolve.ts';

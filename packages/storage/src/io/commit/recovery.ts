@@ -1,6 +1,8 @@
 // Handles the commits of other processes. Readers and writers both wait for a running commit. If
 // the committing process has died, a writer completes or undoes the commit, and a reader refuses
 // the table.
+//
+// A reader never repairs a table, since it may have no right to write.
 import { isLispingError, LispingError } from '@lisping/core';
 import type { FileSystem } from '../file-system.ts';
 import { childOf } from '../location.ts';

@@ -1,4 +1,12 @@
 // Expands input paths and globs on any file system.
+//
+// A commit may begin and end while a reader lists its table. So the reader lists the input, checks
+// that no commit is running, and lists it again, until two results agree. This is the "double
+// collect" of Afek et al., "Atomic Snapshots of Shared Memory" (1993). It doubles the requests, and
+// it misses two commits that each hide the same nested partition from one of the two listings.
+//
+// A version file would save the second listing, but would stay in every table. The version of
+// `_SUCCESS` cannot serve, because it never changes in S3, and an undone commit restores it.
 import { posix } from 'node:path';
 import {
   errorCode,
@@ -160,9 +168,9 @@ export class InputFinder implements LiteralLookup {
 }
 
 /**
- * Calls `search` until it has found one committed state of every table (ADR 77). A commit may begin
- * and end during a search, and leave no mark. So a result counts only if the previous search, which
- * has ended while no commit was running, agrees with it.
+ * Calls `search` until it has found one committed state of every table. A commit may begin and end
+ * during a search, and leave no mark. So a result counts only if the previous search, which has
+ * ended while no commit was running, agrees with it.
  *
  * @throws The errors of `search`, `LISPING_E_TABLE_FORMAT`, `LISPING_E_TABLE_LOCKED`,
  * `LISPING_E_TABLE_INCOMPLETE`, or `LISPING_E_INPUT_CHANGED` if the files keep changing.

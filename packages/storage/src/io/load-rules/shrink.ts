@@ -1,7 +1,12 @@
-// Refuses a replacement that leaves less than a tenth of a partition, for every kind of table
-// (ADR 91). Such a result is rarely meant: for example, one late row would replace its whole day,
-// or a mistyped parameter would empty one. An update is measured on its whole table, so that
-// deleting one old day needs no flag.
+// Refuses a replacement that leaves less than a tenth of a partition, for every kind of table. Such
+// a result is rarely meant: for example, one late row would replace its whole day, or a mistyped
+// parameter would empty one. An update is measured on its whole table, so that deleting one old day
+// needs no flag.
+//
+// The tenth is a judgment. A rule against empty results alone would miss the late row. The rule is
+// stricter than Delta Lake, Spark and dbt, because a plain directory cannot be restored. It is only
+// a safety net: a wrong `filter` that keeps a tenth of a partition still deletes the rest. The
+// commit applies it while the files are still staged, so that `lisping submit` can resume.
 import { formatCount, LispingError, plural, shellCommand } from '@lisping/core';
 import { requestAll } from '../in-parallel.ts';
 import { childOf } from '../location.ts';

@@ -4,6 +4,9 @@
 // corrected, and Monday is loaded again. `bad` gets no rows for Monday, so it keeps its old
 // partition, and the row is then in both members. That `good` gets rows for Monday shows that the
 // run loads this day.
+//
+// Deleting the old partition would be a guess. So the run stops, and its hint gives the range that
+// names the partition.
 import { createWarning, plural, shellCommand, type Warning } from '@lisping/core';
 import { formatPartition, type Partitioning, type PartitionValues } from './named-partitions.ts';
 import { rankValue } from './partition-range.ts';

@@ -1,6 +1,9 @@
 // Stops a load that would delete rows which its command does not name, or which no input replaces.
 // The rules need only the files that a commit removes, so a committer applies them before the first
 // task, and again before the commit.
+//
+// They cover what the rule of `shrink.ts` cannot see: an output without partitions may shrink by
+// any amount, and `--overwrite-partitions written` names no partition.
 import {
   createWarning,
   enforceWarnings,

@@ -4,6 +4,9 @@
 //
 // Node has no Unix sockets on Windows. There, the owner listens on a named pipe, and an empty file
 // has the socket's path.
+//
+// A file lock would serve too, but Node has no `flock`. A timeout would break the lock of a process
+// that is only slow.
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { lstatSync, renameSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,11 +1,17 @@
 // Checks that a run is allowed to replace the files that its commit deletes, and that its new files
-// fit the rest of the table (ADR 76). A file is "rewritten" if the run both reads and replaces it.
-// Each check runs as early as possible:
+// fit the rest of the table. A file is "rewritten" if the run both reads and replaces it. Each
+// check runs as early as possible:
 //
 //   `plan`            before the first task   the table's last partition, and the files known to be rewritten
 //   `checkRewritten`  after the last task     the files that the run has read, in the partitions that got rows
 //   `checkWritten`    after that              the new files, if the output declares no columns, or Hive reads its days
 //   `checkCommit`     under the table's lock  lost updates, the last partition again, and the other replaced files
+//
+// A directory of files has no schema, so a load with other columns could make the table unreadable,
+// and a rewrite with last month's schema would delete a column for good. The table's own files
+// serve as its schema. Lisping keeps no schema file, since other programs write to the table too,
+// and would not update it. If the partitions of a table already differ in a type, the older ones
+// accept no load until the table is rewritten.
 import { LispingError, type FileSchema } from '@lisping/core';
 import { fileAt, type FileRef, type FileSystem, type ListedFile } from '../file-system.ts';
 import { createRelativizer } from '../identity.ts';

@@ -1,5 +1,7 @@
 // Names the new files of a load like the table's existing files, since other readers find files by
 // patterns such as `*/*.csv`, and a metastore identifies each partition by its path.
+//
+// The names are decided before the first task, because an upload to S3 cannot be renamed.
 import { childOf, prefixesOf } from '../location.ts';
 import { pathStyleOf } from '../native-path.ts';
 import { nameOf } from '../table/names.ts';

@@ -1,9 +1,12 @@
-// Protects a table from a run that reads it and writes it back (ADR 76). Such a run must not delete
-// rows that it has not read: rows that another run commits meanwhile, and rows outside the run's
-// input paths.
+// Protects a table from a run that reads it and writes it back. Such a run must not delete rows
+// that it has not read: rows that another run commits meanwhile, and rows outside the run's input
+// paths.
 //
 // For example, a run with the input `sales/day=1` and the output `sales` may not replace all
 // partitions, since it would delete `day=2` without having read it.
+//
+// The run uses optimistic concurrency control: it notes the version of every file that it may
+// replace, and the commit compares those versions under the table's lock.
 import { isLispingError, isUrl, LispingError, shellQuote } from '@lisping/core';
 import type { FileRef, Listing } from '../file-system.ts';
 import { contains, createRelativizer } from '../identity.ts';

@@ -1,6 +1,5 @@
-// Compares one output of a load with the files of its table (ADR 76). `@lisping/core/formats/fit`
-// does the comparison for each format. This module chooses the files to compare, and builds the
-// errors.
+// Compares one output of a load with the files of its table. `@lisping/core/formats/fit` does the
+// comparison for each format. This module chooses the files to compare, and builds the errors.
 import { posix } from 'node:path';
 import { compareStrings, errorCode, LispingError, shorten, type FileSchema } from '@lisping/core';
 import type { Fate, Fit, Misfit } from '@lisping/core/formats/fit';

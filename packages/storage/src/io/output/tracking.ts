@@ -1,9 +1,11 @@
 // Lets a process find out whether the commit of a dead process has taken effect, so that
-// `lisping submit` does not apply a change twice (ADR 70).
+// `lisping submit` does not apply a change twice.
 //
 // A tracked commit stores the id of its run atomically with its data. A lake table has the id in
 // its history. A directory gets an empty file with the id in its name, the receipt, which the run
 // deletes as it cleans up.
+//
+// If a lake table's history expires before the retry, the commit is not found there.
 import type { LockOptions } from '../commit/lock.ts';
 import { describeRecovery, recoverTable } from '../commit/recovery.ts';
 import type { FileSystem } from '../file-system.ts';

@@ -1,5 +1,9 @@
 // Fetches the ranges that a task's `ReadAhead` has chosen, all at once, and serves the task's reads
-// from them (ADR 103). A task blocks on its reads, so this runs in another thread or process.
+// from them. A task blocks on its reads, so this runs in another thread or process.
+//
+// A prediction changes no result. An early read checks the file's version like any other, and its
+// failure is ignored. If the task needs those bytes, it reads them itself, with the usual retries
+// and errors.
 import type { ByteRange, FileSlice } from '@lisping/core';
 import { readAll, type FileRef, type FileSystem } from '../file-system.ts';
 

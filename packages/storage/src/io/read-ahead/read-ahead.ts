@@ -1,10 +1,14 @@
 // Predicts what a map task will read next, so that a `Prefetcher` can fetch it while the task
-// computes (ADR 103).
+// computes.
 //
 // It keeps two windows, each with half of the budget. One moves over the task's files, and the
 // other over the ranges that the parser has announced in the current file. For example, while a
 // task decodes the first row group of the large file `a`, the windows hold the small file `b`, the
 // footer of the large file `c`, and the next groups of `a`.
+//
+// A task blocks on each read, so by itself it has one request in flight, and even a tiny Parquet
+// file needs four reads. The prediction is made in the task, since only its parser knows which
+// ranges it will need. A task that stops early may have fetched up to its budget needlessly.
 import { isDeepStrictEqual } from 'node:util';
 import type { ByteRange, FileSlice } from '@lisping/core';
 import type { FileRef, Prefetch } from '../file-system.ts';

@@ -4,6 +4,10 @@
 // - Two values get one directory. On a disk that ignores case, `country=us` opens `country=US`.
 // - One value gets two directories. Windows forbids Hive's name `age=<18`, so there the partition
 //   is `age=%3C18`.
+//
+// Partitions have Hive's names, so that a metastore finds them. Only a local disk of Windows gets
+// more escapes, as Spark does there. Two values that a disk cannot tell apart are an error, since
+// an escape for capital letters would rename most partitions on a Mac.
 import { LispingError, shellQuote } from '@lisping/core';
 import type { Listing } from '../file-system.ts';
 import { existsError } from '../load-rules/modes.ts';

@@ -1,4 +1,9 @@
 // Serves a file system to a thread that blocks on its reads. The server needs a free event loop.
+//
+// The user's code is synchronous, so a task's reads must block, but requests to HDFS and S3 are
+// asynchronous. The task's thread therefore requests bytes by message, and waits until the server
+// has put them in a ring buffer (`byte-ring.ts`). The price is that each byte is copied into the
+// ring and out of it.
 import { toLispingError } from '@lisping/core';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { Prefetcher } from '../read-ahead/prefetcher.ts';

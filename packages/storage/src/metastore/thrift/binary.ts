@@ -6,6 +6,11 @@
 //   version, call   "f"              sequence      string, field 1 "a"              stop
 //
 // A message does not state its length, so it is decoded while it arrives.
+//
+// Apache's package `thrift` is not used. It has no SASL, and it cannot suspend in an incomplete
+// reply, so it would parse a large reply again after each chunk. Its generated code would also drop
+// the fields that its version of Hive lacks. That loses data, because a client changes a table by
+// sending all of it back.
 import { formatCount } from '@lisping/core';
 import { assertReplyBytes, decodeLength, type ByteReader } from './byte-reader.ts';
 import {

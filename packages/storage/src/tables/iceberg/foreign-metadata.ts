@@ -1,4 +1,4 @@
-// Finds a metadata file which shows that an Iceberg table's directory has another owner (ADR 93).
+// Finds a metadata file which shows that an Iceberg table's directory has another owner.
 //
 // A file with another UUID is another table's: a renamed table stays where it is, and many catalogs
 // put a new table with the old name there too. But a table that is registered anew keeps its UUID.
@@ -10,6 +10,9 @@
 //
 // X may be another entry's only commit, or a commit that lost the race against B. A writer that
 // loses deletes its manifest list, so X counts only if that list exists.
+//
+// A failed commit that leaves its files behind thus looks like another owner's, and stops vacuums
+// until someone removes its metadata file.
 import { posix } from 'node:path';
 import { listIcebergMetadata, resolveUrl, type ReadableFiles } from '../metadata/files.ts';
 import { readMetadata, type Metadata } from './metadata.ts';

@@ -6,7 +6,9 @@
 // stores the low 16. So position 70,000 is the value 4,464 in container 1 of bitmap 0. A container
 // is a sorted array, a bitset, or a list of runs of consecutive values.
 //
-// Lisping decodes the bitmap itself, since a library would add WebAssembly (ADR 126).
+// Lisping decodes the bitmap itself, since a library would add a WebAssembly instance. Each
+// instance reserves virtual memory, which YARN limits
+// (`hadoop-bridge/src/submit/virtual-memory.ts`).
 import { crc32 } from 'node:zlib';
 import { errorMessage } from '@lisping/core';
 import { Cursor, DeletedRowsEncoder } from '@lisping/core/formats/tables';

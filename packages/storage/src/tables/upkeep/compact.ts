@@ -1,6 +1,14 @@
-// Merges the small files of a lake table (ADR 105). This file plans a compaction and its commit.
-// The caller copies the rows, with an ordinary run of `read(format).write(format)` in which each
-// task reads one group of small files.
+// Merges the small files of a lake table. This file plans a compaction and its commit. The caller
+// copies the rows, with an ordinary run of `read(format).write(format)` in which each task reads
+// one group of small files.
+//
+// The commit is marked as no change of data, and readers of a range of versions skip it, so the
+// mark must be true. A compaction is therefore a command of its own: a flag of `lisping run` would
+// have to trust the user's program to change no row.
+//
+// With an ordinary run, deleted rows, renamed columns and the limit on memory need no second
+// implementation. But every value is decoded and encoded, which is slower than a native tool, and a
+// table that Lisping cannot load cannot be compacted either.
 import { randomUUID } from 'node:crypto';
 import { LispingError, type TableColumn, type TableTarget, type Warning } from '@lisping/core';
 import type { Schema } from '@lisping/core/formats';

@@ -1,11 +1,14 @@
-// Decides which files a vacuum may delete, before anything is changed (ADR 93). An "expired" file
-// is one that only expired versions list, and an "orphan" one that no version lists. A sign of
-// another owner holds the vacuum back:
+// Decides which files a vacuum may delete, before anything is changed. An "expired" file is one
+// that only expired versions list, and an "orphan" one that no version lists. A sign of another
+// owner holds the vacuum back:
 //
 // - A directory that was converted in place has the metadata of two tables. A file that has expired
 //   in one may be current in the other, so nothing is deleted.
 // - The log of a copied table may name the original's files by absolute paths. The copied files
 //   then look like orphans, so no orphan is deleted while a needed file lies outside.
+//
+// The vacuum does not read the other table to spare only its files, since Lisping may not know that
+// table's format or its current version. No flag overrides this.
 import { compareStrings, LispingError } from '@lisping/core';
 import {
   contains,

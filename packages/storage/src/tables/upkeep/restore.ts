@@ -1,5 +1,8 @@
 // Makes an old version of a table current again. It copies no rows, so the version's files must
 // still exist.
+//
+// A restore keeps the current schema, and refuses a version whose columns that schema would hide.
+// Bringing back the old schema would hide the newer columns instead, and break their writers.
 import { assert, errorMessage, LispingError, type TableColumn, type Warning } from '@lisping/core';
 import { requestAll, type TableCommit } from '@lisping/storage/io';
 import { countChangesBetween } from '../changes.ts';

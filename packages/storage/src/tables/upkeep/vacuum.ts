@@ -1,6 +1,6 @@
-// Vacuums a lake table: deletes the files that no retained version needs (ADR 93). With a retention
-// of 7 days, a file that a commit replaced 10 days ago is deleted, and one that was replaced
-// yesterday stays.
+// Vacuums a lake table: deletes the files that no retained version needs. With a retention of 7
+// days, a file that a commit replaced 10 days ago is deleted, and one that was replaced yesterday
+// stays.
 //
 // A load (a run that writes to the table) may be in progress, and a deletion cannot be undone, so
 // the order matters:
@@ -11,6 +11,12 @@
 //    commit.
 // 4. Decide what to delete, and hold back at any sign of another owner (`deletion-plan.ts`).
 // 5. Expire the old versions in the metadata, and only then delete their files.
+//
+// A vacuum takes no lock, since neither Delta Lake nor Iceberg has one that other writers obey, and
+// the files of a running load look like those of a dead one. So an orphan stays for its week even
+// with `--force`. Spark's vacuum applies a short retention to orphans too, and can then break a
+// running load. A file that a version has listed needs no such wait, so an erasure can take effect
+// at once.
 import { posix } from 'node:path';
 import { compareStrings, LispingError } from '@lisping/core';
 import { conflictError, createMatcher, requestAll, type FileSystem } from '@lisping/storage/io';

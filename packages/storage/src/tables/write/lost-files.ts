@@ -1,6 +1,8 @@
 // Checks that a run still has the files that it has written. No version lists them before the
-// commit, so a vacuum deletes them once they are a week old (ADR 93). A commit would then lack
-// their rows, or leave the table unreadable.
+// commit, so a vacuum deletes them once they are a week old (`upkeep/vacuum.ts`). A commit would
+// then lack their rows, or leave the table unreadable.
+//
+// The check costs one request for each file, but needs no clock.
 import { LispingError } from '@lisping/core';
 import { requestAll, type FileSystem } from '@lisping/storage/io';
 import type { NewFile } from '../lake-table.ts';

@@ -1,6 +1,6 @@
 /**
  * Generates the fault schedules for a user's system. Two searches share the schedules, since they
- * find different bugs (ADR 89).
+ * find different bugs.
  *
  * A series finds bugs that need a few faults at exact moments, such as a crash between a vote and
  * its write. It begins with a run without faults. Each schedule then adds one fault, aimed at an
@@ -8,6 +8,15 @@
  *
  * A storm finds bugs that need a long scenario, such as four leaders in a row. It has dozens of
  * faults at random times. A long search consists mostly of storms.
+ *
+ * A protocol does its work in a few milliseconds, and then waits for much longer timers, so faults
+ * at random times mostly miss the work. The swarm of MapReduce solves that with scenarios, which a
+ * user's protocol does not have. A series needs none: randomness is keyed (ADR 3), so each run is
+ * the same as the one before it, up to the new fault. Unlike lineage-driven fault injection, a
+ * series is random, and does not prove that no small combination of faults fails.
+ *
+ * Three other searches were tried, and found no more bugs than storms: feedback from rare pairs of
+ * events, a fault whenever a node reaches a chosen step, and branching from rare states.
  */
 import { Draws } from '@lisping/runtime/host/instruments';
 import { Choices } from '../../faults/choices.ts';

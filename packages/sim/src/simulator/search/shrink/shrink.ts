@@ -1,6 +1,10 @@
 /**
- * Shrinks a failing schedule (ADR 14). The passes remove and simplify faults, and reduce the
- * cluster and the input, as long as the run still fails in the same way.
+ * Shrinks a failing schedule. The passes remove and simplify faults, and reduce the cluster and the
+ * input, as long as the run still fails in the same way.
+ *
+ * Delta debugging alone can leave many faults, if the schedule reaches the critical moment only
+ * through them. So the passes also try other seeds and shifted times. A finished search leaves no
+ * unnecessary fault, but a shorter schedule may exist.
  */
 import type { LispingError, RecordRef } from '@lisping/core';
 import type { Fault } from '../../cluster/faults/fault.ts';

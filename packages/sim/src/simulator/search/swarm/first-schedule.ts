@@ -1,11 +1,12 @@
 /**
- * Draws the first schedule of a user's simulation, which is the only one in a property test
- * (ADR 12).
+ * Draws the first schedule of a user's simulation, which is the only one in a property test.
  *
  * The swarm tests the protocol, and most of its schedules run each task once. The first schedule
  * tests the job instead. It has random faults that let the job succeed, and it crashes a replica
  * just as that has finished a task, so that the task's code must run again. It may do the same to
  * the second attempt.
+ *
+ * To test the protocol, run many schedules of one seed, and not the first schedule of many seeds.
  */
 import { Draws } from '@lisping/runtime/host/instruments';
 import type { Microseconds } from '@lisping/core/protocol';

@@ -5,6 +5,15 @@
  *
  * A schedule is one simulated run. A scenario is a template for faults that matter only together,
  * such as a pause of the primary and the start of its successor.
+ *
+ * Most protocol bugs need one or two faults at a precise moment, and with every kind of fault in
+ * every run, one fault would mask another. A scenario targets a rule of the protocol, and never a
+ * particular mutant.
+ *
+ * The result is a plain list of faults, which replays and shrinks without the generator. A fault
+ * that must follow an event is therefore aimed in a trial run. The real run cannot aim its own
+ * faults, since the end of a fault also decides when the cluster heals, and a replay would then
+ * differ.
  */
 import { Draws } from '@lisping/runtime/host/instruments';
 import { DEFAULT_TIMING } from '@lisping/core/protocol';

@@ -1,5 +1,13 @@
 // Commits a load to a Hive table in two steps: the files as in any directory, and then the
 // partitions in the metastore.
+//
+// No transaction covers both steps, so a client can die between them (`pending.ts`). The metastore
+// changes last, so that it never gets a partition whose commit is then undone. Between the steps, a
+// query sees the replaced partitions but not the new ones, and fails on a partition whose format is
+// changing.
+//
+// The second step is outside the table's lock. If one run empties a partition just as another fills
+// it, the partition may end up dropped, with its files intact.
 import { assert, compareStrings, type Warning } from '@lisping/core';
 import {
   partitionOfFile,

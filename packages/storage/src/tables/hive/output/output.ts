@@ -1,5 +1,5 @@
-// A Hive table as the output of a run (ADR 101). The table's directory follows the rules of any
-// directory, and this module adds those that need the metastore.
+// A Hive table as the output of a run. The table's directory follows the rules of any directory,
+// and this module adds those that need the metastore.
 import { randomUUID } from 'node:crypto';
 import { LispingError } from '@lisping/core';
 import {

@@ -4,6 +4,9 @@
 // For example, the metastore has `year=2026/month=01` and `year=2026/month=02`. A run with
 // `--overwrite-partitions year=2026` writes the months 2 and 3. It registers `month=02` again, adds
 // `month=3`, and drops `month=01`.
+//
+// A load refuses a partition that has been relocated. Its directory is outside the table's lock and
+// journal, and may belong to another table.
 import { compareStrings, InvalidValueError, isLispingError, LispingError } from '@lisping/core';
 import { DEFAULT_PARTITION, parsePartitionName } from '@lisping/core/formats/partitions';
 import { createLengthEnforcer, findLimit } from '@lisping/core/formats/tables';
