@@ -25,7 +25,34 @@ const ENTRY_POINTS = ['job', 'index', 'testing', 'vitest', 'sim'];
 const ON_DATASETS_PAGE = new Set(DATASET_TYPES.map(({ name }) => name));
 
 /** Their members are left out. */
-const OPAQUE = new Set(['Job', 'AnyJob', 'Pipeline', 'ERRORS', ...ON_DATASETS_PAGE]);
+const OPAQUE = new Set(['ERRORS', 'LispingError', 'RunOutputs', 'RunResults', ...ON_DATASETS_PAGE]);
+
+/**
+ * These types get no section, since they are neither options nor results, and a program need not
+ * know their members. The types that only these refer to get none either.
+ */
+const LEFT_TO_DECLARATIONS = new Set([
+  // Types that exist for the compiler, or that a program only passes on.
+  ...['Aggregator', 'AnyIfUntyped', 'AnyJob', 'BuiltInCodec', 'BytesFormat', 'ColumnsOfSchema'],
+  ...['DecimalOperand', 'Descending', 'DURATION_FIELDS', 'EmitOutput', 'ExactTotal', 'Fold', 'Job'],
+  ...['MachineFactory', 'MatcherResult', 'MaybeFormat', 'Microseconds', 'Nodes', 'Numeric'],
+  ...['OrderedKey', 'Output', 'Pipeline', 'Program', 'Result', 'Results', 'Scalar', 'SortKey'],
+  ...['Table', 'Untyped', 'WindowColumn', 'WithInput', 'WithLookup'],
+  // The inside of a format.
+  ...['FormatContext', 'InputFormat', 'OnRecord', 'OpenSplit', 'OutputFormat', 'RecordParser'],
+  // The arguments of `onProgress`.
+  ...['CheckProgress', 'RunProgress', 'SimulateProgress', 'SubmitProgress'],
+  // Other sections or pages say the same.
+  ...['Allowance', 'BaseFaultKind', 'ErrorCode', 'FoldJob', 'JoinOptions', 'MapOnlyJob'],
+  ...['ReduceOnlyJob', 'ScalarName', 'SettingOptions', 'SortedTextJob', 'Via', 'WarningCode'],
+  ...['WarningSeverity'],
+]);
+
+/**
+ * A result describes each of its fields, but the types of those fields only name their own. These
+ * types are exceptions, since they are also options, or since scripts depend on them.
+ */
+const DESCRIBED_IN_RESULTS = new Set(['BaseFault', 'ErrorReport', 'Fault', 'Knobs', 'Warning']);
 
 /**
  * These get a section of their own. The members of other base types are listed where they are
@@ -75,14 +102,6 @@ const OPTIONS = {
   flattenOutputFiles: true,
   hidePageHeader: true,
   hideBreadcrumbs: true,
-  expandObjects: true,
-  expandParameters: true,
-  parametersFormat: 'none',
-  interfacePropertiesFormat: 'table',
-  classPropertiesFormat: 'table',
-  typeAliasPropertiesFormat: 'table',
-  typeDeclarationFormat: 'table',
-  tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
 };
 
 /** Removes brands, and the parameters and properties that exist only to reject a mistake. */
@@ -99,12 +118,12 @@ function removeNoise(project) {
   }
 }
 
-/** Returns these declarations and the types that they refer to, directly or not. */
-function reachableFrom(roots) {
-  const reached = new Set(roots);
+/** Returns these declarations and the types that they refer to, up to any that is hidden. */
+function reachableFrom(roots, isHidden) {
+  const reached = new Set(roots.filter((each) => !isHidden(each)));
   const visitor = makeRecursiveVisitor({
     reference({ reflection }) {
-      if (reflection) reached.add(reflection);
+      if (reflection && !isHidden(reflection)) reached.add(reflection);
     },
     reflection: ({ declaration }) => visit(declaration),
   });
@@ -122,12 +141,26 @@ const topLevel = (project) => project.children.flatMap(({ children = [] }) => ch
 function arrange(project, exported) {
   removeNoise(project);
   const bases = topLevel(project).filter(({ name }) => BASE_TYPES.has(name));
-  const reached = reachableFrom([...exported, ...bases]);
+  // A generic alias that is not exported only computes other types.
+  const isHelper = (each) => each.kindOf(TypeAlias) && each.typeParameters && !exported.has(each);
+  const isHidden = (each) => LEFT_TO_DECLARATIONS.has(each.name) || isHelper(each);
+  const reached = reachableFrom([...exported, ...bases], isHidden);
   for (const each of topLevel(project)) {
     if (ON_DATASETS_PAGE.has(each.name)) each.comment = linkToDatasetsPage(each.name);
     if (!reached.has(each)) project.removeReflection(each);
     else if (!exported.has(each)) setGroup(each, NOT_EXPORTED);
     else if (each.kindOf([Interface, TypeAlias])) setGroup(each, 'Types');
+  }
+  shortenNestedResults(project);
+}
+
+/** Reduces each type that a result contains to the names of its fields, or to its values. */
+function shortenNestedResults(project) {
+  const results = topLevel(project).filter(({ name }) => /(?<!Property|Effect)Result$/.test(name));
+  const nested = reachableFrom(results, ({ name }) => DESCRIBED_IN_RESULTS.has(name));
+  for (const each of nested.difference(new Set(results))) {
+    for (const field of each.children ?? []) field.comment = undefined;
+    if (each.type?.type === 'union') each.comment.summary = [];
   }
 }
 
@@ -146,7 +179,7 @@ export async function apiPages() {
     await app.generateOutputs(project);
     if (app.logger.hasErrors() || app.logger.hasWarnings()) throw new Error('TypeDoc failed');
     const names = readdirSync(out).filter((name) => name !== 'README.md');
-    const read = (name) => linkCodes(tidy(readFileSync(join(out, name), 'utf8')));
+    const read = (name) => linkCodes(readFileSync(join(out, name), 'utf8'));
     return Object.fromEntries(names.map((name) => [name, read(name)]));
   } finally {
     rmSync(out, { recursive: true });
@@ -162,17 +195,6 @@ function linkToDatasetsPage(name) {
 function setGroup(reflection, name) {
   reflection.comment ??= new Comment();
   reflection.comment.blockTags.push(new CommentTag('@group', [{ kind: 'text', text: name }]));
-}
-
-/**
- * Drops the anchors of members, the rows of nested members without a comment, and default type
- * arguments.
- */
-function tidy(page) {
-  return page
-    .replaceAll(/<a id="[^"]*"><\/a> ?/g, '')
-    .replaceAll(/^\| `\w+\.[^`]*` \|.*\| - \|\n/gm, '')
-    .replaceAll(/\\<(`ArrayBufferLike`|`unknown`, `unknown`, `unknown`)\\>/g, '');
 }
 
 /** Links the codes of errors and warnings to their explanations. */

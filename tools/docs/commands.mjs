@@ -3,6 +3,7 @@ import { BaseCommand } from '../../packages/cli/src/base-command.ts';
 import { COMMANDS } from '../../packages/cli/src/commands/index.ts';
 import { EXIT_CODES } from './errors.mjs';
 import { sortByGroup } from '../../packages/cli/src/flags/groups.ts';
+import { GROUPS } from '../../packages/cli/src/options/option.ts';
 import { escapeMarkdown } from './escape.mjs';
 
 const ENVIRONMENT = {
@@ -38,91 +39,131 @@ function formatProse(text) {
   );
 }
 
-function formatTable(header, rows) {
-  const line = (cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-  return rows.length === 0 ? '' : [header, header.map(() => '---'), ...rows].map(line).join('\n');
+function formatList(entries) {
+  return entries.map(([name, meaning]) => `- \`${name}\`: ${formatProse(meaning)}`).join('\n');
 }
 
-/** A row for a flag or an argument, whose summary ends with its `[default: ...]` if it has one. */
-function formatRow(syntax, { summary, description, required, multiple, min, max }) {
-  const [, text, fallback = ''] = /^([^]*?)(?: \[default: (.*)\])?$/.exec(summary ?? description);
+/** A list item for a flag or an argument. Its summary ends with its `[default: ...]`, if any. */
+function formatItem(syntax, { summary, description, multiple, min, max }) {
+  const [, text, fallback = ''] = /^([^]*?)( \[default: .*\])?$/.exec(summary ?? description);
   const range = max === undefined ? '' : `. From ${min} to ${max.toLocaleString('en-US')}`;
-  const meaning = `${text}${range}${multiple ? '. Can be repeated' : ''}`;
-  return [`\`${syntax}\``, formatProse(meaning), required ? 'required' : formatProse(fallback)];
+  const meaning = `${text}${range}${multiple ? '. Can be repeated' : ''}.${fallback}`;
+  return formatList([[syntax, meaning]]);
 }
 
-/** One table for each of oclif's help groups. */
-function formatFlags(flags = {}) {
-  const groups = new Map();
-  for (const [name, flag] of Object.entries(sortByGroup(flags))) {
-    if (flag.hidden) continue;
-    const group = flag.helpGroup === undefined ? 'flag' : `${flag.helpGroup.toLowerCase()} flag`;
-    const names = `${flag.char ? `-${flag.char}, ` : ''}--${flag.allowNo ? '[no-]' : ''}${name}`;
-    const value = flag.type === 'option' && (flag.helpValue ?? flag.options?.join('|') ?? 'VALUE');
-    const row = formatRow(value ? `${names} ${value}` : names, flag);
-    groups.set(group, [...(groups.get(group) ?? []), row]);
-  }
-  return [...groups].map(([group, rows]) => formatTable([group, 'meaning', 'default'], rows));
+/** Returns the name, the help group and the list item of each argument and flag. */
+function listParameters({ id, args = {}, flags = {} }) {
+  const positional = Object.entries(args).map(([name, arg]) => ({
+    name: name.toUpperCase(),
+    item: formatItem(name.toUpperCase(), arg),
+  }));
+  const named = Object.entries(sortByGroup(flags))
+    .filter(([, flag]) => !flag.hidden)
+    .map(([name, flag]) => {
+      const names = `${flag.char ? `-${flag.char}, ` : ''}--${flag.allowNo ? '[no-]' : ''}${name}`;
+      const value =
+        flag.type === 'option' && (flag.helpValue ?? flag.options?.join('|') ?? 'VALUE');
+      const item = formatItem(value ? `${names} ${value}` : names, flag);
+      return { id, name: `--${name}`, group: flag.helpGroup, item };
+    });
+  return [...positional, ...named];
 }
 
-function formatCommand({ id, summary, usage, description = '', args = {}, flags, examples }) {
+function formatCommand(command) {
+  const { id, summary, usage, description = '' } = command;
   const usages = [usage ?? id].flat().map((line) => `lisping ${line}`);
-  const shell = examples?.map((example) =>
-    typeof example === 'string' ? example : `# ${example.description}\n${example.command}`,
+  // The section on all commands has the exit codes, and the rules of HDFS.
+  const prose = description
+    .split('\n\n')
+    .filter((text) => !text.startsWith('Exit codes: ') && !HDFS_NOTES.includes(text))
+    .join('\n\n');
+  const { own = [], shared = [] } = Object.groupBy(listParameters(command), ({ item }) =>
+    sharedParameters.has(item) ? 'shared' : 'own',
   );
+  const names = shared.map(({ name }) => `\`${name}\``).join(', ');
   return [
     `## lisping ${id}`,
     `${formatProse(summary)}.`,
     `\`\`\`text\n${usages.join('\n')}\n\`\`\``,
     // A paragraph of several lines is a list.
-    formatProse(description).replaceAll(/.+(\n.+)+/g, (lines) => lines.replaceAll(/^/gm, '- ')),
-    formatTable(
-      ['argument', 'meaning', 'default'],
-      Object.entries(args).map(([name, arg]) => formatRow(name.toUpperCase(), arg)),
-    ),
-    ...formatFlags(flags),
-    shell && `\`\`\`sh\n${shell.join('\n\n')}\n\`\`\``,
+    formatProse(prose).replaceAll(/.+(\n.+)+/g, (lines) => lines.replaceAll(/^/gm, '- ')),
+    names && `[Shared](#shared-arguments-and-flags): ${names}.`,
+    formatItems(own),
   ]
     .filter(Boolean)
     .join('\n\n');
 }
 
+const formatItems = (parameters) => parameters.map(({ item }) => item).join('\n');
+
 const commands = Object.entries(COMMANDS).map(([id, command]) =>
   Object.assign({}, command, { id: id.replace(':', ' ') }),
 );
 
+/** The arguments and flags for which several commands have the same text, by that text. */
+const sharedParameters = new Map(
+  Map.groupBy(commands.flatMap(listParameters), ({ item }) => item)
+    .entries()
+    .filter(([, uses]) => uses.length > 1)
+    .map(([item, uses]) => {
+      // A flag without a group of its own, such as `--overwrite`, may mean other things elsewhere.
+      const [{ id, group }] = uses;
+      if (id === undefined || (group ?? 'GLOBAL') !== 'GLOBAL') return [item, { item, group }];
+      const ids = uses.map((use) => `\`${use.id}\``).join(' and ');
+      return [item, { item: item.replace('`: ', `\` of ${ids}: `) }];
+    }),
+);
+
+/** The paragraphs that `submit` shares with the `hdfs` commands. */
+const HDFS_NOTES = COMMANDS.submit.description
+  .split('\n\n')
+  .filter((text) => COMMANDS['hdfs:ls'].description.includes(text));
+
+function formatSharedGroup(group) {
+  const parameters = [...sharedParameters.values()].filter((each) => each.group === group);
+  const title = group === undefined ? 'General' : group[0] + group.slice(1).toLowerCase();
+  return parameters.length === 0 ? [] : [`### ${title}`, formatItems(parameters)];
+}
+
 export const commandsPage = `# Commands
 
-${formatTable(
-  ['command', 'purpose'],
-  commands.map(({ id, summary }) => [
-    `[\`lisping ${id}\`](#lisping-${id.replace(' ', '-')})`,
-    formatProse(summary),
-  ]),
-)}
+${commands.map(({ id }) => `[\`${id}\`](#lisping-${id.replace(' ', '-')})`).join(', ')}
 
 \`lisping autocomplete\` shows how to set up shell completion.
 
 ## All commands
 
-Results go to stdout, and progress goes to stderr. \`--help\` prints what this page says about a command.
+Results go to stdout, and progress goes to stderr. \`--help\` prints what this page says about a command, with its exit codes and examples.
 
-${formatFlags(BaseCommand.baseFlags).join('')}
+${formatItems(listParameters({ flags: BaseCommand.baseFlags }))}
 
 A size is a number of bytes, or has a unit. As in Hadoop's configuration, units are case-insensitive
 powers of 1,024: \`64m\`, \`64MB\` and \`64MiB\` all mean 67,108,864 bytes.
 
-${formatTable(
-  ['exit code', 'meaning'],
-  [[0, 'Success'], ...EXIT_CODES].map(([exit, meaning]) => [String(exit), meaning]),
-)}
+${formatProse(HDFS_NOTES.join(' '))}
+
+### Exit codes
+
+${formatList([[0, 'Success'], ...EXIT_CODES])}
 
 The [list of errors](errors.md) gives the exit code of each.
 
-${formatTable(
-  ['environment variable', 'meaning'],
-  Object.entries(ENVIRONMENT).map(([name, meaning]) => [`\`${name}\``, formatProse(meaning)]),
-)}
+### Environment variables
+
+${formatList(Object.entries(ENVIRONMENT))}
+
+### Flags as options
+
+Most flags are also options of [\`run()\` and the other functions](lisping.md), with the same meaning and default.
+\`--split-bytes 1KB\` is \`splitBytes: 1024\`, \`--strict\` is \`strict: true\`, and \`--no-types\` is \`types: false\`.
+A flag of the form \`NAME=VALUE\` becomes an object, and \`allow\` and \`allowShrinkOf\` are arrays.
+\`overwritePartitions\` is an array, \`'written'\` or \`'all'\`.
+
+## Shared arguments and flags
+
+Each command lists those that it takes, and describes any that has another meaning there.
+
+${[undefined, ...GROUPS].flatMap(formatSharedGroup).join('\n\n')}
 
 ${commands.map(formatCommand).join('\n\n')}
 `;

@@ -28,7 +28,7 @@ or [\`outputs\`](lisping.job.md#outputs). [The guide](../guide/datasets.md) intr
 In an example, each \`// =>\` shows one row of the result, in no particular order.
 
 Joins and lookups take the option \`broadcast\`. With \`true\`, every task loads the other dataset into memory, and with \`false\`, both are shuffled. By default,
-[Lisping chooses](../guide/speed.md#joins).`;
+[Lisping chooses](../guide/speed.md).`;
 
 /** Returns the text of the page. It throws if a method has no example with a result. */
 export function datasetsPage() {
@@ -52,12 +52,15 @@ export function datasetsPage() {
   });
   const sections = types.flatMap(({ name, receiver, declaration, methods }) => [
     `## ${name}`,
-    ...describe([declaration]),
+    ...commentsOf([declaration]),
     ...[...methods].flatMap(([method, overloads]) =>
       formatMethod(checker, `${receiver}.${method}`, overloads),
     ),
   ]);
-  return `${[INTRODUCTION, index.join('\n'), ...sections].join('\n\n')}\n`;
+  return `${[INTRODUCTION, index.join('\n'), ...sections].join('\n\n')}\n`.replaceAll(
+    /\{@link (\w+)\}/g,
+    (_, name) => `[\`${name}\`](lisping.job.md#${name.toLowerCase()})`,
+  );
 }
 
 /** Returns the overloads of each method that a type declares itself, by the method's name. */
@@ -78,7 +81,12 @@ function formatMethod(checker, title, overloads) {
   // The last overload is the most general one.
   const ordered = overloads.toReversed();
   const signatures = new Set(ordered.map((overload) => formatSignature(checker, title, overload)));
-  return [`### ${title}`, codeBlock([...signatures].join('\n')), ...describe(ordered)];
+  return [
+    `### ${title}`,
+    [...signatures].map((signature) => `\`${signature}\``).join(', '),
+    ...commentsOf(ordered),
+    ...examplesOf(ordered).map(codeBlock),
+  ];
 }
 
 function formatSignature(checker, title, { parameters, type }) {
@@ -103,12 +111,10 @@ function formatParameter(checker, parameter) {
   return `${label}: { ${names.join(', ')} }`;
 }
 
-/** Returns the paragraphs of the comments of some declarations, followed by their examples. */
-function describe(declarations) {
-  const comments = declarations.flatMap(({ jsDoc = [] }) =>
+function commentsOf(declarations) {
+  return declarations.flatMap(({ jsDoc = [] }) =>
     jsDoc.map(({ comment }) => ts.getTextOfJSDocComment(comment)),
   );
-  return [...comments, ...examplesOf(declarations).map(codeBlock)];
 }
 
 function examplesOf(declarations) {

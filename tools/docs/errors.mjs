@@ -16,16 +16,10 @@ export const EXIT_CODES = new Map([
 const INTRODUCTION = `# Errors
 
 Every Lisping error has a stable code, a message that states the problem, and a hint that says how
-to fix it. This page lists each code with its general hint; an actual error is often more specific.
+to fix it. This page says what each code means. For the fix, read the hint that the error prints.
 
-With \`--json\`, a failed command prints an object whose \`error\` property has these fields:
-
-- \`code\`: one of the codes below.
-- \`message\` and \`hint\`: text for people. Scripts should match on \`code\` instead.
-- \`where\`, if known: the \`file\`, \`line\` and \`column\` in your source, counted from 1.
-- \`record\`, if known: the \`input\` path, byte \`offset\` and \`text\` of the record. For an error in
-  \`reduce\` or a combine function, these are the task (such as \`reduce-3\`), the index of the key
-  and the key.
+With \`--json\`, a failed command prints an object whose \`error\` is an [\`ErrorReport\`](lisping.md#errorreport).
+A function throws a \`LispingError\`, which has the same fields, and the exit code as \`exit\`.
 
 Set \`LISPING_DEBUG=1\` to print the stack trace as well.
 `;
@@ -33,17 +27,14 @@ Set \`LISPING_DEBUG=1\` to print the stack trace as well.
 function formatSection([exit, heading]) {
   const entries = Object.entries(ERRORS)
     .filter(([, entry]) => entry.exit === exit)
-    .map(
-      ([code, { title, hint }]) =>
-        `### ${code}\n\n**${escapeMarkdown(title)}.** ${escapeMarkdown(hint)}\n`,
-    );
+    .map(([code, { title }]) => `### ${code}\n\n${escapeMarkdown(title)}.\n`);
   return `\n## Exit code ${exit}: ${heading}\n\n${entries.join('\n')}`;
 }
 
 const SEVERITY_LABELS = { note: 'Note', doubt: 'Doubt', stop: 'Stop' };
 
-function formatWarningEntry({ severity, summary, hint }) {
-  return `_${SEVERITY_LABELS[severity]}._ **${escapeMarkdown(summary)}.** ${escapeMarkdown(hint)}`;
+function formatWarningEntry({ severity, summary }) {
+  return `_${SEVERITY_LABELS[severity]}._ ${escapeMarkdown(summary)}.`;
 }
 
 /** Formats a code, and below it the variants that share the code. */
@@ -61,5 +52,5 @@ Each warning has one of three severities. A code that covers several problems li
 - A _doubt_ says that the output may be wrong. With \`--strict\`, it fails the run with \`LISPING_E_STRICT\`.
 - A _stop_ says that data would be lost, or that the output would be wrong. It fails the run with \`LISPING_E_STOPPED\`, before anything is committed.
 
-\`--allow CODE\` accepts a doubt or a stop. With \`--json\`, \`warnings\` lists the \`code\`, \`severity\`, \`count\`, first \`message\` and \`hint\` of each warning.
+\`--allow CODE\` accepts a doubt or a stop. With \`--json\`, \`warnings\` lists each as a [\`Warning\`](lisping.md#warning).
 ${Object.entries(WARNINGS).map(formatWarning).join('')}`;
