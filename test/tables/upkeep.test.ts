@@ -115,3 +115,26 @@ test.each<[Schema, string]>([
     }),
   ).rejects.toMatchObject({ hint: expect.stringContaining(hint) });
 });
+
+test('the commands print the commit of each member, the version read and the versions kept', async () => {
+  const table = sandbox.file('printed/good');
+  writeFileSync(
+    sandbox.file('members.mjs'),
+    `import { fromRows, outputs, parquet } from 'lisping';
+    const table = fromRows([{ id: 1 }]).write(parquet({ schema: { id: 'int' } }));
+    export default outputs({ good: table, bad: table });`,
+  );
+  const append = (name: string) =>
+    sandbox.lisping('run', 'members.mjs', '--output', 'printed', '--delta', '--append', name);
+  const { stdout } = await append('first');
+  for (const member of ['bad', 'good'])
+    expect(stdout).toContain(`Commit  ${member} | version 0 | 1 file added | 0 removed`);
+  for (const name of ['second', 'third']) await append(name);
+  const ids = read('t', parquet({ schema: { id: 'int' } }));
+  expect(await run(ids, { input: table, output: sandbox.file('printed-ids') })).toMatchObject({
+    tables: [{ version: '2' }],
+  });
+  expect((await sandbox.lisping('table', 'vacuum', table)).stdout).toContain(
+    'Kept  2 versions, back to 0: within the retention',
+  );
+});
