@@ -1,5 +1,5 @@
 // `npm run soak -- clusters [--secure] [NAME...]` repeats the runs on Hadoop that are listed in
-// docs/internals/tested-setups.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run has a
+// docs/reference/limits.md. A NAME is a key of SCENARIOS or a Hadoop version. Each run has a
 // cluster of its own, and compares the bytes and counters of a word count with those of
 // `lisping run`. A version and `default-memory` also run the dataset of join-case.ts. Versions
 // before 3.4 need a JDK 8 in JAVA8_HOME. The NAME `three-workers` loads and updates a table

@@ -1,4 +1,4 @@
-// Tests the plans for input of a cluster's size. docs/deploy/hadoop-reference.md shows the figures.
+// Tests the plans for input of a cluster's size.
 import { expect, test } from 'vitest';
 import { expectPlan, plan, SMALL_FILES, TERABYTE, totals } from './support/large-tables.ts';
 

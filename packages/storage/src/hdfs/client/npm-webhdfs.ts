@@ -35,7 +35,7 @@ export async function loadNpmWebHdfs(): Promise<(options: HdfsOptions) => Hdfs> 
   const { default: webhdfs } = await import('webhdfs').catch((cause: unknown) => {
     throw new HdfsFailure('LISPING_E_HDFS_UNSUPPORTED', 'Cannot find package "webhdfs"', {
       retryAction: 'fail',
-      hint: 'Run `npm install webhdfs`, with the override shown in docs/deploy/hadoop-reference.md, or unset LISPING_WEBHDFS_CLIENT.',
+      hint: 'Run `npm install webhdfs`, with the override shown in docs/reference/hadoop.md, or unset LISPING_WEBHDFS_CLIENT.',
       cause,
     });
   });
