@@ -16,7 +16,7 @@ export const EXIT_CODES = new Map([
 const INTRODUCTION = `# Errors
 
 Every Lisping error has a stable code, a message that states the problem, and a hint that says how
-to fix it. This page says what each code means. For the fix, read the hint that the error prints.
+to fix it. This page lists each code with its general hint. An actual error is often more specific.
 
 With \`--json\`, a failed command prints an object whose \`error\` is an [\`ErrorReport\`](lisping.md#errorreport).
 A function throws a \`LispingError\`, which has the same fields, and the exit code as \`exit\`.
@@ -27,14 +27,17 @@ Set \`LISPING_DEBUG=1\` to print the stack trace as well.
 function formatSection([exit, heading]) {
   const entries = Object.entries(ERRORS)
     .filter(([, entry]) => entry.exit === exit)
-    .map(([code, { title }]) => `### ${code}\n\n${escapeMarkdown(title)}.\n`);
+    .map(
+      ([code, { title, hint }]) =>
+        `### ${code}\n\n**${escapeMarkdown(title)}.** ${escapeMarkdown(hint)}\n`,
+    );
   return `\n## Exit code ${exit}: ${heading}\n\n${entries.join('\n')}`;
 }
 
 const SEVERITY_LABELS = { note: 'Note', doubt: 'Doubt', stop: 'Stop' };
 
-function formatWarningEntry({ severity, summary }) {
-  return `_${SEVERITY_LABELS[severity]}._ ${escapeMarkdown(summary)}.`;
+function formatWarningEntry({ severity, summary, hint }) {
+  return `_${SEVERITY_LABELS[severity]}._ **${escapeMarkdown(summary)}.** ${escapeMarkdown(hint)}`;
 }
 
 /** Formats a code, and below it the variants that share the code. */
