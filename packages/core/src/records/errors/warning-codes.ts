@@ -24,7 +24,7 @@ export const WARNINGS = {
     severity: 'stop',
     summary:
       'An append would be skipped, since a run with other input or other rows has already used its name',
-    hint: 'Pass only the files that the table lacks, with a new name for `--append`. A new name loads every file of the input again, so the rows of an old file would be there twice. If this is a retry, and only some of its files have been archived, the table lacks nothing.',
+    hint: 'Pass only the files that the table lacks, with a new name for `--append`. A new name loads every file of the input again, so the rows of an old file would be there twice. If this is a retry, and only some of its files have been archived, the table lacks nothing. To correct rows that are loaded, replace their partition with `--overwrite-partitions`, or use `--update`.',
   },
   LISPING_W_ARCHITECTURE: {
     severity: 'note',
@@ -95,7 +95,7 @@ export const WARNINGS = {
   LISPING_W_EMPTY_OUTPUT: {
     severity: 'doubt',
     summary: 'The program wrote no output',
-    hint: 'Find the filter or join that drops every row: the summary of a run counts the rows of each step. If the input has none, check the --input paths.',
+    hint: 'Find the filter or join that drops every row: the summary of a run counts the rows of each step. If the input has no records, check the --input paths. If it is really empty, as on a quiet day, nothing is wrong.',
   },
   LISPING_W_ENCODING: {
     severity: 'stop',

@@ -24,7 +24,7 @@ export function definitionOf(layouts: readonly OutputLayout[], name: string): Ta
   const isOneOutput = layout?.directory === '' && other === undefined;
   if (!isOneOutput || layout.schema?.format !== 'parquet' || layout.isOfJob === true) {
     throw new LispingError('LISPING_E_USAGE', `The table ${name} cannot hold this output`, {
-      hint: 'Export one dataset that is written as Parquet, as in `export default rows.write(parquet({ schema }))`.',
+      hint: 'Export a dataset that is written as Parquet, as in `rows.write(parquet({ schema }))`. With `outputs()`, each member must be such a dataset.',
     });
   }
   if (layout.schema.dialect === 'hive') {
