@@ -14,14 +14,14 @@ export default read('left', lines())
 });
 
 test.each([
-  [1, /^job ([\d.]+) s/m],
+  [1, /the job took ([\d.]+) s/],
   [2, /^showing the slowest schedule .* took ([\d.]+) s/m],
 ])("the boxes of the passes add up to the job's time, with --schedules %i", async (count, fact) => {
   const flags = `--input in --replicas 3 --fail-rate 0.5 --seed 1 --schedules ${count}`;
   await sandbox.lisping('sim', 'join.ts', ...flags.split(' '), '--report', 'sim.html');
-  const { graph, facts } = readReport(sandbox.file('sim.html'));
+  const { graph, headline, facts } = readReport(sandbox.file('sim.html'));
   const boxes = graph.filter(({ pass }) => pass !== null).map((node) => node.facts);
   expect(boxes[0]?.[0]).toBe('broadcast');
   const total = boxes.reduce((sum, [, time = '']) => sum + Number.parseFloat(time), 0);
-  expect(total.toFixed(1)).toBe(fact.exec(facts.join('\n'))?.[1]);
+  expect(total.toFixed(1)).toBe(fact.exec([headline, ...facts].join('\n'))?.[1]);
 });
