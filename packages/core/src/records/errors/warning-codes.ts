@@ -225,7 +225,7 @@ export const WARNINGS = {
   LISPING_W_NO_COUNTERS: {
     severity: 'doubt',
     summary: 'Hadoop returned no counters, so lost records and warnings would go unnoticed',
-    hint: 'Counters come from the MapReduce history server. If the cluster has none, start it with `mapred --daemon start historyserver`. `lisping doctor` checks its address. With `--via cli`, they come from the log of the `hadoop` command, so its `log4j.properties` must print INFO messages to the console, in a pattern that ends with `%m%n`.',
+    hint: 'Counters come from the MapReduce history server. If the cluster has none, start it with `mapred --daemon start historyserver`. `lisping doctor` checks its address. With Kerberos, your ticket must still be valid when the job ends. With `--via cli`, the counters come from the log of the `hadoop` command, so its `log4j.properties` must print INFO messages to the console, in a pattern that ends with `%m%n`.',
   },
   LISPING_W_NULL_AS_ZERO: {
     severity: 'stop',

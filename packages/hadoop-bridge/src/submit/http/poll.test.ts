@@ -107,6 +107,15 @@ describe('the wait for the end', () => {
     expect(Math.floor(secondsSlept() / 10)).toBe(12);
   });
 
+  test('says to get a new ticket, and not to wait, if the ticket expires', async () => {
+    const expired = new LispingError('LISPING_E_KERBEROS', 'Expired', { hint: 'Run `kinit`.' });
+    await expect(waitUntilEnded(track(states('RUNNING', expired)))).rejects.toMatchObject({
+      code: 'LISPING_E_KERBEROS',
+      message: 'Lost contact with application_1_1, which may still be running. Expired',
+      hint: 'Run `kinit`.',
+    });
+  });
+
   test.each([
     ['has no record', null],
     ['a bug', new TypeError('a bug')],

@@ -186,6 +186,8 @@ export async function killWithRetry(
 
 export function lostContactError(application: string, cause: LispingError): LispingError {
   const message = `Lost contact with ${application}, which may still be running. ${cause.message}`;
+  // Waiting does not help if the user's ticket has expired during the job.
+  if (cause.code === 'LISPING_E_KERBEROS') return cause.replacing({ message });
   return new LispingError('LISPING_E_NETWORK', message, {
     hint: 'Wait until YARN is reachable again.',
     cause,
