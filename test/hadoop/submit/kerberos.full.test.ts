@@ -1,11 +1,13 @@
-// The delegation tokens of a pipeline, of a failed job and of a rejected application, on a cluster
-// with Kerberos.
+// The delegation tokens of a pipeline, of a failed job and of a rejected application, and a ticket
+// that is lost during a job, on a cluster with Kerberos.
+import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { JOB_TIMEOUT_MS } from '../support/failures/fixture.ts';
+import { hadoopCluster } from '../../support/hadoop/index.ts';
+import { JOB_TIMEOUT_MS, poll } from '../support/failures/fixture.ts';
 import { parseJson } from '../../support/lisping.ts';
 import { useTokenRecorder } from '../support/token-recorder.ts';
 
-const { home, sandbox, succeed, submit, validity, expectCanceledByYarn } =
+const { home, sandbox, environment, succeed, submit, validity, expectCanceledByYarn } =
   useTokenRecorder('passes');
 
 test(
@@ -41,5 +43,27 @@ test(
       error: { code: 'LISPING_E_YARN', hint: expect.stringContaining('could not renew') },
     });
     expect(await validity()).toEqual([false, false]);
+  },
+);
+
+test(
+  'reads the counters of a job that outlasts the ticket',
+  { timeout: JOB_TIMEOUT_MS },
+  async () => {
+    const { kerberos, resourceManager } = await hadoopCluster({ secure: true });
+    const login = await kerberos.logIn('ann');
+    const paths = ['--input', `${home}/in/a`, '--output', `${home}/outlasted`];
+    const command = ['submit', 'count.ts', '--resource-manager', resourceManager, ...paths];
+    const running = sandbox.startWithEnv({ ...environment(), ...login }, ...command);
+    let progress = '';
+    running.process.stderr!.on('data', (chunk: Buffer) => {
+      progress += chunk.toString();
+    });
+    await poll(() => progress.includes('YARN accepted') || undefined);
+    rmSync(login.KRB5CCNAME.replace('FILE:', ''));
+    const { code, stdout } = await running.result;
+    expect(code, progress).toBe(0);
+    expect(stdout).toContain('Input  2 records');
+    expect(stdout).not.toContain('LISPING_W_NO_COUNTERS');
   },
 );

@@ -1,7 +1,8 @@
 // Reads the progress and counters of a MapReduce job. The application master serves them while the
 // job runs, through the ResourceManager's proxy, and the history server afterward.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LispingError } from '@lisping/core';
+import { isLispingError, LispingError } from '@lisping/core';
+import { sessionPrincipal } from '@lisping/storage/hdfs';
 import * as v from 'valibot';
 import { PROGRESS_COUNTER } from '../streaming/reporter.ts';
 import { listOf } from './list-of.ts';
@@ -57,6 +58,19 @@ export function historyServerAt(url: string, user: string): Service {
   const property = `mapreduce.jobhistory.webapp.${url.startsWith('https:') ? 'https.' : ''}address`;
   const unreachableHint = `Start it on that host with \`mapred --daemon start historyserver\` (in Hadoop 2, \`mr-jobhistory-daemon.sh start historyserver\`). If it runs elsewhere, pass --property ${property}=HOST:PORT.`;
   return { name: 'history server', url, user, unreachableHint };
+}
+
+/**
+ * Logs in to the history server of a cluster with Kerberos. Call it before a job starts: the user's
+ * ticket may expire before the job's counters are read, and a login outlasts the ticket.
+ */
+export async function logInToHistoryServer(historyServer: Service): Promise<void> {
+  if (sessionPrincipal() === null) return;
+  try {
+    await request(historyServer, { path: '/ws/v1/history/info' });
+  } catch (error) {
+    if (!isLispingError(error)) throw error; // a job can run without a history server
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
 // Starts a Streaming job through YARN's REST API, or follows one that another client has started.
 import { isLispingError } from '@lisping/core';
 import type { Hdfs } from '@lisping/storage/hdfs';
-import { historyServerAt } from '../../yarn/mapreduce-job.ts';
+import { historyServerAt, logInToHistoryServer } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication, Queue } from '../../yarn/resource-manager.ts';
 import type { AttachOptions, Clients, Launcher, RunningPass } from '../launcher.ts';
 import type { HadoopCounter } from '../output/counters.ts';
@@ -39,6 +39,7 @@ export function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher,
     },
     computesSplits: async () => true, // Lisping writes the split files itself
     async prepare(job, events) {
+      await logInToHistoryServer(historyServerAt(route.cluster.historyServer, route.user));
       const application =
         unused ?? (await retryWhileUnreachable(() => resourceManager.newApplication()));
       unused = null;
