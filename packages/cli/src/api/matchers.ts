@@ -29,8 +29,7 @@ declare module 'vitest' {
     toSurviveFaults(options?: SimulateOptions): Promise<void>;
     /**
      * Asserts that `check()` passes for a job file, a job, a pipeline or a dataset. It treats
-     * warnings as `toSurviveFaults` does. Unless `timeLimit` is given, a job or a pipeline is
-     * tested only on its sample, and gets no whole runs.
+     * warnings as `toSurviveFaults` does.
      *
      * @example
      * await expect('word-count.ts').toPassCheck({ input: 'books' });
@@ -87,10 +86,7 @@ async function toPassCheck(
   job: Parameters<typeof checkJob>[0],
   options: CheckOptions = {},
 ): Promise<MatcherResult> {
-  // How many records two whole runs can compare depends on the machine, so a test must ask for
-  // them.
-  const keepsToSample = options.timeLimit === undefined;
-  const result = await checkJob(job, options, 'function', { keepsToSample });
+  const result = await checkJob(job, options, 'function');
   return matcherResult(
     { program: job, claim: 'pass the check', allowed: options.allow ?? [] },
     result,

@@ -13,9 +13,9 @@ export class CheckCommand extends BaseCommand {
 
 A dataset program runs once while its functions are audited. They must give one result for a row, leave it unchanged, keep no state, have no side effects, and not depend on the clock, the host or random numbers. The summary lists the rows that reached each function.
 
-A job() runs many times on a sample. Its output must also not depend on the order of values, the splits, or how often the combiner runs. A failure is minimized to the fewest records that show it.
+A job() runs many times on a sample, which grows while time is left. Its output must also not depend on the order of values, the splits, or how often the combiner runs. A failure is minimized to the fewest records that show it.
 
-Either kind then runs twice on as much of the input as time allows, the second time in reverse order and in other tasks. The outputs must agree.
+Either kind then runs twice on as much of the input as time allows, the second time in reverse order and in other tasks. If time is left, a run with shuffled rows follows. The outputs must agree.
 
 Exit codes: 0 passed, 1 failed or inconclusive, 2 invalid usage, program or path, 130 interrupted.`;
 

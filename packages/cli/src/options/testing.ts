@@ -58,7 +58,8 @@ export const CHECK = {
       '60',
     ),
     ...once(DURATION, 'TIME'),
-    summary: 'End within about this time, by reading less of the input [default: 30s]',
+    summary:
+      'End within about this time, by reading less of the input [default: 30s of CPU time, or up to 5m to test 1,000 rows]',
   },
   sample: { ...oneOf('all'), summary: 'Test the whole input, without a time limit' },
   types,

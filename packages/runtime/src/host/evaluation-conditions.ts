@@ -4,8 +4,8 @@
 //
 // The clock and the generators are real again after the evaluation. Making them throw, as the
 // sandbox of the workflow engine Temporal does, would reject jobs that only parse dates or log
-// timings. `check` loads a program without these conditions, so that it still finds an output that
-// depends on the clock.
+// timings. `check` and `sim` test a program without these conditions, so that they still find an
+// output that depends on the clock.
 //
 // Top-level code that waits for `Date.now()` to change never ends. A library that names a temporary
 // file at random while it is imported gets the same name in all tasks. `performance.now()` is not
@@ -31,13 +31,26 @@ export function newEvaluationConditions(): EvaluationConditions {
   return { time: Date.now(), seed: crypto.randomBytes(SEED_BYTES).toString('hex') };
 }
 
+let areIgnored = false;
+
+/** Calls `work`, during which this thread evaluates programs as if they had no conditions. */
+export async function withoutEvaluationConditions<T>(work: () => Promise<T>): Promise<T> {
+  areIgnored = true;
+  try {
+    return await work();
+  } finally {
+    areIgnored = false;
+  }
+}
+
 /** One evaluation of a program: of its modules, and then of its exported function. */
 export class Evaluation {
   readonly #sources: FixedSources | undefined;
 
   /** Without `conditions`, the program gets the real clock and real random numbers. */
   constructor(conditions: EvaluationConditions | undefined) {
-    this.#sources = conditions && new FixedSources(conditions.time, conditions.seed);
+    if (conditions !== undefined && !areIgnored)
+      this.#sources = new FixedSources(conditions.time, conditions.seed);
   }
 
   /**

@@ -53,6 +53,7 @@ export {
   Evaluation,
   type EvaluationConditions,
   newEvaluationConditions,
+  withoutEvaluationConditions,
 } from './evaluation-conditions.ts';
 export { hasOwnRandom, observingImpureSources } from './impure-sources.ts';
 export {

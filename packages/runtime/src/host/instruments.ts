@@ -8,6 +8,7 @@ export {
   runWithWatchdog,
   type Step,
   TaskWatchdog,
+  threadCpuMs,
   WatchdogTimeout,
   withGroupSteps,
   withValueSteps,

@@ -5,10 +5,23 @@
 // For example, with 30 s left, `budget.part(1 / 3)` ends in 10 s. If that step takes only 4 s, 26 s
 // remain.
 import { errorCode, LispingError, type ProgramKind } from '@lisping/core';
+import { threadCpuMs } from '@lisping/runtime/host/instruments';
 import { realNow } from './instrument/timers.ts';
 
-/** `rows` counts a row once for each task and each function that takes it. */
-export type Limit = { readonly seconds: number } | { readonly rows: number };
+export type Limit =
+  /** Seconds by the clock. */
+  | { readonly seconds: number }
+  /**
+   * Seconds of CPU time, so that a busy machine makes the check slower, and not weaker. A check
+   * runs on one thread, and counts only that thread, since the others may run other tests. It may
+   * go on until `cpuSecondsMax` to test enough rows (`evidence.ts`).
+   */
+  | { readonly cpuSeconds: number; readonly cpuSecondsMax: number }
+  /** Counts a row once for each task and each function that takes it. */
+  | { readonly rows: number };
+
+/** The limit of a check for which the user has set none. */
+export const DEFAULT_LIMIT: Limit = { cpuSeconds: 30, cpuSecondsMax: 300 };
 
 /**
  * The limit of the check that `lisping sim` runs. A dataset spends half of its limit on comparing
@@ -26,47 +39,74 @@ export const SIM_ROW_LIMITS: Readonly<Record<ProgramKind, number>> = {
 const TICKS_PER_READING = 16;
 /** The minimum time between two calls of `onStep`. */
 const STEP_INTERVAL_MS = 10;
+/** Reading the CPU time takes a system call, so the meter does so at most this often. */
+const CPU_READING_MS = 1;
+/** The machine's load is estimated as if the check had begun with this long on an idle core. */
+const WARM_UP_MS = 100;
 
 /** Measures how much of a limit has been spent. */
 export class Meter {
   readonly limit: number;
+  /** The limit for a step that has not yet tested enough rows. */
+  readonly overtimeLimit: number;
   readonly countsRows: boolean;
   /** `tick` throws once more than this is spent. */
   stopAt: number = Infinity;
   /** Tells a watchdog of progress. */
   onStep: () => void = () => {};
+  readonly #countsCpu: boolean;
   readonly #began: number;
-  #rows = 0;
+  /** The rows or the CPU time that count toward the limit. */
+  #work = 0;
   #readAt = realNow();
+  #cpuReadAt = this.#readAt;
+  #cpuMs = threadCpuMs();
   #steppedAt = 0;
   #ticksUntilReading = 0;
 
-  /** Without a limit, the meter never runs out. `spentMs` has passed before it was created. */
-  constructor(limit: Limit | null, spentMs = 0) {
-    this.countsRows = limit !== null && 'rows' in limit;
-    if (limit === null) this.limit = Infinity;
-    else this.limit = 'rows' in limit ? limit.rows : limit.seconds * 1000;
+  /** `spentMs` has passed before the meter was created. Only a limit by the clock counts it. */
+  constructor(limit: Limit, spentMs = 0) {
+    this.countsRows = 'rows' in limit;
+    this.#countsCpu = 'cpuSeconds' in limit;
+    if ('rows' in limit) this.limit = limit.rows;
+    else this.limit = 1000 * ('seconds' in limit ? limit.seconds : limit.cpuSeconds);
+    this.overtimeLimit = 'cpuSecondsMax' in limit ? 1000 * limit.cpuSecondsMax : this.limit;
     this.#began = this.#readAt - spentMs;
   }
 
   /** What had been spent at the last reading. It is cheap enough to ask for each row. */
   get spent(): number {
-    return this.countsRows ? this.#rows : this.#readAt - this.#began;
+    return this.countsRows || this.#countsCpu ? this.#work : this.#readAt - this.#began;
+  }
+
+  /** Estimates how long it takes by the clock to spend an amount of time, or 0 for rows. */
+  toClockMs(amount: number): number {
+    if (!this.#countsCpu) return this.countsRows ? 0 : amount;
+    const slowdown = (this.#readAt - this.#began + WARM_UP_MS) / (this.#work + WARM_UP_MS);
+    return amount * slowdown;
   }
 
   /**
-   * Returns a function that forgets the rows from now on, so that a restarted task does not count
-   * them twice.
+   * Returns a function that forgets the rows or the CPU time from now on, so that a restarted task
+   * does not count them twice.
    */
   checkpoint(): () => void {
-    const rows = this.#rows;
+    this.read();
+    const work = this.#work;
     return () => {
-      this.#rows = rows;
+      this.read();
+      this.#work = work;
     };
   }
 
   read(): number {
     this.#readAt = realNow();
+    if (this.#countsCpu && this.#readAt - this.#cpuReadAt >= CPU_READING_MS) {
+      const cpuMs = threadCpuMs();
+      this.#work += cpuMs - this.#cpuMs;
+      this.#cpuMs = cpuMs;
+      this.#cpuReadAt = this.#readAt;
+    }
     return this.spent;
   }
 
@@ -76,7 +116,7 @@ export class Meter {
    * @throws An error that `isOutOfBudget`, after `stopAt`.
    */
   tick(rows = 1): void {
-    this.#rows += rows;
+    if (this.countsRows) this.#work += rows;
     if (this.#ticksUntilReading-- <= 0) {
       const before = this.#readAt;
       this.read();
@@ -133,5 +173,10 @@ export class Budget {
   part(share: number): Budget {
     const start = this.meter.read();
     return new Budget(this.meter, start + share * this.left);
+  }
+
+  /** Returns a part of `amount`, or of what is left if that is less. */
+  take(amount: number): Budget {
+    return new Budget(this.meter, Math.min(this.end, this.meter.read() + amount));
   }
 }

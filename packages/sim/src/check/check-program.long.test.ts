@@ -29,7 +29,7 @@ const stored = (...files: InputBytes[]): FileRef[] =>
   files.map(({ path, bytes }) => memory.add(path, bytes));
 
 const OPTIONS = {
-  sample: undefined,
+  size: { kind: 'first', scale: 1 } as const,
   open,
   pass: 0,
   seed: 'a',

@@ -1,6 +1,7 @@
 // Checks a program on the calling thread. A dataset program is audited: it runs on its input while
 // the calls of its functions are watched and repeated. A job or a pipeline runs many times on a
-// sample, and the outputs are compared. Both then run twice on as much of the input as time allows.
+// sample, and the outputs are compared. Both then run in several ways on as much of the input as
+// time allows.
 import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import { isLispingError, type CompiledProgram } from '@lisping/core';
 import {
@@ -25,6 +26,7 @@ import { FileSystems, localFileSystem } from '@lisping/storage/io';
 import { createGarbageLimiter } from '@lisping/runtime/local';
 import { auditDataset } from './audit/audit.ts';
 import { Budget, Meter } from './budget.ts';
+import { Overtime, requireEvidence } from './evidence.ts';
 import { guardPartitionFilters, interceptExit } from './guard.ts';
 import { checkJob } from './job/check-job.ts';
 import type { Check, CheckHost, CheckSettings } from './request.ts';
@@ -32,7 +34,7 @@ import type { CheckResult } from './result.ts';
 import { failOnProvenBugs } from './verdict.ts';
 
 /**
- * Evaluating the job file counts toward the time limit, but leaves at least this share for the
+ * Evaluating the job file counts toward a limit by the clock, but leaves at least this share for the
  * tests.
  */
 const SHARE_MIN = 1 / 4;
@@ -67,7 +69,11 @@ export async function checkProgram(
     return await withJobDirectory(async (directory) => {
       const check = await prepare(compiled, settings, host, directory);
       const test = compiled.kind === 'dataset' ? auditDataset : checkJob;
-      return explainMixedInput(failOnProvenBugs(await test(check), settings), check);
+      const { result, shortfall } = await test(check);
+      const judged = explainMixedInput(failOnProvenBugs(result, settings), check);
+      // A limit in rows is that of `sim`, whose verdict rests on its schedules.
+      if (check.budget.meter.countsRows) return judged;
+      return requireEvidence({ result: judged, shortfall }, check);
     });
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: host.locate(error) }) : error;
@@ -132,6 +138,7 @@ async function prepare(
     optimizedInputs,
     findPlainInputs,
     budget,
+    overtime: new Overtime(budget.meter, host.progress),
     copies,
     directory,
     limitGarbage: createGarbageLimiter(usedBytes() + GARBAGE_BYTES),
@@ -154,7 +161,7 @@ function findInputs(
 
 function createMeter(settings: CheckSettings, spentMs: number): Meter {
   const { sample, limit } = settings;
-  if (sample === 'all' || limit === undefined) return new Meter(null);
-  if ('rows' in limit) return new Meter(limit);
+  if (sample === 'all' || limit === undefined) return new Meter({ seconds: Infinity });
+  if (!('seconds' in limit)) return new Meter(limit);
   return new Meter(limit, Math.min(spentMs, (1 - SHARE_MIN) * limit.seconds * 1000));
 }

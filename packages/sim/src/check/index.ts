@@ -1,5 +1,5 @@
 // The public API of @lisping/sim/check.
-export { SIM_ROW_LIMITS } from './budget.ts';
+export { DEFAULT_LIMIT, SIM_ROW_LIMITS } from './budget.ts';
 export { checkInWorker } from './check-in-worker.ts';
 export { checkProgram } from './check-program.ts';
 export { guardPartitionFilters } from './guard.ts';

@@ -11,6 +11,7 @@ import type {
 import type { Watchers } from '@lisping/runtime/host';
 import type { FileSystems } from '@lisping/storage/io';
 import type { Budget, Limit } from './budget.ts';
+import type { Overtime } from './evidence.ts';
 import type { SubjectOptions } from './harness/harness.ts';
 import type { PropertyName } from './result.ts';
 
@@ -32,13 +33,9 @@ export interface CheckSettings {
    * [default: none]
    */
   readonly limit?: Limit | undefined;
-  /**
-   * Tests a job only on its sample, and leaves the rest of the time unused. The seed then decides
-   * which records are tested, unless the job is so slow that its sample must shrink to fit a time
-   * limit. A limit in rows implies this option.
-   */
-  readonly keepsToSample?: boolean | undefined;
-  /** The time at which the limit began to run, as from `Date.now()`. [default: now] */
+  /** Keeps a job's sample from growing. Tests of the two whole runs pass it. */
+  readonly keepsFirstSample?: boolean | undefined;
+  /** The time at which a limit by the clock began to run, as from `Date.now()`. [default: now] */
   readonly startedAt?: number | undefined;
   /** `all` tests the whole input, whatever the limit. */
   readonly sample?: 'all' | undefined;
@@ -80,6 +77,7 @@ export interface Check extends CheckHost {
   /** Lists the inputs as `--no-optimize` does, without skipping. */
   readonly findPlainInputs: () => Promise<ResolvedInputs>;
   readonly budget: Budget;
+  readonly overtime: Overtime;
   readonly copies: LocalCopies;
   /** Returns a local directory for temporary files. */
   readonly directory: () => string;

@@ -160,7 +160,10 @@ export interface ComparedRows {
   readonly isWhole: boolean;
   /** Present if a loop was ended early: the number of its rounds that ran. */
   readonly rounds?: number;
-  /** Present if something other than the time limit has prevented a comparison of all rows. */
+  /**
+   * Present if something other than the time limit has prevented a comparison of all rows. If a
+   * job's records cannot be reversed, it says why, and the second run has shuffled the values.
+   */
   readonly obstacle?: string;
 }
 
@@ -179,8 +182,8 @@ export interface CheckResult {
   readonly seed: string;
   /**
    * `failed` if any property failed. Otherwise `inconclusive` if the check has read only a part of
-   * the input, and has stopped at an error that this may have caused, or has left a function or a
-   * property untested. Also `inconclusive` if the compiler is installed and cannot finish.
+   * the input, and has stopped at an error that this may have caused, has left a function or a
+   * property untested, or has had time for fewer than 1,000 rows. Also `inconclusive` if the compiler is installed and cannot finish.
    */
   readonly verdict: 'passed' | 'failed' | 'inconclusive';
   /** The part of the input that was tested. `inputBytes` is the size of the input files. */
@@ -201,8 +204,8 @@ export interface CheckResult {
     /** Present if a loop was ended early: the number of its rounds that ran. */
     readonly rounds?: number;
     /**
-     * Present for a dataset program that has functions, and for a job whose sample is not its whole
-     * input, unless the check has failed or stopped at an error.
+     * Present for a dataset program that has functions, and for a job whose first sample is not its
+     * whole input, unless the check has failed or stopped at an error.
      */
     readonly compared?: ComparedRows;
   };

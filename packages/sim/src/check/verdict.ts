@@ -45,6 +45,13 @@ export function failOnProvenBugs(result: CheckResult, settings: CheckSettings): 
 }
 
 /**
+ * Returns true if a result passes even after the warnings that prove a bug have become failures.
+ */
+export function hasPassed(result: CheckResult, settings: CheckSettings): boolean {
+  return failOnProvenBugs(result, settings).verdict === 'passed';
+}
+
+/**
  * Turns a result into a failure of the property `failed`, and removes the `replaced` warnings.
  */
 export function toFailedResult(
@@ -96,6 +103,19 @@ export function propertyWarnings(properties: readonly PropertyResult[]): Warning
       const place = where ? ` (${describeLine(where)})` : '';
       return createWarning(warningCodeOf(property), `${name}: ${message}${place}`, hint);
     });
+}
+
+/**
+ * Adds to the result of a repeated test the warnings that only an earlier one has. The watchers
+ * warn just once about a file or a module that a cluster would lack, if the job file uses it while
+ * it is loaded.
+ */
+export function withEarlierWarnings(result: CheckResult, earlier: readonly Warning[]): CheckResult {
+  const missed = earlier.filter(
+    ({ code, message }) =>
+      code === 'LISPING_W_UNBUNDLED' && result.warnings.every((each) => each.message !== message),
+  );
+  return { ...result, warnings: [...missed, ...result.warnings] };
 }
 
 /**

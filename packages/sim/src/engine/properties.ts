@@ -9,6 +9,7 @@ import {
   type PropertyName,
 } from '@lisping/sim/check';
 import { errorCode, mainPassesOf, passAt, type CompiledProgram } from '@lisping/core';
+import { withoutEvaluationConditions } from '@lisping/runtime/host';
 import { DEFAULT_TASK_TIMEOUT_MS, type Check } from '@lisping/sim';
 import type { PreparedSimulation } from './prepare.ts';
 import type { SimReply, SimRequest } from './messages.ts';
@@ -125,7 +126,7 @@ async function checkProperties(
   const { seed, sample, settings, caller, taskTimeoutMs = DEFAULT_TASK_TIMEOUT_MS } = request;
   onProgress();
   const scope = { limit: { rows: SIM_ROW_LIMITS[compiled.kind] }, only: PROPERTIES, taskTimeoutMs };
-  try {
+  const check = async (): Promise<CheckResult> => {
     // Without `instantiate`, the schedules have changed the program's module-level variables, so
     // evaluate it again.
     const needsReevaluation = compiled.instantiate === undefined && evaluateInstance !== undefined;
@@ -139,6 +140,9 @@ async function checkProperties(
         progress: onProgress,
       },
     );
+  };
+  try {
+    return await withoutEvaluationConditions(check);
   } catch (error) {
     // The schedules have run with the same options, so this can only say that there are no records.
     if (errorCode(error) === 'LISPING_E_USAGE') return null;

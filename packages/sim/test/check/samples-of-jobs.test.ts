@@ -65,7 +65,7 @@ describe('the share of a sample', () => {
   const rows = Array.from({ length: RECORDS }, (_, id) => `${10_000 + id},${'x'.repeat(100)}`);
   const sampleOf = async (input: InputFormat<unknown>, source: Parameters<typeof check>[1]) => {
     const program = job({ input, map: (_, emit) => emit('key') });
-    return (await check(program, source, { only: [], keepsToSample: true })).sample;
+    return (await check(program, source, { only: [], keepsFirstSample: true })).sample;
   };
 
   test('is that of the file, although parsed rows are larger', async () => {

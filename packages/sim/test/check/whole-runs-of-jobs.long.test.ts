@@ -60,7 +60,7 @@ describe('a wrong job fails', () => {
       }),
     ],
   ])('the property %s, although its sample passes', async (name, program) => {
-    expect((await check(program, { keepsToSample: true })).verdict).toBe('passed');
+    expect((await check(program, { keepsFirstSample: true })).verdict).toBe('passed');
     expect(failureOf(await check(program)).name).toBe(name);
   });
 
@@ -160,7 +160,7 @@ describe('a right job passes, with every record compared,', () => {
 
   test('if only its sample has no output', async () => {
     const warnings = async (options: Options) => (await check(repeatedKeys, options)).warnings;
-    expect(await warnings({ keepsToSample: true })).toMatchObject([
+    expect(await warnings({ keepsFirstSample: true })).toMatchObject([
       { code: 'LISPING_W_EMPTY_OUTPUT', hint: expect.stringContaining('--sample all') as unknown },
     ]);
     expectCompared(await check(repeatedKeys));

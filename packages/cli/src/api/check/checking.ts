@@ -5,6 +5,7 @@ import { compileInThread } from '@lisping/runtime/bundle/load-analyzer';
 import {
   checkInWorker,
   checkProgram,
+  DEFAULT_LIMIT,
   propertyError,
   type Caller,
   type CheckProgress,
@@ -19,20 +20,18 @@ import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
 import { validateCheck } from '../validate.ts';
 import { defaultSeed, untilStopped, withFileSystems } from '../test-options.ts';
-import { TIME_LIMIT_DEFAULT, type CheckOptions } from './options.ts';
+import type { CheckOptions } from './options.ts';
 
-/** `keepsToSample` is as in `CheckSettings`. */
 export async function checkJob(
   given: Program | string | URL,
   unresolved: CheckOptions,
   caller: Caller,
-  { keepsToSample = false }: { readonly keepsToSample?: boolean } = {},
 ): Promise<CheckResult> {
   const job = toJobPath(given);
   validateCheck(job, unresolved);
   const options = withSettings(unresolved);
   const seed = String(options.seed ?? defaultSeed());
-  const { timeLimit = TIME_LIMIT_DEFAULT } = options;
+  const { timeLimit } = options;
   const types = await typesOf(job, options);
   if (types?.status === 'failed' && typeof job === 'string') return typesFailure(job, seed, types);
   const ofTypes = types === null ? [] : [types];
@@ -41,10 +40,9 @@ export async function checkJob(
     sample: options.sample,
     seed,
     caller,
-    keepsToSample,
     startedAt: Date.now(), // after the compiler, which is outside the time limit
     inputs: testInputsOf(options.input),
-    limit: { seconds: timeLimit },
+    limit: timeLimit === undefined ? DEFAULT_LIMIT : { seconds: timeLimit },
     warnings: processWarnings(job, options.settings),
   };
   const isInThread = typeof job !== 'string';

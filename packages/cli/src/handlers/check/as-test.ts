@@ -4,7 +4,6 @@ import type { CheckResult, PropertyResult } from '@lisping/sim/check';
 import { isLispingError, splitPathList } from '@lisping/core';
 import type { JobTest } from '@lisping/sim/engine';
 import { check, type CheckOptions } from '../../api/check/check.ts';
-import { TIME_LIMIT_DEFAULT } from '../../api/check/options.ts';
 import { resolveSettings } from '@lisping/runtime/driver';
 
 /**
@@ -31,8 +30,6 @@ export async function checkTest(
     name: '',
     source: { path, bytes: Buffer.from(lines.map((line) => `${line}\n`).join('')) },
   }));
-  // `toPassCheck` compares two whole runs of a job only if it is given a time limit.
-  const needsWholeRuns = result.kind === 'job' && !result.sample.isWhole && embedded === null;
   return {
     title: `${result.job}: ${failed === undefined ? 'every property' : `the property ${failed.name}`} holds`,
     matcher: 'toPassCheck',
@@ -43,7 +40,7 @@ export async function checkTest(
     options: {
       nameNode: options.nameNode,
       sample: options.sample,
-      timeLimit: options.timeLimit ?? (needsWholeRuns ? TIME_LIMIT_DEFAULT : undefined),
+      timeLimit: options.timeLimit,
       types: options.types === false ? false : undefined,
       seed,
     },

@@ -145,14 +145,21 @@ function sampleRows(result: CheckResult, output: Output): string[] {
   return [row('Sample', [plural(records, 'record'), ...size, ...describeLoop(rounds)], output)];
 }
 
-/** Says on how many rows two whole runs have agreed. */
-function comparedRows({ sample: { compared } }: CheckResult, output: Output): string[] {
-  if (compared === undefined) return [];
-  const { records, isWhole, rounds } = compared;
-  if (records === 0) return [row('Compared', 'no records', output)];
-  const amount = `two runs on ${plural(records, 'record')}`;
+/** Says on how many rows two whole runs have agreed, or why that comparison does not apply. */
+function comparedRows(result: CheckResult, output: Output): string[] {
+  const { kind, verdict, functions, sample } = result;
+  if (kind === 'dataset' && verdict === 'passed' && functions.length === 0)
+    return [row('Compared', 'not needed, since the program has no functions', output)];
+  if (sample.compared === undefined) return [];
+  const { records, isWhole, rounds, obstacle } = sample.compared;
   const part = isWhole ? 'the whole input' : 'from the start of the input';
-  return [row('Compared', [amount, part, ...describeLoop(rounds)], output)];
+  const extent = [`two runs on ${plural(records, 'record')}`, part, ...describeLoop(rounds)];
+  // For a dataset, the property `state` names the obstacle.
+  const notes = kind === 'job' && obstacle !== undefined ? [escapeLine(obstacle)] : [];
+  return [
+    row('Compared', records === 0 ? 'no records' : extent, output),
+    ...notes.map((note) => row('Note', note, output)),
+  ];
 }
 
 function describeLoop(rounds: number | undefined): string[] {
@@ -274,7 +281,7 @@ function caveatOfSampledJob(compared: ComparedRows | undefined): string {
   const partial = 'On a sample only. Two runs were not compared on the whole input';
   return compared.obstacle === undefined
     ? `${partial}. For that, raise --time-limit. ${toTestAll}`
-    : `${partial}: ${escapeLine(compared.obstacle)}. ${toTestAll}`;
+    : `${partial}, for the reason in the note. ${toTestAll}`;
 }
 
 function testRows(

@@ -33,7 +33,7 @@ export class FunctionRegistry {
   add(call: MethodCall, f: AnyFunction, details: FunctionDetails): Watch {
     const ids = this.#ids.get(call) ?? new Map<AnyFunction, number>();
     const id = ids.get(f) ?? this.functions.length;
-    if (!ids.has(f)) this.functions.push({ ...call, source: String(f), ...details });
+    if (!ids.has(f)) this.functions.push({ ...call, callee: f, source: String(f), ...details });
     this.#ids.set(call, ids.set(f, id));
     return (invocation, ownCall) => this.auditor.watch(id, invocation, ownCall);
   }

@@ -18,6 +18,8 @@ export interface UserFunction {
   readonly method: string;
   /** The stack trace of the method's call. */
   readonly site: string;
+  /** The function itself, for a look at its variables. To call it, use `probe`. */
+  readonly callee: object;
   readonly source: string;
   readonly unit: 'row' | 'group';
   /** Set for the `add` of an `a.fold()`, which stands for all three of its functions. */

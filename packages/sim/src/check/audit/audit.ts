@@ -7,8 +7,8 @@
 //    on one row differ (`rules.ts`).
 // 2. The program runs on a small sample, in ways that must not change its output, such as without
 //    the optimizer (`comparisons.ts`).
-// 3. The program runs twice on as many rows as possible, the second time with the rows in reverse
-//    order and in other tasks, and the outputs must agree (`compare/`).
+// 3. The program runs on as many rows as possible, first in order, and then with the rows in other
+//    orders and in other tasks. The outputs must agree (`compare/`).
 //
 // If the budget does not cover all rows, the result says how many each function got in the audit,
 // and how many the two runs have compared.
@@ -33,23 +33,36 @@ import {
   type PassPlan,
   type RunSummary,
 } from '@lisping/runtime/driver';
-import { Budget, Meter } from '../budget.ts';
+import { Budget } from '../budget.ts';
 import { describeOutputs } from '../compare/variants.ts';
-import { compareWholeRuns, type Allowance } from '../compare/whole-runs.ts';
+import { compareWholeRuns, type Allowance, type Layout } from '../compare/whole-runs.ts';
 import { BudgetedEngine, type TaskFailure } from '../engine/engine.ts';
 import { Monitor } from '../engine/monitor.ts';
+import { ROWS_MIN, type Shortfall, type Tested } from '../evidence.ts';
 import { unpassedVariableWarning, userReads } from '../properties/environment.ts';
 import { errorFinding, sideEffectOfTask } from '../properties/errors.ts';
 import { passed, type Finding } from '../properties/invariance.ts';
 import { recordsAt } from '../records.ts';
 import { isWanted, type Check } from '../request.ts';
 import type { CheckedFunction, CheckResult, ComparedRows } from '../result.ts';
-import { hasOnlyDataInMemory, noRecordsError, propertyWarnings, verdictOf } from '../verdict.ts';
+import {
+  hasOnlyDataInMemory,
+  noRecordsError,
+  propertyWarnings,
+  verdictOf,
+  withEarlierWarnings,
+} from '../verdict.ts';
 import { AuditedInstances } from './audited-instances.ts';
 import { reportDivergence } from './blame.ts';
-import { comparedDataset } from './compared-dataset.ts';
+import { comparedDataset, findFurtherLayouts } from './compared-dataset.ts';
 import { agreesWithAudit, compareOnSample } from './comparisons.ts';
-import { checkedFunctions, checkedPasses, RowCounts, shareOfInput } from './coverage.ts';
+import {
+  checkedFunctions,
+  checkedPasses,
+  countCoveredRows,
+  RowCounts,
+  shareOfInput,
+} from './coverage.ts';
 import { Findings, passedOn, type ScopedFinding } from './findings.ts';
 import { FOLD_HINT } from './groups.ts';
 import { PassAudit, type AuditContext } from './pass-audit.ts';
@@ -81,18 +94,34 @@ const SMALL_SHARE = 0.1;
 const CLOCK_AUDIT_SHARE = 0.1;
 /** An inconclusive audit is repeated if at least this fraction of the time limit is left. */
 const REPEAT_SHARE_MIN = 0.2;
-
 /**
- * An inconclusive audit is repeated once. The `first` attempt leaves time for the two whole runs.
- * The `second` may use all of the remaining time to audit more rows.
+ * An audit in overtime gets this many times the estimated cost of enough rows, since each stage
+ * leaves a part of the budget to the later ones.
  */
-type Attempt = 'first' | 'second';
+const OVERTIME_MARGIN = 2;
+/** It gets at most this fraction of the overtime, which leaves enough for the two whole runs. */
+const OVERTIME_SHARE = 0.75;
+/** It is worthwhile only with this many times the budget that the last audit has spent. */
+const OVERTIME_GROWTH_MIN = 1.5;
+/** The comparisons that follow it get this fraction of the usual limit. */
+const AFTER_OVERTIME_SHARE = 1 / 3;
+
+/** What sets a repeated audit apart from the first. */
+interface Attempt {
+  /** [default: a part of the check's budget, which leaves time for the two whole runs] */
+  readonly budget?: Budget;
+  /** As in `EngineOptions`. */
+  readonly isGreedy?: boolean;
+}
 
 /** The audited run, before the comparisons. */
 interface AuditedRun {
   readonly summary: RunSummary;
   /** Null if the run has failed, or has stopped early. */
   readonly outputs: readonly PassOutput[] | null;
+  /** The budget that the run has spent. */
+  readonly cost: number;
+  readonly shortfall: Shortfall | undefined;
 }
 
 /**
@@ -122,49 +151,58 @@ interface AuditedRun {
  *    the property `retry`, which covers the clock, and its result is used only if that property
  *    fails. Any other failure may be an effect of the replacement, and is ignored.
  */
-export async function auditDataset(check: Check): Promise<CheckResult> {
+export async function auditDataset(check: Check): Promise<Tested> {
   let refersToDate = false;
-  const result = await auditUntilConclusive(check, () => {
+  const tested = await auditUntilConclusive(check, () => {
     refersToDate = true;
   });
-  if (!refersToDate || result.error?.code === 'LISPING_E_TASK_STUCK') return result;
-  const { limit, countsRows } = check.budget.meter;
-  const share = CLOCK_AUDIT_SHARE * limit;
-  const budget = new Budget(new Meter(countsRows ? { rows: share } : { seconds: share / 1000 }));
+  if (!refersToDate || tested.result.error?.code === 'LISPING_E_TASK_STUCK') return tested;
+  const { meter } = check.budget;
+  const budget = new Budget(meter, meter.read() + CLOCK_AUDIT_SHARE * meter.limit);
   const settings = { ...check.settings, only: ['retry' as const] };
-  const second = await new Audit({ ...check, budget, settings }, 'first').run();
-  const dependsOnClock = second.properties.some(
+  const second = new Audit({ ...check, budget, settings }, {});
+  const { result } = await second.finish(await second.runPasses(), budget);
+  const dependsOnClock = result.properties.some(
     ({ name, status }) => name === 'retry' && status === 'failed',
   );
-  return dependsOnClock ? second : result;
+  return dependsOnClock ? { result } : tested;
 }
 
 /**
- * Audits a program, and repeats the audit if it has skipped rows that the verdict needs.
+ * Audits a program, and repeats the audit if it has skipped rows that the verdict needs. A slow
+ * program is audited again in overtime, until the audit has had enough rows (`evidence.ts`).
  *
- * For example, a program keeps the shops with at least 1,000 sales, and then maps them. The first
- * attempt saves time for later passes and for the two whole runs, and so reads only a half of the
- * sales. If no shop reaches 1,000 in that half, the `map` is untested. The comparisons cannot
- * change that, so their time goes to a second attempt.
+ * An inconclusive audit is repeated once. For example, a program keeps the shops with at least
+ * 1,000 sales, and then maps them. The first attempt saves time for later passes and for the two
+ * whole runs, and so reads only a half of the sales. If no shop reaches 1,000 in that half, the
+ * `map` is untested. The comparisons cannot change that, so their time goes to a second attempt.
  */
-async function auditUntilConclusive(check: Check, onDateAccess: () => void): Promise<CheckResult> {
+async function auditUntilConclusive(check: Check, onDateAccess: () => void): Promise<Tested> {
   const shared = { ...check, progress: withRisingShare(check.progress) };
-  const first = new Audit(shared, 'first', onDateAccess);
-  const run = await first.runPasses();
-  const { budget } = check;
-  // A limit in rows has no time that could go unused.
-  const hasTime = !budget.meter.countsRows && !budget.isSpent();
-  const isWorthRepeating = hasTime && budget.left >= REPEAT_SHARE_MIN * budget.meter.limit;
-  if (!isWorthRepeating || !first.isInconclusiveOnSample(run)) return await first.finish(run);
+  const { meter } = check.budget;
+  let audit = new Audit(shared, {}, onDateAccess);
+  let run = await audit.runPasses();
+  const { warnings } = run.summary;
+  const repeat = async (attempt: Attempt): Promise<void> => {
+    audit = new Audit(shared, attempt, onDateAccess);
+    run = await audit.runPasses();
+  };
 
-  const second = await new Audit(shared, 'second', onDateAccess).run();
-  // The watchers warn only once about each file or module that a cluster would lack. If the job
-  // file has used one while it was loaded, only the first attempt has that warning.
-  const missed = run.summary.warnings.filter(
-    ({ code, message }) =>
-      code === 'LISPING_W_UNBUNDLED' && second.warnings.every((each) => each.message !== message),
-  );
-  return { ...second, warnings: [...missed, ...second.warnings] };
+  let { budget } = check;
+  // A limit in rows has no time that could go unused.
+  while (!meter.countsRows && run.shortfall !== undefined) {
+    const overtime = check.overtime.budgetFor(run.shortfall);
+    const own = overtime.part(OVERTIME_SHARE).take(OVERTIME_MARGIN * run.shortfall.cost);
+    if (own.left < OVERTIME_GROWTH_MIN * run.cost) break;
+    await repeat({ budget: own });
+    meter.read();
+    budget = overtime.take(Math.max(check.budget.left, AFTER_OVERTIME_SHARE * meter.limit));
+  }
+  const hasTime = !meter.countsRows && !budget.isSpent();
+  if (hasTime && budget.left >= REPEAT_SHARE_MIN * meter.limit && audit.isInconclusiveOnSample(run))
+    await repeat({ budget: budget.part(AUDIT_SHARES.most), isGreedy: true });
+  const { result, shortfall } = await audit.finish(run, budget);
+  return { result: withEarlierWarnings(result, warnings), shortfall };
 }
 
 /** Keeps the progress of an audit from going back when the audit is repeated. */
@@ -182,10 +220,9 @@ function needsWholeRuns({ settings }: Check, functions: readonly UserFunction[])
   return functions.length > 0 && isWanted(settings, 'state');
 }
 
-function auditBudget(check: Check, attempt: Attempt, functions: readonly UserFunction[]): Budget {
+function auditBudget(check: Check, functions: readonly UserFunction[]): Budget {
   const { budget } = check;
-  if (attempt === 'second' || !needsWholeRuns(check, functions))
-    return budget.part(AUDIT_SHARES.most);
+  if (!needsWholeRuns(check, functions)) return budget.part(AUDIT_SHARES.most);
   // A limit in rows is not the user's, and was chosen so that half of it suffices for the audit.
   if (budget.meter.countsRows) return budget.part(AUDIT_SHARES.withWholeRuns);
   const hasFold = functions.some(({ isFold }) => isFold);
@@ -203,7 +240,7 @@ function createContext(check: Check, attempt: Attempt, onDateAccess?: () => void
     monitor,
     instances,
     functions,
-    budget: auditBudget(check, attempt, functions),
+    budget: attempt.budget ?? auditBudget(check, functions),
     shadows: new ShadowInstances(check, monitor, instances),
     findings: new Findings(check),
     rowCounts: new RowCounts(),
@@ -220,6 +257,7 @@ class Audit {
   #rounds: number | undefined;
   /** The rows on which two whole runs have agreed. */
   #compared: ComparedRows | undefined;
+  #shortfallOfComparison: Shortfall | undefined;
 
   constructor(check: Check, attempt: Attempt, onDateAccess?: () => void) {
     this.#check = check;
@@ -228,13 +266,9 @@ class Audit {
     this.#engine = new BudgetedEngine(check, {
       monitor,
       budget,
-      isGreedy: attempt === 'second',
+      isGreedy: attempt.isGreedy === true,
       observe: (plan) => this.#observe(plan),
     });
-  }
-
-  async run(): Promise<CheckResult> {
-    return await this.finish(await this.runPasses());
   }
 
   async runPasses(): Promise<AuditedRun> {
@@ -242,7 +276,19 @@ class Audit {
     const endsLoop: EndsLoop = (after) => this.#endsLoop(after);
     const { summary, outputs } = await runPasses(program, { ...request, endsLoop }, this.#engine);
     this.#reportObservations();
-    return { summary, outputs: this.#context.findings.hasFailed ? null : outputs };
+    const { budget, findings } = this.#context;
+    budget.meter.read();
+    const cost = Math.max(1, budget.spent);
+    if (findings.hasFailed) return { summary, outputs: null, cost, shortfall: undefined };
+    return { summary, outputs, cost, shortfall: this.#findShortfall(cost) };
+  }
+
+  #findShortfall(cost: number): Shortfall | undefined {
+    const { functions, rowCounts } = this.#context;
+    const reaches = functions.map((_, id) => rowCounts.of(id));
+    const { rows, share } = countCoveredRows([...this.#engine.inputs.values()], reaches);
+    if (rows >= ROWS_MIN) return undefined;
+    return { step: 'sample', rows, cost: cost * Math.min(ROWS_MIN / Math.max(1, rows), 1 / share) };
   }
 
   /** Returns true if the run has skipped rows, and has left the verdict open. */
@@ -251,9 +297,9 @@ class Audit {
   }
 
   /** Runs the comparisons, and returns the result of the check. */
-  async finish(run: AuditedRun): Promise<CheckResult> {
-    if (run.outputs !== null) await this.#compare(run.summary, run.outputs);
-    return this.#resultOf(run);
+  async finish(run: AuditedRun, budget: Budget): Promise<Tested> {
+    if (run.outputs !== null) await this.#compare(run.summary, run.outputs, budget);
+    return { result: this.#resultOf(run), shortfall: run.shortfall ?? this.#shortfallOfComparison };
   }
 
   #observe(plan: PassPlan): PassAudit {
@@ -314,8 +360,12 @@ class Audit {
   }
 
   /** Runs the comparisons that follow the audit. */
-  async #compare({ job }: RunSummary, outputs: readonly PassOutput[]): Promise<void> {
-    const { request, program, budget } = this.#check;
+  async #compare(
+    { job }: RunSummary,
+    outputs: readonly PassOutput[],
+    budget: Budget,
+  ): Promise<void> {
+    const { request, program } = this.#check;
     const context = this.#context;
     const rowCounts = Array.from(this.#engine.inputs.values(), ({ rows }) => rows);
     const auditedRows = Math.max(0, ...rowCounts);
@@ -329,10 +379,11 @@ class Audit {
       measuredRows: auditedRows,
       hasMeasuredAll: !this.#engine.isPartial,
     };
+    const needsRuns = needsWholeRuns(this.#check, context.functions);
+    const layouts = needsRuns ? await findFurtherLayouts(context) : [];
     const hasAgreed =
       this.#engine.hasUndividedOutput &&
-      (await agreesWithAudit(context, budget, describeOutputs(outputs, program.passes)));
-    const needsRuns = needsWholeRuns(this.#check, context.functions);
+      (await agreesWithAudit(context, budget, describeOutputs(outputs, program.passes), layouts));
     const shared = Math.min(budget.left / 2, SAMPLE_SHARE * budget.meter.limit);
     const planned = needsRuns && !hasAgreed ? shared : budget.left;
     await compareOnSample(context, allowance, { planned, isHostTested: hasAgreed });
@@ -340,12 +391,17 @@ class Audit {
     if (context.findings.hasFailed || !needsRuns) return;
     const records = rowCounts.reduce((sum, rows) => sum + rows, 0);
     if (hasAgreed) this.#reportAgreement({ records, isWhole: true });
-    else await this.#compareWholeRuns(allowance);
+    else await this.#compareWholeRuns(allowance, layouts);
   }
 
-  async #compareWholeRuns(allowance: Allowance): Promise<void> {
+  async #compareWholeRuns(allowance: Allowance, furtherLayouts: readonly Layout[]): Promise<void> {
     const { findings } = this.#context;
-    const { compared, problem } = await compareWholeRuns(comparedDataset(this.#context), allowance);
+    const { compared, problem, shortfall } = await compareWholeRuns(
+      comparedDataset(this.#context),
+      allowance,
+      ['reversed', ...furtherLayouts],
+    );
+    this.#shortfallOfComparison = shortfall;
     // These runs may have read rows that the audit has skipped.
     this.#reportObservations();
     if (findings.hasFailed) return;
@@ -411,7 +467,7 @@ class Audit {
 }
 
 function stateFinding({ records, isWhole, obstacle }: ComparedRows): Finding {
-  const reason = obstacle === undefined ? '' : `. A run on all rows stopped: ${obstacle}`;
+  const reason = obstacle === undefined ? '' : `. A run on more rows stopped: ${obstacle}`;
   if (records === 0)
     return passed(`No repeated call shows state, but two runs could not be compared${reason}`);
   const scope = isWhole ? '' : `, on ${plural(records, 'row')}`;

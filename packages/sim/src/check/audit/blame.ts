@@ -9,7 +9,7 @@ import { CAUSES } from '../properties/retry.ts';
 import type { PropertyName } from '../result.ts';
 import { FOLD_HINT, withSortedLists } from './groups.ts';
 import type { AuditContext } from './pass-audit.ts';
-import { STATE_HINT } from './rules.ts';
+import { stateHint } from './rules.ts';
 import { RETRY_HINT } from './shadow-instances.ts';
 
 const AFTER_FOLD_HINT =
@@ -32,7 +32,7 @@ export function reportDivergence(context: AuditContext, divergence: Divergence):
     message: `The output depends on ${describeCause(cause, monitor)}`,
     advice: [
       ...(candidates.length > 1 ? [listCandidates(candidates, context)] : []),
-      ...adviceFor(cause, candidates),
+      ...adviceFor(cause, candidates, context),
     ],
     mayKeepState: cause !== 'sources' && !areOnlyFolds(candidates),
   };
@@ -84,11 +84,15 @@ function listCandidates(candidates: readonly UserFunction[], { check }: AuditCon
   return `The fault is in one of these functions: ${[...new Set(names)].join(', ')}.`;
 }
 
-function adviceFor(cause: Cause, candidates: readonly UserFunction[]): string[] {
+function adviceFor(
+  cause: Cause,
+  candidates: readonly UserFunction[],
+  { shadows }: AuditContext,
+): string[] {
   if (cause === 'sources') return [RETRY_HINT];
   if (areOnlyFolds(candidates)) return [FOLD_HINT];
   const hasFold = candidates.some(({ isFold }) => isFold);
-  return hasFold ? [FOLD_HINT, AFTER_FOLD_HINT, STATE_HINT] : [STATE_HINT];
+  return [...(hasFold ? [FOLD_HINT, AFTER_FOLD_HINT] : []), stateHint(shadows)];
 }
 
 function areOnlyFolds(candidates: readonly UserFunction[]): boolean {

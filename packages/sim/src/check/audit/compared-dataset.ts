@@ -1,7 +1,9 @@
 // Presents a dataset program to the compared runs of `compare/`.
 import { passAt, type AnyJob, type AuditedProgram } from '@lisping/core';
+import { loadAnalyzer } from '@lisping/runtime/bundle/load-analyzer';
 import { programOf, type Program, type ResolvedInputs } from '@lisping/runtime/driver';
 import type { ComparedProgram, Variant } from '../compare/variants.ts';
+import type { Layout } from '../compare/whole-runs.ts';
 import { isDivided } from '../engine/head.ts';
 import { recompile } from './audited-instances.ts';
 import type { AuditContext } from './pass-audit.ts';
@@ -37,6 +39,22 @@ export function comparedDataset(
       },
     }),
   };
+}
+
+/**
+ * Returns the layouts to compare after the reversed one. Small tasks are slow, and show only what a
+ * function keeps in the variables of its instance. So a program that has no state needs none. A
+ * limit in rows allows none either, since it does not bound the time to start a task.
+ */
+export async function findFurtherLayouts({
+  check,
+  functions,
+  instances,
+}: AuditContext): Promise<Layout[]> {
+  if (!instances.areFresh || check.budget.meter.countsRows) return ['shuffled'];
+  const analyzer = await loadAnalyzer(check.compiled);
+  const mayKeepState = functions.some(({ callee }) => analyzer?.mayShareState(callee));
+  return mayKeepState ? ['shuffled', 'small-tasks'] : ['shuffled'];
 }
 
 /**

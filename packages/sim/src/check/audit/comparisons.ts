@@ -22,7 +22,7 @@ import {
   type Output,
   type Variant as RunVariant,
 } from '../compare/variants.ts';
-import { compareWithReversed, type Allowance } from '../compare/whole-runs.ts';
+import { compareTwoRuns, type Allowance, type Layout } from '../compare/whole-runs.ts';
 import { describeHead } from '../engine/head.ts';
 import { compare, outputsOf } from '../harness/difference.ts';
 import type { Outcome } from '../harness/harness.ts';
@@ -145,11 +145,10 @@ async function reportDifferingPlans(
   const unlimited = new Budget(check.budget.meter, Infinity);
   let isOrderTested = true;
   for (const plan of functions.length === 0 ? [] : [{}, plain]) {
-    const result = await compareWithReversed(
+    const result = await compareTwoRuns(
       comparedDataset(context, plan),
-      rows,
+      { rows, layout: 'reversed', selection: SELECTION },
       unlimited,
-      SELECTION,
     );
     if (result.kind === 'differed') return reportDivergence(context, result);
     isOrderTested &&= result.kind === 'agreed';
@@ -163,7 +162,8 @@ async function reportDifferingPlans(
 /**
  * A shortcut for a small input, where starting a run costs more than its rows. It changes the host,
  * the sources, the tasks and the order of the rows all at once, and compares the output with the
- * audit's. If they agree, neither `HOST_COMPARISON` nor the runs of `whole-runs.ts` are needed.
+ * audit's. If they agree, and so does a run in each further layout, neither `HOST_COMPARISON` nor
+ * the runs of `whole-runs.ts` are needed.
  *
  * `audited` must be the output of a run with one task for each input.
  */
@@ -171,6 +171,7 @@ export async function agreesWithAudit(
   context: AuditContext,
   budget: Budget,
   audited: readonly Output[],
+  furtherLayouts: readonly Layout[],
 ): Promise<boolean> {
   const usual = readOutputs(audited);
   if ('cause' in usual) return false;
@@ -178,6 +179,10 @@ export async function agreesWithAudit(
     const other = await runAndRead(context, variant, Infinity, budget);
     return 'cause' in other ? 'error' : compare(usual, other);
   };
+  for (const layout of furtherLayouts) {
+    const kind = await compareWith({ layout });
+    if (kind !== null && kind !== 'order') return false;
+  }
   const onOtherHost = { host: LARGE_HOST };
   if (context.functions.length > 0) {
     const change = { ...otherSources(context.monitor), ...onOtherHost };

@@ -53,6 +53,28 @@ export type Reach = Pick<CheckedFunction, 'rows' | 'share'>;
 
 const UNREACHED: Reach = { rows: 0, share: 1 };
 
+/**
+ * Returns the rows and the share of the least covered input or function. Those that got all of
+ * their rows count as Infinity.
+ *
+ * A function after a selective filter or an aggregate gets few rows, however many are read. So a
+ * function counts the input rows that its share stands for, if those are more. For example, one
+ * that has got 2 of the 20 groups of 30,000 rows has covered 3,000.
+ */
+export function countCoveredRows(inputs: readonly Reach[], functions: readonly Reach[]): Reach {
+  const inputRows = Math.max(
+    0,
+    ...inputs.map(({ rows, share }) => (share > 0 ? rows / share : rows)),
+  );
+  const ofFunctions = functions.map(({ rows, share }) => ({
+    rows: Math.max(rows, Math.floor(share * inputRows)),
+    share,
+  }));
+  return [...inputs, ...ofFunctions]
+    .filter(({ share }) => share < 1)
+    .reduce((least, each) => (each.rows < least.rows ? each : least), { rows: Infinity, share: 1 });
+}
+
 /** Counts the rows that have reached each function. */
 export class RowCounts {
   /** The counts, by the index of the pass and then by the id of the function. */

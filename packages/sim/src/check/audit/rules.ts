@@ -55,6 +55,16 @@ const SHADOW_INTERVAL = 127;
 export const STATE_HINT =
   'Keep no variables between the calls of a function: each task has its own, and sees only some of the rows. Use distinct(), aggregate() or flatMapGroups() for what spans rows.';
 
+const START_HINT =
+  'The start() of a fold must create the whole accumulator, as in `start: () => ({ total: 0, items: [] })`. If it returns or spreads a constant, all accumulators share the arrays and objects in that constant.';
+
+/** Returns the hint for a function that keeps state, which names the variables that have changed. */
+export function stateHint(shadows: ShadowInstances): string {
+  const names = shadows.findChangedVariables().map((name) => `\`${name}\``);
+  if (names.length === 0) return STATE_HINT;
+  return `The program changes ${names.join(' and ')} while it runs. If that is a cache, its key must have every column on which the cached value depends. ${STATE_HINT}`;
+}
+
 /** What the functions of a pass share. */
 export interface RuleContext extends Pick<Check, 'locate'> {
   readonly monitor: Monitor;
@@ -165,7 +175,7 @@ export class FunctionAudit {
       if (!differ(outcome, again)) continue;
       this.#fail('state', record, {
         message: `${this.#name} keeps state between calls: it gave another result for ${this.#describe(invocation)} after other ${this.#function.unit}s`,
-        hint: STATE_HINT,
+        hint: this.#stateHint(),
         outputs: [
           { label: 'at first', ...outcome.excerpt },
           { label: 'later', ...again.excerpt },
@@ -187,7 +197,7 @@ export class FunctionAudit {
     if (own.hasThrown || shadow === null || !differ(own, shadow)) return;
     this.#fail('state', monitor.where(), {
       message: `${this.#name} keeps state between calls: its result for ${this.#describe(invocation)} depends on the ${this.#function.unit}s before it`,
-      hint: STATE_HINT,
+      hint: this.#stateHint(),
       outputs: [
         { label: 'in this task', ...own.excerpt },
         { label: 'in another task', ...shadow.excerpt },
@@ -223,6 +233,7 @@ export class FunctionAudit {
       this.#fail('purity', monitor.where(), {
         code: 'LISPING_E_IMPURE',
         message: `${this.#name} gave two results for ${this.#describe(invocation)}`,
+        ...(this.#function.isFold && { hint: this.#stateHint() }),
         outputs: [
           { label: 'first call', ...first.excerpt },
           { label: 'second call', ...second.excerpt },
@@ -282,6 +293,11 @@ export class FunctionAudit {
       ...finding,
       counterexample,
     });
+  }
+
+  /** A probe of a fold also calls its `start`, which is the usual cause of state there. */
+  #stateHint(): string {
+    return this.#function.isFold ? `${START_HINT} ${STATE_HINT}` : stateHint(this.#context.shadows);
   }
 
   get #name(): string {

@@ -6,6 +6,7 @@
 // For example, take `const now = Date.now()` at the top level, and `map((row) => now - row.start)`.
 // Changing the clock would not affect the task's own instance, which has already stored the time.
 // But an instance that was evaluated under a later clock gives another result.
+import { inspect } from 'node:util';
 import {
   errorAt,
   isLispingError,
@@ -13,10 +14,11 @@ import {
   type SourceRef,
   type UserFunction,
 } from '@lisping/core';
+import { inspectFunction } from '@lisping/runtime/host';
 import { Uses, type Change, type Monitor } from '../engine/monitor.ts';
 import type { Source } from '../instrument/conditions.ts';
 import { passVariableHint, probeValues, userReads } from '../properties/environment.ts';
-import { CAUSES, DEADLINE_HINT, HOST_HINT, retriesAt } from '../properties/retry.ts';
+import { CAUSES, DEADLINE_HINT, HOST_HINT, retriesAt, SALT_HINT } from '../properties/retry.ts';
 import { isWanted, type Check } from '../request.ts';
 import type { Counterexample } from '../result.ts';
 import type { AuditedInstances } from './audited-instances.ts';
@@ -43,9 +45,21 @@ export interface Dependence extends Variation {
 export const RETRY_HINT =
   "Compute the result only from the row and parameters. Pass the time with --param, derive random choices from a hash of the row, and name the locale, as in a.localeCompare(b, 'en-US').";
 
-function hintFor({ host, stallMs }: Change): string {
+function hintFor({ host, stallMs }: Change, source: Source): string {
   if (host !== undefined) return HOST_HINT;
+  if (source === 'random' || source === 'crypto') return `${RETRY_HINT} ${SALT_HINT}`;
   return stallMs === undefined ? RETRY_HINT : DEADLINE_HINT;
+}
+
+/** Returns the text of each variable that a function has captured, by its name. */
+function describeVariables({ callee }: UserFunction): Map<string, string> {
+  const scopes = inspectFunction(callee)?.scopes.filter(
+    ({ description }) => description !== 'Global',
+  );
+  const variables = (scopes ?? []).toReversed().flatMap(({ object }) => Object.entries(object));
+  return new Map(
+    variables.map(([name, value]) => [name, inspect(value, { customInspect: false })]),
+  );
 }
 
 export class ShadowInstances {
@@ -114,6 +128,23 @@ export class ShadowInstances {
    */
   probeUnchanged(id: number, invocation: Invocation): ProbeResult | null {
     return this.#call('usual', {}, id, invocation);
+  }
+
+  /**
+   * Returns the names of the variables that the probes have changed, such as a cache. It compares
+   * the shadow instance that has the usual conditions with a new one.
+   */
+  findChangedVariables(): string[] {
+    const used = this.#instances.get('usual') ?? [];
+    const fresh = this.#monitor.withChange({}, () => this.#evaluate({}));
+    const names = fresh.flatMap((each, id) => {
+      const after = describeVariables(used[id] ?? each);
+      const changed = [...describeVariables(each)].filter(
+        ([name, text]) => after.get(name) !== text,
+      );
+      return changed.map(([name]) => name);
+    });
+    return [...new Set(names)];
   }
 
   /**
@@ -189,7 +220,7 @@ export class ShadowInstances {
       change,
       instance: JSON.stringify(change),
       labels,
-      hint: hintFor(change),
+      hint: hintFor(change, source),
       where: undefined,
     }));
     this.#bySource.set(source, variations);

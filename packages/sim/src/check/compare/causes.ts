@@ -1,5 +1,5 @@
-// Finds out why the two runs of `whole-runs.ts` have given different outputs. The second run
-// differs from the first in three ways at once, so further runs change only one of them:
+// Finds out why two runs of `whole-runs.ts` have given different outputs. The second run differs
+// from the first in up to three ways at once, so further runs change only one of them:
 //
 // 1. If the program has read a source, such as the clock, the first run is repeated with the other
 //    sources. If its output changes, they are the cause.
@@ -8,7 +8,7 @@
 // 3. Otherwise the cause is the order of the rows.
 import type { TaskFailure } from '../engine/engine.ts';
 import type { DifferingLines } from './output-difference.ts';
-import { otherSources, type ComparedProgram, type Variant } from './variants.ts';
+import type { ComparedProgram, Variant } from './variants.ts';
 
 /** The cause is `unknown` if a further run could not finish. */
 export type Cause = 'sources' | 'division' | 'order' | 'unknown';
@@ -36,19 +36,22 @@ type CompareWithFirst = (variant: Variant) => Promise<RunDifference | 'same' | '
  */
 export async function findCause(
   program: ComparedProgram,
-  { variants: [first, reversed], ...difference }: Omit<ExplainedDifference, 'cause'>,
+  { variants: [first, second], ...difference }: Omit<ExplainedDifference, 'cause'>,
   compareWithFirst: CompareWithFirst,
 ): Promise<ExplainedDifference> {
   const { monitor } = program;
-  const startsTask = program.findSuspects?.(first, reversed);
+  const { layout, change } = second;
+  const startsTask = layout === 'reversed' ? program.findSuspects?.(first, second) : undefined;
   const divided: Variant = { ...first, layout: 'many-tasks', startsTask };
-  const tests: [Cause, Variant][] = [['division', divided]];
-  if (monitor.hasReadSource || monitor.sourcesRead().length > 0)
-    tests.unshift(['sources', { ...first, change: otherSources(monitor) }]);
+  const keepsOrder = layout === 'small-tasks';
+  const tests: [Cause, Variant][] = keepsOrder ? [] : [['division', divided]];
+  if (change !== undefined && (monitor.hasReadSource || monitor.sourcesRead().length > 0))
+    tests.unshift(['sources', { ...first, change }]);
   for (const [cause, variant] of tests) {
     const own = await compareWithFirst(variant);
-    if (own === 'unknown') return { ...difference, cause: 'unknown', variants: [first, reversed] };
+    if (own === 'unknown') return { ...difference, cause: 'unknown', variants: [first, second] };
     if (own !== 'same') return { ...own, cause, variants: [first, variant] };
   }
-  return { ...difference, cause: 'order', variants: [divided, reversed] };
+  if (keepsOrder) return { ...difference, cause: 'division', variants: [first, second] };
+  return { ...difference, cause: 'order', variants: [divided, second] };
 }

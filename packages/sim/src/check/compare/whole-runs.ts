@@ -10,13 +10,17 @@
 // large input, a first comparison takes only a few rows. Its cost tells how many the next one can
 // afford, and its result stands if the next one is late.
 //
-// The comparison misses a bug that gives the same output in both runs, as a cache with too short a
-// key often does. A difference shows rows of the output, and not the input rows that have caused
-// it.
+// Reversal keeps neighbors together, and leaves the middle row of a key in the middle. So if time
+// is left, further runs are compared with the first. One has shuffled rows. Another has hundreds of
+// small tasks, so that a rare row is likely to be the first to fill a cache with too short a key.
+//
+// A difference shows rows of the output, and not the input rows that have caused it.
 import { Budget } from '../budget.ts';
 import type { TaskFailure } from '../engine/engine.ts';
 import { describeHead, type Head } from '../engine/head.ts';
+import type { Change } from '../engine/monitor.ts';
 import { isFromProgram } from '../error-origin.ts';
+import { ROWS_MIN, type Overtime, type Shortfall } from '../evidence.ts';
 import type { ComparedRows } from '../result.ts';
 import { findCause, type ExplainedDifference, type RunDifference } from './causes.ts';
 import { findDifferingLines } from './output-difference.ts';
@@ -62,6 +66,14 @@ const UNPROVEN_SHARE = 1 / 2;
  * Finding a cause takes up to two runs. They may take this many times as long as the comparison.
  */
 const CAUSE_FACTOR = 1.5;
+/**
+ * A further run is abandoned once it has taken this many times as long as the comparison before it,
+ * plus `ms`. Small tasks are too slow for a program that is slow to evaluate.
+ */
+const FURTHER_RUN = { factor: 2, ms: 8000 };
+
+/** The layout of a run that is compared with the first. */
+export type Layout = Exclude<Head['layout'], 'one-task' | 'many-tasks'>;
 
 /**
  * What the comparisons may spend, and what an earlier run of the program has shown of its input.
@@ -81,6 +93,8 @@ export interface Allowance {
 /** Two runs whose outputs differ. */
 export interface Divergence extends ExplainedDifference {
   readonly kind: 'differed';
+  /** The layout of the run that has differed from the first. */
+  readonly layout: Layout;
   /** What the runs have left out. Both fields are undefined for runs on everything. */
   readonly scope: {
     /** Describes the rows that they have read, as in "the first 100 rows of each input". */
@@ -96,52 +110,78 @@ export type Problem =
   /** The first run has ended with an error that a real run would have too. */
   | ({ readonly kind: 'failed' } & TaskFailure)
   /** The second run has hung, although the first has finished. */
-  | ({ readonly kind: 'hung' } & TaskFailure);
+  | ({ readonly kind: 'hung'; readonly layout: Layout } & TaskFailure);
 
 export interface WholeRunResult {
   /** The most rows on which the runs have agreed, which may be none. */
   readonly compared: ComparedRows;
   /** Present if a comparison on more rows has found a problem. */
   readonly problem?: Problem;
+  readonly shortfall?: Shortfall | undefined;
 }
 
-/** Compares two runs on more and more rows, until they have covered all rows or the budget. */
+/**
+ * Compares two runs on more and more rows, until they have covered all rows or the budget. The
+ * second run has the first of the layouts. The others get the time that is left.
+ */
 export async function compareWholeRuns(
   program: ComparedProgram,
   allowance: Allowance,
+  [layout, ...furtherLayouts]: readonly [Layout, ...Layout[]],
 ): Promise<WholeRunResult> {
-  const { budget } = allowance;
-  const { meter } = budget;
-  const graceEnd = allowance.mayOverrun ? meter.read() + FIRST_RESULT_SHARE * meter.limit : 0;
-  const sizer = new Sizer(allowance);
+  const sizer = new Sizer(allowance, program.check.overtime);
+  let agreed: Agreed | undefined;
   let compared: ComparedRows = { records: 0, isWhole: false };
   let obstacle: string | undefined;
-  for (let rows = sizer.next(); rows !== null; rows = sizer.next()) {
-    const own =
-      compared.records > 0 ? budget.part(1) : extendedTo(graceEnd, budget.part(UNPROVEN_SHARE));
-    if (own.isSpent()) break;
-    const result = await compareWithReversed(program, rows, own);
+  /** The program's error on a part of the input, which may come from a missing row. */
+  let errorOnPart: string | undefined;
+  for (let next = sizer.next(); next !== null; next = sizer.next()) {
+    const { rows, budget } = next;
+    const result = await compareTwoRuns(program, { rows, layout }, budget);
     switch (result.kind) {
       case 'differed':
       case 'failed':
       case 'hung':
         return { compared, problem: result };
       case 'agreed':
-        compared = result.extent;
-        if (compared.isWhole || rows === Infinity) return { compared };
-        sizer.noteAgreed(Math.min(rows, compared.records), own, result.hasReadAll);
+        agreed = result;
+        compared = result.first.extent;
+        sizer.noteAgreed(result);
         break;
       case 'late':
         sizer.noteUnfinished(rows);
         break;
       case 'threw':
-        // On a part of the input, the program's own error may come from a missing row.
         if (rows === Infinity || !isFromProgram(result.error)) obstacle = result.error.message;
+        else errorOnPart = result.error.message;
         sizer.noteThrown(rows);
         break;
     }
   }
-  return { compared: { ...compared, ...(obstacle && { obstacle }) } };
+  const problem = agreed && (await compareFurther(program, agreed, furtherLayouts, allowance));
+  if (problem !== undefined) return { compared, problem };
+  if (compared.isWhole) return { compared };
+  const { shortfall } = sizer;
+  // The comparison cannot apply to a program that needs all rows, unless there is time for all.
+  if (shortfall !== undefined) obstacle ??= errorOnPart;
+  return obstacle === undefined ? { compared, shortfall } : { compared: { ...compared, obstacle } };
+}
+
+/** Compares a run in each layout with the first run of a comparison, while time is left. */
+async function compareFurther(
+  program: ComparedProgram,
+  { first, rows, cost }: Agreed,
+  layouts: readonly Layout[],
+  { budget }: Allowance,
+): Promise<Problem | undefined> {
+  for (const layout of layouts) {
+    const own = budget.take(FURTHER_RUN.factor * cost + FURTHER_RUN.ms);
+    // A run takes at least half as long as the two of the comparison.
+    if (own.left < cost / 2) break;
+    const result = await compareWithFirst(program, first, { rows, layout }, undefined, own);
+    if (result.kind === 'differed' || result.kind === 'hung') return result;
+  }
+  return undefined;
 }
 
 function extendedTo(end: number, budget: Budget): Budget {
@@ -157,6 +197,9 @@ function extendedTo(end: number, budget: Budget): Budget {
  */
 class Sizer {
   readonly #allowance: Allowance;
+  readonly #overtime: Overtime;
+  /** The reading of the meter until which a first comparison may run, even beyond the budget. */
+  readonly #graceEnd: number;
   /** The last comparison whose runs have agreed. */
   #agreed: { readonly rows: number; readonly costPerRow: number } | undefined;
   /** The number of comparisons whose runs have agreed. */
@@ -165,19 +208,50 @@ class Sizer {
   #rowsMax = Infinity;
   #needsAllRows = false;
   /**
-   * True if a comparison has read every row, but has ended a loop early. A comparison with a limit
-   * on its rows always ends a loop after two rounds. So raising that limit would change nothing,
+   * True if a comparison has read every row. It may still have ended a loop early, as a comparison
+   * with a limit on its rows always does after two rounds. Raising that limit would change nothing,
    * and only a comparison without a limit can get further.
    */
   #hasReadAll = false;
+  #isDone = false;
 
-  constructor(allowance: Allowance) {
+  constructor(allowance: Allowance, overtime: Overtime) {
+    const { meter } = allowance.budget;
     this.#allowance = allowance;
+    this.#overtime = overtime;
+    this.#graceEnd = allowance.mayOverrun ? meter.read() + FIRST_RESULT_SHARE * meter.limit : 0;
   }
 
-  /** Returns Infinity for all rows, or null if no further comparison is worthwhile. */
-  next(): number | null {
-    this.#allowance.budget.meter.read();
+  /** Undefined once a comparison has had enough rows. */
+  get shortfall(): Shortfall | undefined {
+    const { costPerRow, measuredRows, hasMeasuredAll } = this.#allowance;
+    const rows = this.#agreed?.rows ?? 0;
+    if (this.#hasReadAll || rows >= ROWS_MIN) return undefined;
+    const needed = Math.min(ROWS_MIN, hasMeasuredAll ? measuredRows : Infinity);
+    const cost = needed * (this.#agreed?.costPerRow ?? TWO_RUNS_COST_FACTOR * costPerRow);
+    return { step: 'comparison', rows, cost };
+  }
+
+  /**
+   * Returns the rows and the budget of the next comparison, or null if none is worthwhile. `rows`
+   * is Infinity for all rows. If the budget has not sufficed for enough rows, a last comparison
+   * takes just those, in overtime.
+   */
+  next(): { readonly rows: number; readonly budget: Budget } | null {
+    if (this.#isDone) return null;
+    const { budget } = this.#allowance;
+    const own = this.#agreed
+      ? budget.part(1)
+      : extendedTo(this.#graceEnd, budget.part(UNPROVEN_SHARE));
+    const rows = this.#nextRows();
+    if (rows !== null && !own.isSpent()) return { rows, budget: own };
+    this.#isDone = true;
+    const { shortfall } = this;
+    if (shortfall === undefined || budget.meter.countsRows) return null;
+    return { rows: ROWS_MIN, budget: this.#overtime.budgetFor(shortfall) };
+  }
+
+  #nextRows(): number | null {
     const wanted = this.#needsAllRows ? Infinity : this.#affordableRows();
     const rows = Math.floor(Math.min(wanted, this.#rowsMax));
     if (this.#hasReadAll && rows !== Infinity) return null;
@@ -205,12 +279,12 @@ class Sizer {
     return (needsMeasuring ? MEASURING_SHARE : PLANNED_SHARE) * rows;
   }
 
-  /** `budget` is the part with which the comparison began. */
-  noteAgreed(rows: number, budget: Budget, hasReadAll: boolean): void {
-    budget.meter.read();
+  noteAgreed({ first: { extent, hasReadAll }, rows: rowsMax, cost }: Agreed): void {
+    const rows = Math.min(rowsMax, extent.records);
     this.#comparisons++;
     this.#hasReadAll = hasReadAll;
-    this.#agreed = { rows, costPerRow: Math.max(1, budget.spent) / rows };
+    this.#isDone ||= extent.isWhole || rowsMax === Infinity;
+    this.#agreed = { rows, costPerRow: Math.max(1, cost) / rows };
   }
 
   noteUnfinished(rows: number): void {
@@ -228,48 +302,74 @@ class Sizer {
   }
 }
 
-/** Two runs that have given the same output. */
-type Agreed = { readonly kind: 'agreed' } & Pick<Finished, 'extent' | 'hasReadAll'>;
+/** The rows of each input on which two runs are compared, and the layout of the second run. */
+interface Comparison extends Pick<Variant, 'selection'> {
+  readonly rows: number;
+  readonly layout: Layout;
+}
 
-/** Compares the two runs on `rows` rows of each input. */
-export async function compareWithReversed(
+/** Two runs that have given the same output. */
+interface Agreed {
+  readonly kind: 'agreed';
+  readonly first: FirstRun;
+  readonly rows: number;
+  /** What the runs have spent. */
+  readonly cost: number;
+}
+
+/** The run that reads the rows in order, in one task. */
+type FirstRun = Finished & { readonly variant: Variant };
+
+/** Compares the first run with one that has another layout and other sources. */
+export async function compareTwoRuns(
   program: ComparedProgram,
-  rows: number,
+  comparison: Comparison,
   budget: Budget,
-  selection: Head['selection'] = 'first-rows',
 ): Promise<Agreed | Problem | Unfinished> {
-  const { monitor, inputs } = program;
-  const inOrder: Variant = { selection, layout: 'one-task' };
+  const { rows, selection } = comparison;
+  const variant: Variant = { selection, layout: 'one-task' };
   // The first run is the cheaper one, so if it needs half of the budget, the second would be late.
-  const first = await runVariant(program, inOrder, rows, budget.part(1 / 2));
+  const first = await runVariant(program, variant, rows, budget.part(1 / 2));
   if (first.kind === 'threw' && first.isCertain) return { ...first, kind: 'failed' };
   if (first.kind !== 'finished') return first;
+  const change = otherSources(program.monitor);
+  return await compareWithFirst(program, { ...first, variant }, comparison, change, budget);
+}
 
-  const reversed: Variant = { selection, layout: 'reversed', change: otherSources(monitor) };
-  const second = await runVariant(program, reversed, rows, budget);
+async function compareWithFirst(
+  program: ComparedProgram,
+  first: FirstRun,
+  { rows, layout, selection = 'first-rows' }: Comparison,
+  change: Change | undefined,
+  budget: Budget,
+): Promise<Agreed | Problem | Unfinished> {
+  const { meter } = budget;
+  const variant: Variant = { selection, layout, ...(change && { change }) };
+  const second = await runVariant(program, variant, rows, budget);
   if (second.kind === 'threw' && second.error.code === 'LISPING_E_TASK_STUCK')
-    return { ...second, kind: 'hung', isCertain: true };
+    return { ...second, kind: 'hung', layout, isCertain: true };
   const difference = compareRuns(first, second);
-  if (difference === 'same') return { ...first, kind: 'agreed' };
+  meter.read();
+  if (difference === 'same') return { kind: 'agreed', first, rows, cost: budget.spent };
   if (difference === 'unknown') return second.kind === 'threw' ? second : { kind: 'late' };
 
   // A failure is worth more than the limit, so the runs that find its cause may exceed it.
-  const { meter } = budget;
   const forCause = new Budget(
     meter,
     Math.max(meter.limit, meter.read() + CAUSE_FACTOR * budget.spent),
   );
   const explained = await findCause(
     program,
-    { ...difference, variants: [inOrder, reversed] },
-    async (variant) => compareRuns(first, await runVariant(program, variant, rows, forCause)),
+    { ...difference, variants: [first.variant, variant] },
+    async (other) => compareRuns(first, await runVariant(program, other, rows, forCause)),
   );
-  const describeRead = (noun: string): string => describeHead({ rows, selection }, inputs, noun);
+  const describeRead = (noun: string): string =>
+    describeHead({ rows, selection }, program.inputs, noun);
   const scope = {
     describeRead: first.hasReadAll ? undefined : describeRead,
     rounds: first.extent.rounds,
   };
-  return { ...explained, kind: 'differed', scope };
+  return { ...explained, kind: 'differed', layout, scope };
 }
 
 /** Compares another run of the same rows with the first, which has finished. */

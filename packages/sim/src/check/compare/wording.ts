@@ -3,7 +3,6 @@ import { plural } from '@lisping/core';
 import type { Monitor } from '../engine/monitor.ts';
 import type { Finding } from '../properties/invariance.ts';
 import { CAUSES } from '../properties/retry.ts';
-import type { Cause } from './causes.ts';
 import type { DifferingLines } from './output-difference.ts';
 import { withSortedProperties } from './property-order.ts';
 import type { Divergence } from './whole-runs.ts';
@@ -28,11 +27,12 @@ interface Diagnosis {
 
 /** Returns the failure for a divergence, with the lines that differ and how to narrow it down. */
 export function describeDivergence(
-  { cause, lines, scope }: Divergence,
+  divergence: Divergence,
   { message, advice, mayKeepState }: Diagnosis,
   terms: Terms,
 ): Finding {
-  const [usual, changed] = labelsOf(cause, terms);
+  const { lines, scope } = divergence;
+  const [usual, changed] = labelsOf(divergence, terms);
   const outputs = [
     { label: usual, ...lines[0] },
     { label: changed, ...lines[1] },
@@ -57,16 +57,20 @@ export function describeSources(monitor: Monitor): string {
   return sources.join(', or on ') || 'the clock, on random numbers or on the default locale';
 }
 
-function labelsOf(cause: Cause, { input }: Terms): readonly [string, string] {
+function labelsOf({ cause, layout }: Divergence, { input }: Terms): readonly [string, string] {
+  const isReversed = layout === 'reversed';
   switch (cause) {
     case 'sources':
       return ['first attempt', 'retry'];
     case 'division':
       return ['in one task', 'in several tasks'];
     case 'order':
-      return [`${input}s in order`, `${input}s in reverse order`];
+      if (isReversed) return [`${input}s in order`, `${input}s in reverse order`];
+      return input === 'row'
+        ? ['rows in order', 'rows shuffled']
+        : ['values in order', 'values shuffled'];
     case 'unknown':
-      return ['in order, in one task', 'reversed, in several tasks'];
+      return ['in order, in one task', `${isReversed ? 'reversed' : 'shuffled'}, in several tasks`];
   }
 }
 

@@ -17,6 +17,7 @@ import {
 } from '@lisping/core';
 import { pathsOf, type Engine, type PassPlan, type PassResult } from '@lisping/runtime/driver';
 import { bufferBytesThatFit } from '@lisping/runtime/host';
+import { Draws } from '@lisping/runtime/host/instruments';
 import { makeTemporaryDirectory, type FileRef } from '@lisping/storage/io';
 import { isOutOfBudget, type Budget } from '../budget.ts';
 import { totalBytes, type Check } from '../request.ts';
@@ -247,9 +248,16 @@ export class BudgetedEngine implements Engine {
     return later.some(hasCustomFold) ? Math.min(1, reduces) : reduces;
   }
 
-  /** The direction in which a pass reads its inputs, and the records of each. */
+  /**
+   * The direction in which a pass reads its inputs, and the records of each. The `map` of a job may
+   * rely on the order of its file, so a shuffled run of a job shuffles the reducer's values instead.
+   */
   get #direction(): Direction {
-    return this.#options.head?.layout === 'reversed' ? 'backward' : 'forward';
+    const { compiled, settings } = this.#check;
+    const layout = this.#options.head?.layout;
+    if (layout === 'shuffled' && compiled.kind === 'dataset')
+      return new Draws(settings.seed, 'row order');
+    return layout === 'reversed' ? 'backward' : 'forward';
   }
 
   /** Returns the direction of a task's stage. It orders both the tasks and the records of each. */
@@ -433,8 +441,9 @@ export class BudgetedEngine implements Engine {
   }
 
   /** Runs a task of a compared run, which may spend all of the run's budget. */
-  async #runCompared(pass: RunningPass, task: Task, { layout }: Head): Promise<RowsRead> {
-    if (task.kind === 'map' && isDivided(layout)) return await this.#runDivided(pass, task);
+  async #runCompared(pass: RunningPass, task: Task, head: Head): Promise<RowsRead> {
+    if (task.kind === 'map' && isDivided(head.layout))
+      return await this.#runDivided(pass, task, head);
     if (task.kind === 'map' && !tasksSpanFiles(pass.plan)) return await this.#runByFile(pass, task);
     return pass.runner.runUnsampled(task, this.#options.budget);
   }
@@ -455,15 +464,19 @@ export class BudgetedEngine implements Engine {
   }
 
   /** Runs a map task as several tasks, each on a range of its records. */
-  async #runDivided({ plan, runner, observer }: RunningPass, task: MapTask): Promise<RowsRead> {
-    const { budget, head } = this.#options;
+  async #runDivided(
+    { plan, runner, observer }: RunningPass,
+    task: MapTask,
+    head: Head,
+  ): Promise<RowsRead> {
+    const { budget } = this.#options;
     const direction = this.#directionOf(task);
     const sideBytes = Object.values(plan.sideFiles).reduce((sum, { size }) => sum + size, 0);
-    const isStart = (offset: number): boolean => head?.startsTask?.(plan.index, offset) ?? false;
+    const isStart = (offset: number): boolean => head.startsTask?.(plan.index, offset) ?? false;
     const { spool, read, starts } = runner.spool(task, budget, isStart);
     try {
       const fileStarts = tasksSpanFiles(plan) ? [] : spool.fileStarts;
-      const ranges = divideRows(spool.length, sideBytes, [...fileStarts, ...starts]);
+      const ranges = divideRows(spool.length, head.layout, sideBytes, [...fileStarts, ...starts]);
       for (const range of inDirection(ranges, direction)) {
         await observer.prepare();
         const files = spool.read(range, direction);

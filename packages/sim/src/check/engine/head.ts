@@ -3,8 +3,9 @@
 //
 // For example, a head of 100 rows is a single task with the layout `one-task`. With `many-tasks`,
 // the same rows go to six tasks, which end after the rows 3, 21, 50, 88, 97 and 100. With
-// `reversed`, these six tasks come in the opposite order, and each reads its rows backward. A
-// correct program gives the same rows in all three cases.
+// `reversed`, these six tasks come in the opposite order, and each reads its rows backward. With
+// `shuffled`, the seed orders the tasks and their rows, and with `small-tasks`, each has 16 rows.
+// A correct program gives the same rows in all these cases.
 import { plural, type TaskSlices } from '@lisping/core';
 import type { ResolvedInputs } from '@lisping/runtime/driver';
 import type { FileRef } from '@lisping/storage/io';
@@ -24,7 +25,7 @@ export interface Head {
    */
   readonly selection: 'first-rows' | 'several-files';
   /** How the selected rows are divided and ordered. Runs that differ only in this must agree. */
-  readonly layout: 'one-task' | 'many-tasks' | 'reversed';
+  readonly layout: 'one-task' | 'many-tasks' | 'reversed' | 'shuffled' | 'small-tasks';
   /**
    * The locations of the files that the optimizer skips. With `several-files`, a run without the
    * optimizer also reads rows from some of these, so that a wrongly skipped file changes its
@@ -50,6 +51,8 @@ const EARLY_CUTS = [3, 21, 147, 1029, 7203];
  * divided too.
  */
 const LATE_CUTS = [1 / 2, 7 / 8, 31 / 32];
+/** The layout `small-tasks` has at most this many tasks for an input, of at least this size. */
+const SMALL_TASKS = { countMax: 500, rowsMin: 16 };
 /** Every task loads the side files. If they are larger than this, there are only two tasks. */
 const CHEAP_SIDE_BYTES = 2 ** 20;
 
@@ -100,14 +103,19 @@ export function headTasks(
  */
 export function divideRows(
   rows: number,
+  layout: Head['layout'],
   sideBytes: number,
   starts: readonly number[],
 ): RecordRange[] {
-  const cuts =
-    sideBytes > CHEAP_SIDE_BYTES
-      ? [Math.ceil(rows / 2)]
-      : [...EARLY_CUTS, ...LATE_CUTS.map((fraction) => Math.ceil(fraction * rows))];
+  const cuts = sideBytes > CHEAP_SIDE_BYTES ? [Math.ceil(rows / 2)] : chooseCuts(rows, layout);
   const inner = [...cuts, ...starts].filter((cut) => cut > 0 && cut < rows);
   const ends = [...new Set(inner.sort((a, b) => a - b)), rows];
   return ends.map((end, at) => ({ start: ends[at - 1] ?? 0, end }));
+}
+
+function chooseCuts(rows: number, layout: Head['layout']): number[] {
+  if (layout !== 'small-tasks')
+    return [...EARLY_CUTS, ...LATE_CUTS.map((fraction) => Math.ceil(fraction * rows))];
+  const size = Math.max(SMALL_TASKS.rowsMin, Math.ceil(rows / SMALL_TASKS.countMax));
+  return Array.from({ length: Math.ceil(rows / size) }, (_, task) => task * size);
 }

@@ -123,8 +123,7 @@ export class Monitor implements Auditor {
    * `process.exit()`.
    */
   runTask<T>(budget: Budget, change: Change, task: (tracker: Tracker) => T): T {
-    const { countsRows } = this.meter;
-    const expectedMs = countsRows ? 0 : Math.min(budget.left, EXPECTED_MS_MAX);
+    const expectedMs = this.meter.toClockMs(Math.min(budget.left, EXPECTED_MS_MAX));
     const rewind = this.meter.checkpoint();
     const start = (tracker: Tracker): T => {
       rewind();

@@ -1,6 +1,6 @@
 // Stores the records of one input, so that map tasks can read them in another order. A format can
 // only parse forward, and a gzip file only from its start, so the records are parsed first and read
-// backward afterward.
+// backward or shuffled afterward.
 //
 // The records are stored in blocks. To read records 0 to 9,999 backward, a task loads the last
 // block, gives its records to `map` from the last to the first, and then loads the block before it.
@@ -23,6 +23,7 @@ import {
   type RowCodec,
   type RowWriter,
 } from '@lisping/core';
+import type { Draws } from '@lisping/runtime/host/instruments';
 import { createFileWriter } from '@lisping/storage/io';
 
 /** The most memory for the records that are not written to files. */
@@ -39,7 +40,8 @@ const COPIED_CLASSES = new Set<unknown>([
 /** The types of the primitive values that a row can have. `typeof null` is `object`. */
 const ENCODED_TYPES = new Set(['string', 'number', 'boolean', 'bigint', 'object']);
 
-export type Direction = 'forward' | 'backward';
+/** The order of tasks, blocks and records. `Draws` shuffle them. */
+export type Direction = 'forward' | 'backward' | Draws;
 
 /** The numbers of the records from `start` up to `end`, which it excludes. */
 export interface RecordRange {
@@ -62,7 +64,8 @@ interface Entry {
 /** Consecutive records of one input file. */
 interface Block extends RecordRange {
   readonly origin: RecordOrigin;
-  readonly load: () => readonly Entry[];
+  /** Returns the entries from `start` up to `end`, which count from the block's first. */
+  readonly load: (start: number, end: number) => readonly Entry[];
 }
 
 export class Spool {
@@ -149,7 +152,10 @@ export class Spool {
     const entries = this.#held;
     this.#held = [];
     // The watchdog may restart a task, which must not get the records that it has modified.
-    return () => entries.map(({ record, offset }) => ({ record: cloneValue(record), offset }));
+    return (start, end) =>
+      entries
+        .slice(start, end)
+        .map(({ record, offset }) => ({ record: cloneValue(record), offset }));
   }
 
   #writeEncoded(): Block['load'] {
@@ -163,7 +169,7 @@ export class Spool {
       file.close();
     }
     this.#encoded.length = 0;
-    return () => this.#decode(readFileSync(path));
+    return (start, end) => this.#decode(readFileSync(path)).slice(start, end);
   }
 
   #decode(bytes: Uint8Array): Entry[] {
@@ -182,7 +188,7 @@ export class Spool {
     const blocks = this.#blocks.filter(({ start, end }) => start < range.end && end > range.start);
     return inDirection(blocks, direction).map(({ start, origin, load }) =>
       asMapFile(origin, (emit) => {
-        const entries = load().slice(Math.max(0, range.start - start), range.end - start);
+        const entries = load(Math.max(0, range.start - start), range.end - start);
         for (const { record, offset } of inDirection(entries, direction)) emit(record, offset);
       }),
     );
@@ -195,7 +201,20 @@ export class Spool {
 }
 
 export function inDirection<T>(items: readonly T[], direction: Direction): readonly T[] {
-  return direction === 'forward' ? items : items.toReversed();
+  if (direction === 'forward') return items;
+  if (direction === 'backward') return items.toReversed();
+  return sortedByRank(items, (_, index) => direction.bits(index));
+}
+
+/** Returns the items in ascending order of their ranks, each of which is computed once. */
+export function sortedByRank<T>(
+  items: readonly T[],
+  rank: (item: T, index: number) => number,
+): T[] {
+  return items
+    .map((item, index) => ({ item, rank: rank(item, index) }))
+    .sort((a, b) => a.rank - b.rank)
+    .map(({ item }) => item);
 }
 
 /** Returns a file without bytes, whose parser emits its records when it ends. */

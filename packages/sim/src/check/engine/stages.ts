@@ -9,6 +9,7 @@ import type { PassPlan } from '@lisping/runtime/driver';
 import type { FileRef } from '@lisping/storage/io';
 import type { Check } from '../request.ts';
 import { headTasks, type Head } from './head.ts';
+import { sortedByRank } from './spool.ts';
 import { mapTask, type Task } from './tasks.ts';
 
 /**
@@ -127,8 +128,5 @@ export function inSpreadOrder<T>(items: readonly T[]): T[] {
       rank += (bits & 1) * weight;
     return rank;
   };
-  return items
-    .map((item, index) => ({ item, rank: rankOf(index) }))
-    .sort((a, b) => a.rank - b.rank)
-    .map(({ item }) => item);
+  return sortedByRank(items, (_, index) => rankOf(index));
 }

@@ -1,8 +1,9 @@
-// Implements `lisping check` for a job or a pipeline. The check has two phases:
+// Implements `lisping check` for a job or a pipeline. The check has three phases:
 //
 // 1. Each property is tested on a sample of a few thousand records (`sampling-engine.ts`).
 // 2. If the job has passed, and the sample is not its whole input, two whole runs are compared in
 //    the time that remains (`compare/`).
+// 3. If time is still left, the properties are tested on larger samples (`growing-sample.ts`).
 //
 // The second phase adds records, and no demands. It fails a job only for what the first phase would
 // also reject, had its sample held the same records (`blame.ts`).
@@ -12,27 +13,29 @@
 // records, which can be split anywhere, whatever their format, and which stay well-formed when they
 // are shrunk. They run the job dozens of times, so they get only a sample.
 //
-// How many records the second phase compares depends on the machine. So `sim` leaves that phase
-// out, and so does `toPassCheck` unless it is given a time limit.
+// How many records the later phases get depends on the speed of the machine, so `sim` leaves them
+// out.
 import type { ErrorCode } from '@lisping/core';
 import {
+  compareTwoRuns,
   compareWholeRuns,
-  compareWithReversed,
+  type Allowance,
   type Divergence,
   type Problem,
   type WholeRunResult,
 } from '../compare/whole-runs.ts';
 import type { TaskFailure } from '../engine/engine.ts';
 import { withPlace } from '../error-origin.ts';
+import type { Tested } from '../evidence.ts';
 import { errorFinding, sideEffectOfTask } from '../properties/errors.ts';
 import { recordsAt } from '../records.ts';
 import type { Check } from '../request.ts';
 import type { CheckResult, ComparedRows, PropertyResult } from '../result.ts';
-import { failOnProvenBugs, propertyWarnings, toFailedResult } from '../verdict.ts';
+import { hasPassed, propertyWarnings, toFailedResult } from '../verdict.ts';
 import { blameDivergence, isInCombiner, type Obstacle } from './blame.ts';
 import { ComparedJob } from './compared-job.ts';
+import { checkFirstSample, growSample } from './growing-sample.ts';
 import { propertyOf } from './properties/runs.ts';
-import { checkSamples } from './sampling-engine.ts';
 
 /**
  * The errors that come from the memory or the temporary files of the check, and not from the job.
@@ -48,6 +51,9 @@ const SLOW_CALL: Obstacle = {
   obstacle:
     'One call of reduce(), combine() or a cleanup function did not return in time, so it is slow or never ends',
 };
+
+/** The layouts in which each map task of a job reads its records forward, as on a cluster. */
+const FORWARD_LAYOUTS = ['shuffled', 'small-tasks'] as const;
 
 const NO_OUTPUT_HINT =
   'The whole input gives no output either. If the function returns its result, call emit(key, value) instead.';
@@ -65,35 +71,76 @@ type Judgment =
       readonly property: PropertyResult;
     };
 
-export async function checkJob(check: Check): Promise<CheckResult> {
+/** The whole runs of a job, and what they have shown. */
+interface JudgedRuns {
+  readonly runs: WholeRunResult;
+  readonly judgment: Judgment;
+}
+
+export async function checkJob(check: Check): Promise<Tested> {
   const { settings, budget } = check;
-  const { result, cost } = await checkSamples(check);
-  const keepsToSample = settings.keepsToSample === true || budget.meter.countsRows;
-  if (!hasPassed(result, check) || result.sample.isWhole || keepsToSample) return result;
+  const first = await checkFirstSample(check);
+  const { result } = first;
+  if (!hasPassed(result, settings) || result.sample.isWhole || budget.meter.countsRows)
+    return first;
 
   const job = new ComparedJob(check);
   const measuredRows = Math.max(1, result.passes[0]?.recordsIn ?? 0);
-  const runs = await compareWholeRuns(job, {
+  const { runs, judgment } = await compareJob(job, result, {
     budget,
     mayOverrun: false,
-    costPerRow: Math.max(1, cost) / measuredRows,
+    costPerRow: Math.max(1, first.scanCost) / measuredRows,
     measuredRows,
     hasMeasuredAll: false,
   });
-  const sampled = reviseEmptySampleWarning(result, runs, job.hasOutput);
-  const checked = withJudgment(sampled, judge(runs, job), check);
-  const differsOnPart =
-    runs.problem?.kind === 'differed' && runs.problem.scope.describeRead !== undefined;
-  if (hasPassed(checked, check) || !differsOnPart) return checked;
+  const withRuns = (sampled: CheckResult): CheckResult =>
+    withJudgment(reviseEmptySampleWarning(sampled, runs, job.hasOutput), judgment, check);
+  if (!hasPassed(withRuns(result), settings)) return { result: withRuns(result) };
+
+  const last = await growSample(check, first);
+  if (!hasPassed(last.result, settings)) return last;
+  const shortfall = last.result.sample.isWhole ? undefined : (last.shortfall ?? runs.shortfall);
+  return { result: withRuns(last.result), shortfall };
+}
+
+/** Compares the whole runs of a job, whose result on its sample is `sampled`. */
+async function compareJob(
+  job: ComparedJob,
+  sampled: CheckResult,
+  allowance: Allowance,
+): Promise<JudgedRuns> {
+  const { check } = job;
+  const judged = (runs: WholeRunResult): JudgedRuns => ({ runs, judgment: judge(runs, job) });
+  let found = judged(await compareWholeRuns(job, allowance, ['reversed', ...FORWARD_LAYOUTS]));
+  const { problem: ofReversal } = found.runs;
+  if (
+    found.judgment.kind === 'none' &&
+    ofReversal?.kind !== 'failed' &&
+    ofReversal?.layout === 'reversed'
+  ) {
+    // A `map` may rely on the order of its file. The other layouts read each file forward.
+    const { obstacle } = found.judgment.compared;
+    const forward = await compareWholeRuns(job, allowance, FORWARD_LAYOUTS);
+    found = judged({
+      ...forward,
+      compared: { ...(obstacle && { obstacle }), ...forward.compared },
+    });
+  }
+  const { problem } = found.runs;
+  const differsOnPart = problem?.kind === 'differed' && problem.scope.describeRead !== undefined;
+  if (!differsOnPart || hasPassed(withJudgment(sampled, found.judgment, check), check.settings))
+    return found;
 
   // The runs have differed on the first records, whose number depends on the speed of the machine.
   // That may be chance: the sum of just these records may lie where it is rounded up in one order,
   // and down in the other. So the whole input decides, if there is time to compare it.
-  const ofAll = await compareWithReversed(job, Infinity, budget.part(1));
-  if (ofAll.kind === 'late' || ofAll.kind === 'threw') return checked;
-  if (ofAll.kind === 'failed' && isSlowCall(ofAll, job)) return checked;
-  const final = ofAll.kind === 'agreed' ? { compared: ofAll.extent } : { ...runs, problem: ofAll };
-  return withJudgment(sampled, judge(final, job), check);
+  const comparison = { rows: Infinity, layout: problem.layout };
+  const ofAll = await compareTwoRuns(job, comparison, allowance.budget.part(1));
+  if (ofAll.kind === 'late' || ofAll.kind === 'threw') return found;
+  if (ofAll.kind === 'failed' && isSlowCall(ofAll, job)) return found;
+  return judged(
+    ofAll.kind === 'agreed' ? { compared: ofAll.first.extent } : { ...found.runs, problem: ofAll },
+  );
 }
 
 /**
@@ -116,13 +163,6 @@ function reviseEmptySampleWarning(
   return { ...result, warnings };
 }
 
-/**
- * Returns true if a result passes even after the warnings that prove a bug have become failures.
- */
-function hasPassed(result: CheckResult, { settings }: Check): boolean {
-  return failOnProvenBugs(result, settings).verdict === 'passed';
-}
-
 function judge({ compared, problem }: WholeRunResult, job: ComparedJob): Judgment {
   const found = findSideEffect(job) ?? (problem && judgeProblem(problem, job));
   if (found === undefined) return { kind: 'none', compared };
@@ -136,7 +176,9 @@ function withJudgment(result: CheckResult, judgment: Judgment, check: Check): Ch
   if (property.status === 'failed') return withFailure(result, property);
   const warned = withWarning(result, property);
   const obstacle = 'Their outputs differ, which is allowed for this job';
-  return hasPassed(warned, check) ? withCompared(warned, { ...compared, obstacle }) : warned;
+  return hasPassed(warned, check.settings)
+    ? withCompared(warned, { ...compared, obstacle })
+    : warned;
 }
 
 function withCompared(result: CheckResult, compared: ComparedRows): CheckResult {
@@ -158,6 +200,7 @@ function judgeProblem(problem: Problem, job: ComparedJob): PropertyResult | Obst
       return judgeError(problem, job);
     case 'hung':
       if (isSlowCall(problem, job)) return SLOW_CALL;
+      if (problem.layout !== 'reversed') return judgeError(problem, job);
       // A real task never reads its records backward, so a `map` that then loops may be correct.
       return { obstacle: 'The job does not end if its records are reversed' };
   }

@@ -3,20 +3,23 @@
 //
 // The first run does not combine the small groups of a task, so that a wrong combiner cannot spoil
 // both runs alike.
-import { passAt, type AnyCombine, type AnyJob } from '@lisping/core';
+import { estimateBytes, passAt, type AnyCombine, type AnyJob } from '@lisping/core';
 import type { PassPlan, Program, ResolvedInputs } from '@lisping/runtime/driver';
-import { withGroupSteps } from '@lisping/runtime/host/instruments';
+import { Draws, mixKey, withGroupSteps } from '@lisping/runtime/host/instruments';
 import type { ComparedProgram, Variant } from '../compare/variants.ts';
 import { hasCustomFold } from '../engine/engine.ts';
 import type { RecordTest } from '../engine/head.ts';
 import { Instances } from '../engine/instances.ts';
 import { Monitor } from '../engine/monitor.ts';
+import { sortedByRank } from '../engine/spool.ts';
 import { keepsTaskState, watchingTaskContext } from '../harness/harness.ts';
 import type { Check } from '../request.ts';
-import { RunDigest, type Step } from './digest.ts';
+import { hashOf, RunDigest, type Step } from './digest.ts';
 
 /** The undivided run does not combine a key that has at most this many values in a task. */
 const UNCOMBINED_VALUES_MAX = 100;
+/** The values of a key are shuffled in batches, since they need not fit in memory. */
+const SHUFFLED_BYTES_MAX = 8 * 2 ** 20;
 
 export class ComparedJob implements ComparedProgram {
   readonly check: Check;
@@ -64,7 +67,9 @@ export class ComparedJob implements ComparedProgram {
         const watched = watchingTaskContext(asUserCode(job, monitor), noteAwareness);
         // One key may have millions of values, so reading each counts as progress.
         const stepping = withGroupSteps(watched, () => monitor.meter.tick(0));
-        return this.digestOf(variant).observe(stepping, index);
+        const isShuffled = variant.layout === 'shuffled';
+        const ordered = isShuffled ? shufflingValues(stepping, this.check.settings.seed) : stepping;
+        return this.digestOf(variant).observe(ordered, index);
       },
     };
   }
@@ -137,6 +142,35 @@ function sparingCombiner(job: AnyJob): AnyJob {
     return undefined;
   };
   return { ...job, combine: { kind: 'function', combine: sparing } };
+}
+
+/**
+ * Returns a job whose `reduce` gets its values in the order of a seeded hash of their content. So a
+ * rare value is as likely to come first as a frequent one. Among a hundred times "NO", one "SE" is
+ * either the first value or the last.
+ */
+function shufflingValues(job: AnyJob, seed: string): AnyJob {
+  const { reduce } = job;
+  if (reduce === null || job.sortValues) return job;
+  const draws = new Draws(seed, 'value order');
+  function* shuffle(values: Iterable<unknown>, salt: number): Generator<unknown, undefined> {
+    const rank = (value: unknown): number => draws.bits(mixKey(salt, hashOf(value)));
+    const batch: unknown[] = [];
+    let bytes = 0;
+    for (const value of values) {
+      batch.push(value);
+      bytes += estimateBytes(value);
+      if (bytes < SHUFFLED_BYTES_MAX) continue;
+      yield* sortedByRank(batch.splice(0), rank);
+      bytes = 0;
+    }
+    yield* sortedByRank(batch, rank);
+  }
+  return {
+    ...job,
+    reduce: (key, values, emit, context) =>
+      reduce(key, shuffle(values, hashOf(key)), emit, context),
+  };
 }
 
 /**

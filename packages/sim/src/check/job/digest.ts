@@ -147,7 +147,7 @@ const NUMBER = new DataView(new ArrayBuffer(8));
  * Hashes a value by its content, including the order of its elements and properties. All tangled
  * values have the same hash.
  */
-function hashOf(value: unknown): number {
+export function hashOf(value: unknown): number {
   return isTangled(value) ? 1 : hashValue(value, 0);
 }
 

@@ -2,6 +2,7 @@
 // runs once, and selects a smaller part of that, on which the properties run the job many times.
 //
 // For example, of a million short lines it scans up to 100,000, and selects about 5,000 of those.
+// That is the first sample. If the job passes on it, larger ones follow (`growing-sample.ts`).
 import { sumCounters, type Counters, type LispingError } from '@lisping/core';
 import type { FileRef, OpenFile } from '@lisping/storage/io';
 import { isOutOfBudget, type Budget } from '../budget.ts';
@@ -14,14 +15,13 @@ import {
   type SubjectOptions,
 } from '../harness/harness.ts';
 import { readRecords, spread, type SampleRead } from '../harness/read.ts';
-import { RECORDS_MIN, select, survey, type Survey } from './select.ts';
+import { RECORDS_MIN, select, survey, type SampleLimits, type Survey } from './select.ts';
 
-const scanLimits = (scale: number) => ({
-  files: 1000 * scale,
-  records: 100_000 * scale,
-  bytes: 2 * 1024 * 1024 * scale,
-  pairs: 500_000 * scale,
-});
+const FIRST_SAMPLE: SampleLimits = { records: 5000, bytes: 256 * 1024, pairs: 20_000 };
+const FIRST_SCAN: SampleLimits = { records: 100_000, bytes: 2 * 2 ** 20, pairs: 500_000 };
+const FIRST_FILES = 1000;
+/** The records of a sample are held in memory, so a later sample stays within these limits. */
+const LARGEST: SampleLimits = { records: 200_000, bytes: 64 * 2 ** 20, pairs: 2_000_000 };
 /** How often records are removed from a selection on which `reduce` throws. */
 const PRUNINGS_MAX = 4;
 /** A scan that takes more than this share of the time is repeated on far fewer records. */
@@ -32,12 +32,19 @@ const RUNS_PER_PASS = 100;
 const SLOW_RUN_MS = 20;
 const SLOW_RECORD_MS = 0.1;
 
+export type SampleSize =
+  /** `scale` multiplies the limits of the scan. */
+  | { readonly kind: 'first'; readonly scale: number }
+  /** The numbers of records to scan and to select. */
+  | { readonly kind: 'later'; readonly scanned: number; readonly selected: number }
+  | { readonly kind: 'all' };
+
 export interface SampleOptions extends Omit<SubjectOptions, 'records'> {
-  /** `all` scans and selects every record. */
-  readonly sample: 'all' | undefined;
-  /** Multiplies the limits of the scan. [default: 1] */
-  readonly scale?: number;
-  /** The time for the pass. A slow job gets a smaller sample. [default: no limit] */
+  readonly size: SampleSize;
+  /**
+   * The time for the pass. A slow job gets a smaller first sample. For a later one, running out of
+   * time is an error that `isOutOfBudget`. [default: no limit]
+   */
   readonly budget?: Budget | undefined;
   /** Opens the input files. */
   readonly open: OpenFile;
@@ -56,6 +63,11 @@ export interface Sample {
   readonly rejected: LispingError | null;
   /** The pass on the records for the properties, on which it runs without an error. */
   readonly selected: Subject;
+  /**
+   * The number of records that were chosen for the properties, or Infinity if those are all that
+   * the pass has got. It includes the records of the keys that `reduce` rejects.
+   */
+  readonly chosen: number;
 }
 
 /** The records that were read, and what `map` emits for them. */
@@ -74,18 +86,19 @@ export function samplePass(
   files: readonly FileRef[],
   isInputWhole: boolean,
 ): Sample {
-  const limits = scanLimits(options.sample === 'all' ? Infinity : (options.scale ?? 1));
+  const limits = scanLimits(options.size);
   const onShare = (share: number): void => options.progress({ kind: 'sampling', share });
+  const isFirst = options.size.kind === 'first';
   let sampleRead = readRecords(options, files, limits, onShare);
   for (;;) {
     const canShrink = sampleRead.records.length > RECORDS_MIN;
-    const budget = canShrink ? options.budget?.part(SCAN_SHARE) : undefined;
+    const budget = canShrink ? options.budget?.part(isFirst ? SCAN_SHARE : 1) : undefined;
     const subject = createSubject({ ...options, records: sampleRead.records });
     subject.history.budget = budget;
     try {
       return sampleOf(options, surveyed(subject, sampleRead, limits.pairs), isInputWhole);
     } catch (error) {
-      if (!isOutOfBudget(error)) throw error;
+      if (!isOutOfBudget(error) || !isFirst) throw error;
     } finally {
       subject.history.budget = undefined;
     }
@@ -94,12 +107,39 @@ export function samplePass(
   }
 }
 
+function scanLimits(size: SampleSize): SampleLimits & { readonly files: number } {
+  if (size.kind === 'later') return { ...LARGEST, records: size.scanned, files: size.scanned };
+  const scale = size.kind === 'first' ? size.scale : Infinity;
+  const { records, bytes, pairs } = FIRST_SCAN;
+  return {
+    records: scale * records,
+    bytes: scale * bytes,
+    pairs: scale * pairs,
+    files: scale * FIRST_FILES,
+  };
+}
+
+/** Returns the size of a sample that selects more records than an earlier one has. */
+export function laterSize(scannedBefore: number, selected: number): SampleSize {
+  // Selecting among more records finds more keys that several records share.
+  const scanned = Math.max(scannedBefore, Math.min(2 * selected, LARGEST.records));
+  return { kind: 'later', scanned, selected: Math.min(selected, LARGEST.records) };
+}
+
 function sampleOf(options: SampleOptions, scan: Scan, isInputWhole: boolean): Sample {
   const scanned = scan.subject;
   const isWhole = isInputWhole && !scan.hasGaps;
   const failed = (error: LispingError): Sample => {
     const outcome = { parts: [], counters: {}, error };
-    return { scanned, isWhole, isInputWhole, outcome, rejected: null, selected: scanned };
+    return {
+      scanned,
+      isWhole,
+      isInputWhole,
+      outcome,
+      rejected: null,
+      selected: scanned,
+      chosen: 0,
+    };
   };
   if (scan.survey.error !== null) return failed(scan.survey.error);
 
@@ -107,9 +147,11 @@ function sampleOf(options: SampleOptions, scan: Scan, isInputWhole: boolean): Sa
   const { outcome, rejected } = runScanned(scanned, isWhole);
   if (outcome.error !== null) return failed(outcome.error);
 
-  const affordable = run === undefined ? 1 : affordableShare(run, scanned.records.length);
+  const { size } = options;
   const records =
-    options.sample === 'all' ? scanned.records : select(scanned.records, scan.survey, affordable);
+    size.kind === 'all'
+      ? scanned.records
+      : select(scanned.records, scan.survey, selectionLimits(size, run, scanned.records.length));
   const isRunnable = records === scanned.records && rejected === null;
   const selected = isRunnable ? scanned : prune(createSubject({ ...scanned, records }));
   // If `reduce` rejects every key, nothing is left to test.
@@ -122,19 +164,23 @@ function sampleOf(options: SampleOptions, scan: Scan, isInputWhole: boolean): Sa
     outcome: { parts: outcome.parts, counters, error: null },
     rejected,
     selected: selected ?? scanned,
+    chosen: records === scanned.records && !scan.hasGaps ? Infinity : records.length,
   };
 }
 
 /**
- * Returns the share of the records that the properties have time for, given what one run on them
- * has spent.
+ * Returns the limits of a selection. A first one has only the records that the properties have time
+ * for, given what one `run` on the scanned records has spent.
  */
-function affordableShare(budget: Budget, records: number): number {
-  budget.meter.read();
-  // Only a slow job's sample depends on the measured time. Otherwise the same seed always gives the
-  // same sample.
-  const isSlow = budget.spent > SLOW_RUN_MS && budget.spent / records > SLOW_RECORD_MS;
-  return isSlow ? budget.left / (RUNS_PER_PASS * budget.spent) : 1;
+function selectionLimits(size: SampleSize, run: Budget | undefined, scanned: number): SampleLimits {
+  if (size.kind === 'later') return { ...LARGEST, records: size.selected };
+  if (run === undefined) return FIRST_SAMPLE;
+  run.meter.read();
+  // Only a slow job's first sample depends on the measured time. Otherwise the same seed always
+  // gives the same one.
+  const isSlow = run.spent > SLOW_RUN_MS && run.spent / scanned > SLOW_RECORD_MS;
+  const affordable = isSlow ? (scanned * run.left) / (RUNS_PER_PASS * run.spent) : Infinity;
+  return { ...FIRST_SAMPLE, records: Math.min(FIRST_SAMPLE.records, affordable) };
 }
 
 /** Whether the properties get every record that the pass would get in a real run. */

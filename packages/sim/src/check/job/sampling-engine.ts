@@ -41,33 +41,36 @@ import { runs } from './properties/runs.ts';
 import { sideEffects } from './properties/side-effects.ts';
 import { withHintsForLines } from './hints.ts';
 import { SetupTimer } from './setup-timer.ts';
-import { samplePass, selectsAll, type Sample } from './sample.ts';
+import { samplePass, selectsAll, type Sample, type SampleSize } from './sample.ts';
 
-/** An inconclusive check is repeated once, on a sample this many times as large. */
-const RETRY_SCALE = 10;
-
-/** The result of the tests on a sample, and what the two whole runs need to know from them. */
-interface Sampled {
+/** The result of the tests on one sample, and what they have shown of the job's cost. */
+export interface Sampled {
   readonly result: CheckResult;
+  /** For each pass, its number of scanned and of selected records, and `Sample.chosen`. */
+  readonly sizes: readonly { scanned: number; selected: number; chosen: number }[];
   /** What all passes have spent on their samples, before any property was tested. */
-  readonly cost: number;
+  readonly scanCost: number;
+  /** What the properties have spent. */
+  readonly testCost: number;
+  /** True if the budget has not sufficed for every property. */
+  readonly isLate: boolean;
 }
 
-export async function checkSamples(check: Check): Promise<Sampled> {
-  const { budget } = check;
-  const setups = new SetupTimer(budget.meter);
-  const sampled = await new SamplingEngine(check, 1, setups).check();
-  const hasTime = !budget.isSpent() && budget.left > budget.spent;
-  return sampled.result.verdict === 'inconclusive' && hasTime
-    ? await new SamplingEngine(check, RETRY_SCALE, setups).check()
-    : sampled;
+/**
+ * Tests the properties within `check.budget`, on a sample of each pass.
+ *
+ * @throws An error that `isOutOfBudget`, if there is no time to take a sample of the kind `later`.
+ */
+export function checkSample(check: Check, sizeOf: (pass: number) => SampleSize): Promise<Sampled> {
+  return new SamplingEngine(check, sizeOf).check();
 }
 
 class SamplingEngine implements Engine {
   readonly parallelism = 1;
   readonly #check: Check;
-  readonly #scale: number;
+  readonly #sizeOf: (pass: number) => SampleSize;
   readonly #setups: SetupTimer;
+  readonly #sizes: Sampled['sizes'][number][] = [];
   readonly #passes: CheckedPass[] = [];
   readonly #properties: PropertyResult[] = [];
   readonly #skew: Skew[] = [];
@@ -80,23 +83,28 @@ class SamplingEngine implements Engine {
   /** Whether the output of the latest pass is that of a real run. */
   #isOutputWhole = true;
   #hasEmptyPass = false;
-  #cost = 0;
+  #scanCost = 0;
+  #isLate = false;
   #failure: LispingError | undefined;
   /** Why the check has left something untested. */
   #stop: LispingError | undefined;
 
-  constructor(check: Check, scale: number, setups: SetupTimer) {
+  constructor(check: Check, sizeOf: (pass: number) => SampleSize) {
     this.#check = check;
-    this.#scale = scale;
-    this.#setups = setups;
+    this.#sizeOf = sizeOf;
+    this.#setups = new SetupTimer(check.budget.meter);
   }
 
   async check(): Promise<Sampled> {
-    const { program, request } = this.#check;
+    const { program, request, budget } = this.#check;
+    const began = budget.meter.read();
     const { summary } = await runPasses(program, request, this);
     return {
       result: this.#resultOf(summary),
-      cost: this.#cost,
+      sizes: this.#sizes,
+      scanCost: this.#scanCost,
+      testCost: Math.max(1, budget.meter.read() - began - this.#scanCost),
+      isLate: this.#isLate,
     };
   }
 
@@ -107,7 +115,7 @@ class SamplingEngine implements Engine {
     const budget = this.#check.budget.part(1 / (jobs.length - plan.index));
     const sample = this.#sample(plan, files, budget);
     budget.meter.read();
-    this.#cost += budget.spent;
+    this.#scanCost += budget.spent;
     const { error, parts, counters } = sample.outcome;
     const hasRecords = sample.selected.records.length > 0;
     const hasSource = sample.scanned.job.source !== null;
@@ -142,7 +150,6 @@ class SamplingEngine implements Engine {
     const { index: pass, reduces, parameters } = plan;
     const options = {
       seed: settings.seed,
-      sample: settings.sample,
       taskTimeoutMs: settings.taskTimeoutMs,
       env: settings.run.env,
       pass,
@@ -154,7 +161,7 @@ class SamplingEngine implements Engine {
       locate,
       progress,
       onLate,
-      scale: this.#scale,
+      size: this.#sizeOf(pass),
       open: fileSystems.open,
       // Only a time limit is passed on. A limit in rows is not needed, since a sample has a bounded
       // number of records.
@@ -164,7 +171,12 @@ class SamplingEngine implements Engine {
   }
 
   #noteSample({ index, name, reduces }: PassPlan, sample: Sample): void {
-    const { scanned, selected, outcome } = sample;
+    const { scanned, selected, chosen, outcome } = sample;
+    this.#sizes.push({
+      scanned: scanned.records.length,
+      selected: selected.records.length,
+      chosen,
+    });
     if (index === 0) {
       this.#selected = selected.records;
       this.#share = selectedShare(sample, totalBytes(this.#check.request.inputs));
@@ -234,6 +246,7 @@ class SamplingEngine implements Engine {
       if (!isOutOfBudget(error)) throw error;
       const message = `The time limit was reached before the property ${name} was tested`;
       const late = new LispingError('LISPING_E_INCONCLUSIVE', message, { pass: plan.pass });
+      this.#isLate = true;
       this.#stop ??= this.#setups.explain(late, settings.caller);
       return { name, pass: plan.index, ...skipped('Not tested within the time limit') };
     } finally {

@@ -6,12 +6,18 @@
 // that customer's orders.
 import { recordText, type LispingError } from '@lisping/core';
 import { Draws, hashText } from '@lisping/runtime/host/instruments';
+import { ROWS_MIN } from '../evidence.ts';
 import { byFile, type Subject } from '../harness/harness.ts';
 import { bytesOf, spread } from '../harness/read.ts';
 import type { InputRecord } from '../records.ts';
 
 /** The limits of a sample. Input within them is used whole. */
-const SAMPLE = { records: 5000, bytes: 256 * 1024, pairs: 20_000 };
+export interface SampleLimits {
+  readonly records: number;
+  readonly bytes: number;
+  readonly pairs: number;
+}
+
 /** The sample has at least this many records, however large they are. */
 export const RECORDS_MIN = 8;
 /** A key may take this share of the sample, or more if there are few keys. */
@@ -78,16 +84,12 @@ export function survey({ records, run, seed, reduces }: Subject, pairsMax: numbe
 export function select(
   records: readonly InputRecord[],
   { groups, pairs }: Survey,
-  shareMax: number,
+  limits: SampleLimits,
 ): readonly InputRecord[] {
-  const share = Math.min(
-    shareMax,
-    SAMPLE.records / records.length,
-    SAMPLE.bytes / bytesOf(records),
-    SAMPLE.pairs / pairs,
-  );
-  if (share >= 1 || records.length <= RECORDS_MIN) return records;
-  const count = Math.max(RECORDS_MIN, Math.floor(share * records.length));
+  const share = Math.min(limits.bytes / bytesOf(records), limits.pairs / pairs);
+  const fitting = Math.floor(Math.min(limits.records, share * records.length));
+  if (records.length <= RECORDS_MIN || fitting >= records.length) return records;
+  const count = Math.max(RECORDS_MIN, fitting);
   const groupMax = Math.max(2, Math.ceil(count * Math.max(GROUP_SHARE, 1 / groups.size)));
   const ranked = [...groups].sort(([a], [b]) => a - b).map(([, group]) => group);
   const selected = new Set<InputRecord>();
@@ -107,6 +109,12 @@ export function select(
     (2 * count) / 3,
   );
   fill(ranked, count);
+  // If one key has most of the records, its share of the sample may leave too few for a verdict.
+  const least = Math.min(count, ROWS_MIN);
+  fill(
+    spread(records, least).map((record) => [record]),
+    least,
+  );
   return records.filter((record) => selected.has(record));
 }
 

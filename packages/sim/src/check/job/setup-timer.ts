@@ -7,10 +7,12 @@ import type { Caller } from '../request.ts';
 
 export class SetupTimer {
   readonly #meter: Meter;
+  readonly #began: number;
   #spent = 0;
 
   constructor(meter: Meter) {
     this.#meter = meter;
+    this.#began = meter.read();
   }
 
   /** Returns a job whose setup functions are timed, as are those of its further instances. */
@@ -27,7 +29,7 @@ export class SetupTimer {
 
   /** Adds the cause to the error for a time limit, if setup functions have taken most of it. */
   explain(error: LispingError, caller: Caller | undefined): LispingError {
-    const share = this.#spent / this.#meter.read();
+    const share = this.#spent / (this.#meter.read() - this.#began);
     if (!(share > 1 / 2)) return error;
     const limit = caller === 'command' ? '`--time-limit`' : '`timeLimit`';
     return error.replacing({

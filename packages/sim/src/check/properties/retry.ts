@@ -19,8 +19,9 @@ export interface Retry {
 }
 
 const ATTEMPTS = ['first attempt', 'retry'] as const;
-const RANDOM_HINT =
-  "Use context.random(), which returns the same numbers in every attempt. For a unique id, use the record's context.input.file and context.input.offset.";
+export const SALT_HINT =
+  'To spread a frequent key, compute the salt from the value that you aggregate, such as its last character. A random salt puts equal values in several groups, where a distinct count counts them again.';
+const RANDOM_HINT = `For a random sample, use context.random(), which returns the same numbers in every attempt. For a unique id, use the record's context.input.file and context.input.offset. ${SALT_HINT}`;
 
 export const DEADLINE_HINT =
   'Limit the work by a number of steps instead of by a deadline, and use elapsed time only for logging.';
