@@ -25,6 +25,7 @@ const sandbox = useSandbox({
   'column.mjs': program(
     `read('in', csv({ header: true, schema: { who: 'string' } })).filter((row) => row.whoo !== 'ada')`,
   ),
+  'clock.mjs': program("(n = Date.now(), read('in', csv({ header: true })).map(() => n))"),
   'length.mjs': afterLists('items.length'),
   'first.mjs': afterLists('items[0]'),
 });
@@ -52,6 +53,7 @@ describe.each([
     ['reduces.mjs', ['LISPING_W_PROPERTY'], null],
     ['column.mjs', [], 'LISPING_E_MISSING_COLUMN'],
     ['column.mjs', ['LISPING_W_MISSING_COLUMN'], null],
+    ['clock.mjs', [], 'LISPING_E_NONDETERMINISTIC'],
     ['length.mjs', [], null],
     ['first.mjs', ['LISPING_W_INTERMEDIATE_ORDER'], 'LISPING_E_VALUE_ORDER'],
   ] as const)('%s, allowing %j, has the error %s', async (job, allow, code) => {

@@ -3,19 +3,11 @@
 import type { CheckProgress } from '@lisping/sim/check';
 import { CounterSet, type Counters } from '@lisping/core';
 import { NO_WATCHERS } from '@lisping/runtime/host';
-import { expect, onTestFinished, test, vi } from 'vitest';
-import { Meter } from '../../src/check/budget.ts';
+import { expect, test } from 'vitest';
 import { audit, ROWS, table } from './support/audit.ts';
+import { stopClock } from './support/whole-runs-of-jobs.ts';
 
 const SECONDS = 30;
-
-/** Replaces the time of the check's meter, and returns it. */
-function useClock(): { ms: number } {
-  const clock = { ms: 0 };
-  const spy = vi.spyOn(Meter.prototype, 'spent', 'get').mockImplementation(() => clock.ms);
-  onTestFinished(() => spy.mockRestore());
-  return clock;
-}
 
 /** Spends `msPerRow` on each row, counts the rows with a fold, and passes the count to `then`. */
 function slowCount(clock: { ms: number }, msPerRow: number, then: (n: number) => number[]) {
@@ -43,13 +35,13 @@ test.each([
   ['leaves a function without rows', dropIfPartial],
   ['makes a function throw', throwIfPartial],
 ])('a right program passes, although a part of its input %s', async (_, then) => {
-  const result = await audit(slowCount(useClock(), 1.5, then), { seconds: SECONDS });
+  const result = await audit(slowCount(stopClock(), 1.5, then), { limit: { seconds: SECONDS } });
   expect(result).toMatchObject({ verdict: 'passed', sample: { isWhole: true }, warnings: [] });
 });
 
 test('a check is inconclusive only once it has used its time', async () => {
-  const clock = useClock();
-  const result = await audit(slowCount(clock, 20, dropIfPartial), { seconds: SECONDS });
+  const clock = stopClock();
+  const result = await audit(slowCount(clock, 20, dropIfPartial), { limit: { seconds: SECONDS } });
   expect(result.verdict).toBe('inconclusive');
   expect(clock.ms / 1000).toBeGreaterThan(0.85 * SECONDS);
 });
@@ -66,13 +58,13 @@ test('a warning appears once, and the progress never goes back', async () => {
   const progress = (event: CheckProgress): void => {
     if (event.kind === 'auditing') shares.push(event.share);
   };
-  const clock = useClock();
+  const clock = stopClock();
   const program = () =>
     slowCount(clock, 1.5, dropIfPartial)()
       .distinct()
       .sortBy((n) => n);
   const host = { progress, watchers: { ...NO_WATCHERS, reportUnbundled } };
-  const { warnings } = await audit(program, { seconds: SECONDS, host });
+  const { warnings } = await audit(program, { limit: { seconds: SECONDS }, host });
   expect(warnings).toMatchObject([{ code: 'LISPING_W_UNBUNDLED', count: 1 }]);
   expect(shares).toEqual(shares.toSorted((a, b) => a - b));
 });

@@ -22,6 +22,9 @@ import {
   emitRefund,
 } from './support/whole-runs-of-jobs.ts';
 
+/** With a limit in rows, a job gets no whole runs. */
+const ONLY_SAMPLE: Options = { limit: { rows: 1e9 } };
+
 describe('a wrong job fails', () => {
   const clamp = (key: string, values: Iterable<number>, emit: (key: string, n: number) => void) =>
     emit(key, Math.max(0, sum(values)));
@@ -60,7 +63,7 @@ describe('a wrong job fails', () => {
       }),
     ],
   ])('the property %s, although its sample passes', async (name, program) => {
-    expect((await check(program, { keepsFirstSample: true })).verdict).toBe('passed');
+    expect((await check(program, ONLY_SAMPLE)).verdict).toBe('passed');
     expect(failureOf(await check(program)).name).toBe(name);
   });
 
@@ -160,14 +163,14 @@ describe('a right job passes, with every record compared,', () => {
 
   test('if only its sample has no output', async () => {
     const warnings = async (options: Options) => (await check(repeatedKeys, options)).warnings;
-    expect(await warnings({ keepsFirstSample: true })).toMatchObject([
+    expect(await warnings(ONLY_SAMPLE)).toMatchObject([
       { code: 'LISPING_W_EMPTY_OUTPUT', hint: expect.stringContaining('--sample all') as unknown },
     ]);
     expectCompared(await check(repeatedKeys));
   });
 });
 
-describe('a right job passes, and is not compared, if it', () => {
+describe('a right job passes, and is not reversed, if it', () => {
   class Reused {
     readonly padding = PADDING;
     #id = 0;
@@ -265,10 +268,23 @@ describe('a right job passes, and is not compared, if it', () => {
   ])('%s', async (_, program, reason, options) => {
     const { verdict, sample } = await check(program, options);
     expect(verdict).toBe('passed');
-    expect(sample.compared).toMatchObject({
-      isWhole: false,
-      obstacle: expect.stringMatching(reason) as unknown,
-    });
+    expect(sample.compared?.obstacle).toMatch(reason);
+  });
+
+  test('relies on the order of its file, but its other comparisons go on', async () => {
+    const { sample } = await check(() => ascending(() => {}));
+    expect(sample.compared).toMatchObject({ records: RECORDS, isWhole: true });
+    const keepingFirst = () => {
+      let previous = -1;
+      return job({
+        map(line: string, emit) {
+          if (idOf(line) > previous) emit(`k${idOf(line) % 1500}`, idOf(line) > 2980);
+          previous = idOf(line);
+        },
+        reduce: (key, [first], emit) => emit(key, first),
+      });
+    };
+    expect(failureOf(await check(keepingFirst, { only: [] })).name).toBe('value-order');
   });
 });
 

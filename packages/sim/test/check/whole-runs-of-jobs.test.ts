@@ -37,6 +37,18 @@ describe('a wrong job fails', () => {
     });
   });
 
+  test('for a rare value in the middle of its key, which only a shuffle moves', async () => {
+    const program = () =>
+      job({
+        map: (line: string, emit) => emit(`k${idOf(line) % 100}`, Math.abs(idOf(line) - 1490) < 9),
+        reduce: (key, [first], emit) => emit(key, first),
+      });
+    expect(failureOf(await check(program, { only: [] }))).toMatchObject({
+      name: 'value-order',
+      counterexample: { outputs: [{ label: 'values in order' }, { label: 'values shuffled' }] },
+    });
+  });
+
   test('for a combiner that rejects the reverse order of the same pairs', async () => {
     // The sample has these records, so its test of the order is left out.
     const program = withCombiner(([first, second]) => first !== 2 || second !== 1);
@@ -114,7 +126,7 @@ test('no whole run begins once the sample has taken all of the time', async () =
     if (event.kind === 'tested' && event.result.name === 'value-order') clock.ms = 3_600_000;
   };
   const { verdict, sample } = await check(firstValue, { only: ['value-order'], progress });
-  expect(verdict).toBe('passed');
+  expect(verdict).toBe('inconclusive');
   expect(sample.compared).toEqual({ records: 0, isWhole: false });
 });
 

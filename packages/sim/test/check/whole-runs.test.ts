@@ -19,7 +19,7 @@ describe('a wrong program fails', () => {
       message: 'The output depends on the order of the rows',
       where: { file: expect.stringContaining('whole-runs.test.ts') as unknown },
       hint: expect.stringMatching(
-        /^Keep no variables[^]*only the input rows of the keys/,
+        /^The program changes `last` [^]*Keep no variables[^]*only the input rows of the keys/,
       ) as unknown,
       counterexample: {
         outputs: [
@@ -34,6 +34,45 @@ describe('a wrong program fails', () => {
     const failed = failedProperty(await audit(() => forwardFill().filter((id) => id > 0)));
     expect(failed).not.toHaveProperty('where');
     expect(failed.hint).toMatch(/^The fault is in one of .*: map\(\) at \S+:\d+, filter\(\) at /);
+  });
+
+  test('for a cache whose key lacks a column, if the odd rows are in the middle', async () => {
+    const program = () => {
+      const rateByShop = new Map<number, number>();
+      const rateOf = (id: number): number => (id > 2600 && id < 2700 && id % 11 === 0 ? 9 : 1);
+      return table().map(({ id }) => rateByShop.getOrInsert(id % 12, rateOf(id)));
+    };
+    expect(failureOf(await audit(program, { limit: { seconds: 3600 } }))).toMatch(/^state: /);
+  });
+
+  test('for two neighbors that a shuffle separates', async () => {
+    const program = () => {
+      let previous = -1;
+      return table().flatMap(({ id }) => {
+        const key = id === 2001 ? 2000 : id;
+        return previous === key && id > 1000 ? [] : [(previous = key)];
+      });
+    };
+    expect(failedProperty(await audit(program)).counterexample?.outputs).toMatchObject([
+      { label: 'rows in order' },
+      { label: 'rows shuffled', lines: ['2000'] },
+    ]);
+  });
+
+  test('for a fold in a window whose start() shares an array', async () => {
+    const program = () => {
+      const empty = { ids: [] as number[] };
+      const fold = {
+        start: () => ({ ...empty }),
+        add: (total: typeof empty, { id }: { id: number }) => (total.ids.push(id), total),
+        merge: (left: typeof empty, right: typeof empty) => ({ ids: [...left.ids, ...right.ids] }),
+      };
+      return table()
+        .groupBy('group')
+        .sortBy('id')
+        .window((w) => ({ seen: w.aggregate((a) => a.fold(fold), { rows: 3 }) }));
+    };
+    expect(failedProperty(await audit(program)).hint).toMatch(/^The start\(\) of a fold/);
   });
 
   test('for a merge that throws only on large accumulators', async () => {

@@ -148,9 +148,10 @@ function sampleRows(result: CheckResult, output: Output): string[] {
 /** Says on how many rows two whole runs have agreed, or why that comparison does not apply. */
 function comparedRows(result: CheckResult, output: Output): string[] {
   const { kind, verdict, functions, sample } = result;
-  if (kind === 'dataset' && verdict === 'passed' && functions.length === 0)
-    return [row('Compared', 'not needed, since the program has no functions', output)];
-  if (sample.compared === undefined) return [];
+  if (sample.compared === undefined) {
+    const isNeedless = kind === 'dataset' && verdict === 'passed' && functions.length === 0;
+    return isNeedless ? [row('Compared', 'not needed: the program has no functions', output)] : [];
+  }
   const { records, isWhole, rounds, obstacle } = sample.compared;
   const part = isWhole ? 'the whole input' : 'from the start of the input';
   const extent = [`two runs on ${plural(records, 'record')}`, part, ...describeLoop(rounds)];

@@ -169,13 +169,14 @@ export async function auditDataset(check: Check): Promise<Tested> {
 }
 
 /**
- * Audits a program, and repeats the audit if it has skipped rows that the verdict needs. A slow
- * program is audited again in overtime, until the audit has had enough rows (`evidence.ts`).
+ * Audits a program, and repeats the audit if it has skipped rows that the verdict needs.
  *
  * An inconclusive audit is repeated once. For example, a program keeps the shops with at least
  * 1,000 sales, and then maps them. The first attempt saves time for later passes and for the two
  * whole runs, and so reads only a half of the sales. If no shop reaches 1,000 in that half, the
  * `map` is untested. The comparisons cannot change that, so their time goes to a second attempt.
+ *
+ * A slow program is then audited in overtime, until the audit has had enough rows (`evidence.ts`).
  */
 async function auditUntilConclusive(check: Check, onDateAccess: () => void): Promise<Tested> {
   const shared = { ...check, progress: withRisingShare(check.progress) };
@@ -190,17 +191,16 @@ async function auditUntilConclusive(check: Check, onDateAccess: () => void): Pro
 
   let { budget } = check;
   // A limit in rows has no time that could go unused.
+  const hasTime = !meter.countsRows && !budget.isSpent();
+  if (hasTime && budget.left >= REPEAT_SHARE_MIN * meter.limit && audit.isInconclusiveOnSample(run))
+    await repeat({ budget: budget.part(AUDIT_SHARES.most), isGreedy: true });
   while (!meter.countsRows && run.shortfall !== undefined) {
     const overtime = check.overtime.budgetFor(run.shortfall);
     const own = overtime.part(OVERTIME_SHARE).take(OVERTIME_MARGIN * run.shortfall.cost);
     if (own.left < OVERTIME_GROWTH_MIN * run.cost) break;
     await repeat({ budget: own });
-    meter.read();
     budget = overtime.take(Math.max(check.budget.left, AFTER_OVERTIME_SHARE * meter.limit));
   }
-  const hasTime = !meter.countsRows && !budget.isSpent();
-  if (hasTime && budget.left >= REPEAT_SHARE_MIN * meter.limit && audit.isInconclusiveOnSample(run))
-    await repeat({ budget: budget.part(AUDIT_SHARES.most), isGreedy: true });
   const { result, shortfall } = await audit.finish(run, budget);
   return { result: withEarlierWarnings(result, warnings), shortfall };
 }

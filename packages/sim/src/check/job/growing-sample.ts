@@ -94,7 +94,9 @@ async function checkLarger(
   };
   try {
     const next = await checkSample({ ...check, budget }, sizeOf);
-    if (next.result.verdict === 'inconclusive') return null;
+    // A call may just be slow on more records, as when `reduce` compares all pairs of a group.
+    const { verdict, error } = next.result;
+    if (verdict === 'inconclusive' || error?.code === 'LISPING_E_TASK_STUCK') return null;
     return { ...next, result: withEarlierWarnings(next.result, last.result.warnings) };
   } catch (error) {
     if (isOutOfBudget(error)) return null;

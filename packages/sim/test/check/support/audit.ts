@@ -10,6 +10,7 @@ import { resolveSettings } from '@lisping/runtime/driver';
 import { csv } from '@lisping/core/formats';
 import { compileExport } from '@lisping/runtime/host';
 import { expect } from 'vitest';
+import type { Limit } from '../../../src/check/budget.ts';
 import type { CheckHost } from '../../../src/check/request.ts';
 
 export const ROWS = 5000;
@@ -24,7 +25,7 @@ export const analyzer = createAnalyzer();
 interface Options {
   readonly rows?: number;
   /** Replaces the limit in rows. The test must then control the meter's time. */
-  readonly seconds?: number;
+  readonly limit?: Limit;
   readonly host?: Partial<CheckHost>;
   readonly sample?: 'all';
   readonly inputs?: readonly string[];
@@ -54,7 +55,7 @@ export function audit(program: () => unknown, options: Options = {}): Promise<Ch
       seed: 's',
       sample: options.sample,
       run: resolveSettings(),
-      limit: options.seconds ? { seconds: options.seconds } : { rows: options.rows ?? 1e9 },
+      limit: options.limit ?? { rows: options.rows ?? 1e9 },
       taskTimeoutMs: TASK_TIMEOUT_MS,
     },
     {

@@ -53,6 +53,7 @@ export function check(program: () => unknown, options: Options = {}): Promise<Ch
       run: resolveSettings({ allow, reduces }),
       limit: { seconds: 3600 },
       only: TESTED,
+      keepsFirstSample: true,
       taskTimeoutMs: 120_000,
       ...settings,
     },
