@@ -50,7 +50,9 @@ describe('a wrong program fails', () => {
       let previous = -1;
       return table().flatMap(({ id }) => {
         const key = id === 2001 ? 2000 : id;
-        return previous === key && id > 1000 ? [] : [(previous = key)];
+        const isRepeated = key === 2000 && previous === key;
+        previous = key;
+        return isRepeated ? [] : [key];
       });
     };
     expect(failedProperty(await audit(program)).counterexample?.outputs).toMatchObject([
