@@ -34,8 +34,8 @@ import type { CheckResult } from './result.ts';
 import { failOnProvenBugs } from './verdict.ts';
 
 /**
- * Evaluating the job file counts toward a limit by the clock, but leaves at least this share for the
- * tests.
+ * Evaluating the job file counts toward a limit by the clock, but leaves at least this share for
+ * the tests.
  */
 const SHARE_MIN = 1 / 4;
 

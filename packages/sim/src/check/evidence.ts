@@ -53,17 +53,22 @@ export class Overtime {
   }
 }
 
-/** Makes a check inconclusive if it has passed on too few rows. */
+/**
+ * Makes a check inconclusive if it has passed on too few rows. If it is inconclusive already, more
+ * rows may change that, so its hint also gets the limit that would be enough.
+ */
 export function requireEvidence({ result, shortfall }: Tested, check: Check): CheckResult {
-  if (result.verdict !== 'passed' || shortfall === undefined) return result;
+  if (result.verdict === 'failed' || shortfall === undefined) return result;
   const { step, rows, cost } = shortfall;
+  const enoughMs = Math.max(2 * check.budget.meter.overtimeLimit, LIMIT_PER_COST * cost);
+  const hint = `To test enough of the input, pass \`${formatLimit(enoughMs, check)}\`.`;
+  const { error } = result;
+  if (error !== undefined) return { ...result, error: { ...error, hint: `${error.hint} ${hint}` } };
   const noun = result.kind === 'job' ? 'record' : 'row';
   const action = step === 'sample' ? 'tested the program on' : 'compared two runs on';
   const message = `Within the time limit, the check has ${action} only ${plural(rows, noun)}. To pass, it needs ${plural(ROWS_MIN, noun)}, or the whole input`;
-  const enoughMs = Math.max(2 * check.budget.meter.overtimeLimit, LIMIT_PER_COST * cost);
-  const hint = `Pass \`${formatLimit(enoughMs, check)}\`, or check a smaller input.`;
-  const error = new LispingError('LISPING_E_INCONCLUSIVE', message, { hint });
-  return { ...result, verdict: 'inconclusive', error: error.toJSON() };
+  const tooFew = new LispingError('LISPING_E_INCONCLUSIVE', message, { hint });
+  return { ...result, verdict: 'inconclusive', error: tooFew.toJSON() };
 }
 
 /** Returns the flag or the option for a limit, which is rounded up to ten seconds or a minute. */

@@ -183,7 +183,8 @@ export interface CheckResult {
   /**
    * `failed` if any property failed. Otherwise `inconclusive` if the check has read only a part of
    * the input, and has stopped at an error that this may have caused, has left a function or a
-   * property untested, or has had time for fewer than 1,000 rows. Also `inconclusive` if the compiler is installed and cannot finish.
+   * property untested, or has had time for fewer than 1,000 rows. Also `inconclusive` if the
+   * compiler is installed and cannot finish.
    */
   readonly verdict: 'passed' | 'failed' | 'inconclusive';
   /** The part of the input that was tested. `inputBytes` is the size of the input files. */

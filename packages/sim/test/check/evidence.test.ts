@@ -1,5 +1,5 @@
-// A check passes only on enough rows, and a job's sample grows while time is left. The time of these
-// tests passes only when the program says so.
+// A check passes only on enough rows, and a job's sample grows while time is left. The time of
+// these tests passes only when the program says so.
 import { DEFAULT_LIMIT, type CheckProgress, type CheckResult } from '@lisping/sim/check';
 import { job } from '@lisping/core';
 import { describe, expect, test } from 'vitest';
@@ -14,7 +14,7 @@ const checkDataset: SlowCheck = (spend, limit, progress) =>
   audit(() => table().map(({ id }) => (spend(), id)), { limit, host: { progress } });
 
 const checkJob: SlowCheck = (spend, limit, progress) =>
-  check(() => job({ map: (line: string, emit) => emit((spend(), idOf(line))) }), {
+  check(() => job({ map: (line: string, emit) => emit((spend(), line.trim())) }), {
     limit,
     progress,
     keepsFirstSample: false,
@@ -31,7 +31,9 @@ describe.each([
     const result = await checkProgram(
       () => void (clock.ms += msPerRow),
       limit,
-      (event) => void (event.kind === 'notice' && notices.push(event.message)),
+      (event) => {
+        if (event.kind === 'notice') notices.push(event.message);
+      },
     );
     return { ...result, notices, seconds: clock.ms / 1000 };
   }
@@ -80,7 +82,7 @@ describe("a job's sample grows", () => {
     return job({
       map(line: string, emit) {
         const id = idOf(line) === repeated ? repeated - 1 : idOf(line);
-        if (id !== previous) emit(id);
+        if (id !== previous) emit(String(id));
         previous = id;
       },
     });

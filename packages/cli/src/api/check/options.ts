@@ -8,7 +8,8 @@ export interface CheckOptions
   extends Omit<SettingOptions, 'parts' | 'splitBytes'>, TestOptions<CheckProgress> {
   /**
    * The seconds that the check may take by the clock, besides the compiler. To stay within them, it
-   * reads less of the input. [default: 30 seconds of CPU time, or up to 5 minutes to test 1,000 rows]
+   * reads less of the input.
+   * [default: 30 seconds of CPU time, or up to 5 minutes to test 1,000 rows]
    */
   readonly timeLimit?: number | undefined;
   /** Runs the compiler on a TypeScript job file first. [default: true] */

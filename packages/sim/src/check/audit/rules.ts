@@ -58,7 +58,7 @@ export const STATE_HINT =
 const START_HINT =
   'The start() of a fold must create the whole accumulator, as in `start: () => ({ total: 0, items: [] })`. If it returns or spreads a constant, all accumulators share the arrays and objects in that constant.';
 
-/** Returns the hint for a function that keeps state, which names the variables that have changed. */
+/** Returns the hint for a function that keeps state, with the variables that have changed. */
 export function stateHint(shadows: ShadowInstances): string {
   const names = shadows.findChangedVariables().map((name) => `\`${name}\``);
   if (names.length === 0) return STATE_HINT;

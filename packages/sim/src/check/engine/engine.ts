@@ -250,7 +250,7 @@ export class BudgetedEngine implements Engine {
 
   /**
    * The direction in which a pass reads its inputs, and the records of each. The `map` of a job may
-   * rely on the order of its file, so a shuffled run of a job shuffles the reducer's values instead.
+   * rely on the order of its file, so `ComparedJob` shuffles the reducer's values instead.
    */
   get #direction(): Direction {
     const { compiled, settings } = this.#check;

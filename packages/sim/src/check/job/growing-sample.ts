@@ -15,10 +15,12 @@ import { checkSample, type Sampled } from './sampling-engine.ts';
 const RETRY_SCALE = 10;
 /** A further sample is worthwhile only if it has this many times the records of the last. */
 const GROWTH_MIN = 1.25;
-/** A sample grows at most by this factor, so that a bug which needs some more records fails soon. */
+/** A sample grows at most by this factor, so that a bug which needs more records fails soon. */
 const GROWTH_MAX = 10;
-/** A sample is sized for this fraction of the remaining budget, in case it is slower than expected. */
+/** A sample is sized for this fraction of the remaining budget, in case it is slower. */
 const PLANNED_SHARE = 0.85;
+/** Testing all properties costs about this many times as much as scanning the same records. */
+const TESTS_PER_SCAN = 15;
 
 /** The last sample that was tested. */
 export interface GrownSample extends Sampled {
@@ -67,14 +69,13 @@ function countSelected({ sizes }: Sampled): number {
 }
 
 /** Only a first sample can be too small. A later one has enough records, or fills the memory. */
-function findShortfall(
-  { result, sizes, testCost, isLate }: Sampled,
-  check: Check,
-): Shortfall | undefined {
-  if (isLate && result.verdict !== 'failed') return { step: 'sample', rows: 0, cost: testCost };
+function findShortfall(first: Sampled, check: Check): Shortfall | undefined {
+  const { result, sizes, scanCost, testCost, isLate } = first;
   const rows = Math.min(...sizes.map(({ chosen }) => chosen));
-  if (rows >= ROWS_MIN || !hasPassed(result, check.settings)) return undefined;
-  return { step: 'sample', rows, cost: (testCost * ROWS_MIN) / rows };
+  const isSmall = rows < ROWS_MIN && hasPassed(result, check.settings);
+  if (result.verdict === 'failed' || !(isSmall || isLate)) return undefined;
+  const cost = isLate ? Math.max(2 * testCost, TESTS_PER_SCAN * scanCost) : testCost;
+  return { step: 'sample', rows, cost: cost * Math.max(1, ROWS_MIN / Math.max(1, rows)) };
 }
 
 /**
