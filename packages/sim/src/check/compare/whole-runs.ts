@@ -11,8 +11,9 @@
 // afford, and its result stands if the next one is late.
 //
 // Reversal keeps neighbors together, and leaves the middle row of a key in the middle. So if time
-// is left, further runs are compared with the first. One has shuffled rows. Another has hundreds of
-// small tasks, so that a rare row is likely to be the first to fill a cache with too short a key.
+// is left, further runs are compared with the first. One has shuffled rows. For a dataset, another
+// has hundreds of small tasks, so that a rare row is likely to be the first to fill a cache with
+// too short a key.
 //
 // A difference shows rows of the output, and not the input rows that have caused it.
 import { Budget } from '../budget.ts';

@@ -476,7 +476,13 @@ export class BudgetedEngine implements Engine {
     const { spool, read, starts } = runner.spool(task, budget, isStart);
     try {
       const fileStarts = tasksSpanFiles(plan) ? [] : spool.fileStarts;
-      const ranges = divideRows(spool.length, head.layout, sideBytes, [...fileStarts, ...starts]);
+      // Small tasks are slow, so a program of many passes gets them only for its own inputs.
+      const isProgramInput = plan.inputs[task.slices[0].file.input]?.origin?.input !== undefined;
+      const hasSmallTasks = head.layout === 'small-tasks' && isProgramInput;
+      const ranges = divideRows(spool.length, hasSmallTasks ? 'small' : 'mixed', sideBytes, [
+        ...fileStarts,
+        ...starts,
+      ]);
       for (const range of inDirection(ranges, direction)) {
         await observer.prepare();
         const files = spool.read(range, direction);

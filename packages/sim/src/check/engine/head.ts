@@ -14,6 +14,7 @@ import type { RecordRange } from './spool.ts';
 import { mapTask, type MapTask } from './tasks.ts';
 
 type Split = TaskSlices<FileRef>;
+type TaskSizes = 'mixed' | 'small';
 
 /** The rows at the start of each input, and how tasks divide them. */
 export interface Head {
@@ -103,18 +104,18 @@ export function headTasks(
  */
 export function divideRows(
   rows: number,
-  layout: Head['layout'],
+  sizes: TaskSizes,
   sideBytes: number,
   starts: readonly number[],
 ): RecordRange[] {
-  const cuts = sideBytes > CHEAP_SIDE_BYTES ? [Math.ceil(rows / 2)] : chooseCuts(rows, layout);
+  const cuts = sideBytes > CHEAP_SIDE_BYTES ? [Math.ceil(rows / 2)] : chooseCuts(rows, sizes);
   const inner = [...cuts, ...starts].filter((cut) => cut > 0 && cut < rows);
   const ends = [...new Set(inner.sort((a, b) => a - b)), rows];
   return ends.map((end, at) => ({ start: ends[at - 1] ?? 0, end }));
 }
 
-function chooseCuts(rows: number, layout: Head['layout']): number[] {
-  if (layout !== 'small-tasks')
+function chooseCuts(rows: number, sizes: TaskSizes): number[] {
+  if (sizes === 'mixed')
     return [...EARLY_CUTS, ...LATE_CUTS.map((fraction) => Math.ceil(fraction * rows))];
   const size = Math.max(SMALL_TASKS.rowsMin, Math.ceil(rows / SMALL_TASKS.countMax));
   return Array.from({ length: Math.ceil(rows / size) }, (_, task) => task * size);

@@ -52,9 +52,6 @@ const SLOW_CALL: Obstacle = {
     'One call of reduce(), combine() or a cleanup function did not return in time, so it is slow or never ends',
 };
 
-/** The layouts in which each map task of a job reads its records forward, as on a cluster. */
-const FORWARD_LAYOUTS = ['shuffled', 'small-tasks'] as const;
-
 const NO_OUTPUT_HINT =
   'The whole input gives no output either. If the function returns its result, call emit(key, value) instead.';
 
@@ -111,16 +108,16 @@ async function compareJob(
 ): Promise<JudgedRuns> {
   const { check } = job;
   const judged = (runs: WholeRunResult): JudgedRuns => ({ runs, judgment: judge(runs, job) });
-  let found = judged(await compareWholeRuns(job, allowance, ['reversed', ...FORWARD_LAYOUTS]));
+  let found = judged(await compareWholeRuns(job, allowance, ['reversed', 'shuffled']));
   const { problem: ofReversal } = found.runs;
   if (
     found.judgment.kind === 'none' &&
     ofReversal?.kind !== 'failed' &&
     ofReversal?.layout === 'reversed'
   ) {
-    // A `map` may rely on the order of its file. The other layouts read each file forward.
+    // A `map` may rely on the order of its file. The shuffled run reads each file forward.
     const { obstacle } = found.judgment.compared;
-    const forward = await compareWholeRuns(job, allowance, FORWARD_LAYOUTS);
+    const forward = await compareWholeRuns(job, allowance, ['shuffled']);
     found = judged({
       ...forward,
       compared: { ...(obstacle && { obstacle }), ...forward.compared },

@@ -43,6 +43,9 @@ import { withHintsForLines } from './hints.ts';
 import { SetupTimer } from './setup-timer.ts';
 import { samplePass, selectsAll, type Sample, type SampleSize } from './sample.ts';
 
+/** The properties that take about as long on any sample, since they use only a few records. */
+const FIXED_COST: readonly PropertyName[] = ['unusual-records', 'group-memory'];
+
 /** The result of the tests on one sample, and what they have shown of the job's cost. */
 export interface Sampled {
   readonly result: CheckResult;
@@ -50,7 +53,7 @@ export interface Sampled {
   readonly sizes: readonly { scanned: number; selected: number; chosen: number }[];
   /** What all passes have spent on their samples, before any property was tested. */
   readonly scanCost: number;
-  /** What the properties have spent. */
+  /** What the properties have spent, without those of `FIXED_COST`. */
   readonly testCost: number;
   /** True if the budget has not sufficed for every property. */
   readonly isLate: boolean;
@@ -84,6 +87,7 @@ class SamplingEngine implements Engine {
   #isOutputWhole = true;
   #hasEmptyPass = false;
   #scanCost = 0;
+  #testCost = 0;
   #isLate = false;
   #failure: LispingError | undefined;
   /** Why the check has left something untested. */
@@ -96,14 +100,13 @@ class SamplingEngine implements Engine {
   }
 
   async check(): Promise<Sampled> {
-    const { program, request, budget } = this.#check;
-    const began = budget.meter.read();
+    const { program, request } = this.#check;
     const { summary } = await runPasses(program, request, this);
     return {
       result: this.#resultOf(summary),
       sizes: this.#sizes,
       scanCost: this.#scanCost,
-      testCost: Math.max(1, budget.meter.read() - began - this.#scanCost),
+      testCost: Math.max(1, this.#testCost),
       isLate: this.#isLate,
     };
   }
@@ -239,6 +242,7 @@ class SamplingEngine implements Engine {
     property: () => PropertyResult,
   ): PropertyResult {
     const { budget, settings } = this.#check;
+    const began = budget.meter.read();
     subject.history.budget = name === 'runs' || budget.meter.countsRows ? undefined : budget;
     try {
       return property();
@@ -251,6 +255,7 @@ class SamplingEngine implements Engine {
       return { name, pass: plan.index, ...skipped('Not tested within the time limit') };
     } finally {
       subject.history.budget = undefined;
+      if (!FIXED_COST.includes(name)) this.#testCost += budget.meter.read() - began;
     }
   }
 
