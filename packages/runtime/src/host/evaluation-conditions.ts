@@ -31,15 +31,16 @@ export function newEvaluationConditions(): EvaluationConditions {
   return { time: Date.now(), seed: crypto.randomBytes(SEED_BYTES).toString('hex') };
 }
 
-let areIgnored = false;
+/** The running calls of `withoutEvaluationConditions`. */
+let suspensions = 0;
 
 /** Calls `work`, during which this thread evaluates programs as if they had no conditions. */
 export async function withoutEvaluationConditions<T>(work: () => Promise<T>): Promise<T> {
-  areIgnored = true;
+  suspensions++;
   try {
     return await work();
   } finally {
-    areIgnored = false;
+    suspensions--;
   }
 }
 
@@ -49,7 +50,7 @@ export class Evaluation {
 
   /** Without `conditions`, the program gets the real clock and real random numbers. */
   constructor(conditions: EvaluationConditions | undefined) {
-    if (conditions !== undefined && !areIgnored)
+    if (conditions !== undefined && suspensions === 0)
       this.#sources = new FixedSources(conditions.time, conditions.seed);
   }
 

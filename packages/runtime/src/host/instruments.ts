@@ -1,6 +1,7 @@
 // The exports of @lisping/runtime/host/instruments, with which `sim` and `check` control a job's
 // code.
 export { replaceClock, replaceTimeOrigin } from './clock.ts';
+export { measureSlowdown, threadCpuMs } from './cpu-time.ts';
 export { replaceDefaultLocale } from './default-locale.ts';
 export { Draws, hashText, mixKey, unboxed } from './random.ts';
 export { blockSideEffects, type SideEffect, suppressSideEffects } from './side-effects.ts';
@@ -8,7 +9,6 @@ export {
   runWithWatchdog,
   type Step,
   TaskWatchdog,
-  threadCpuMs,
   WatchdogTimeout,
   withGroupSteps,
   withValueSteps,

@@ -8,9 +8,8 @@
  * timeout of 10 s, the first deadline is 12 s. If the last step was at 1 s, the action hangs. If it
  * was at 11 s, the action starts again, with a deadline of 12 + 3 × 11 = 45 s.
  *
- * The timeout counts CPU time, so that a slow step on a busy machine is not taken for a hang. If
- * the thread has had only a third of the last 11 s, the action starts again with three times the
- * deadline. A thread that has had next to none is blocked, which is a hang too.
+ * The timeout is that of an idle machine, so that a slow step on a busy one counts as no hang.
+ * If the thread gets only a third of a core, the action starts again with three times the timeout.
  *
  * The deadline is a timeout of `node:vm`, which user code cannot catch. Terminating the thread
  * would lose the current record, and a limit on a whole task would fail correct jobs on a busy
@@ -19,6 +18,7 @@
 import { performance } from 'node:perf_hooks'; // fake timers stop the global one
 import vm from 'node:vm';
 import { errorCode, type AnyJob } from '@lisping/core';
+import { measureSlowdown } from './cpu-time.ts';
 import { isDebugging } from './debugger.ts';
 import { noteTermination } from './leftovers.ts';
 
@@ -38,16 +38,8 @@ export type Step = () => void;
 // Bound early, since `check` replaces the timer that a job sees.
 const now = performance.now.bind(performance);
 
-/** Returns the CPU time of this thread. The system advances it in steps of a few milliseconds. */
-export function threadCpuMs(): number {
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1000;
-}
-
-/** Reading the CPU time takes a system call, so steps read it only this often. */
-const CPU_READING_MS = 10;
-/** A thread that gets less than this share of a core is blocked, and not just on a busy machine. */
-const BLOCKED_SHARE = 1 / 100;
+/** The load of the machine is measured for this fraction of the timeout, or at most this long. */
+const LOAD_SAMPLE = { share: 1 / 10, msMax: 100 };
 
 /**
  * The base of each deadline, as a multiple of the timeout. It exceeds 1, so that a hang soon after
@@ -77,29 +69,18 @@ export function runWithWatchdog<T>(
   // Node starts a thread for each timeout, which costs more than running a small task.
   if (timeoutMs === Infinity || isDebugging()) return prepare(() => {})();
   let steppedAt = 0;
-  let cpuReadAt = -Infinity;
-  let cpuMsAtStep = 0;
-  const step: Step = () => {
-    steppedAt = now();
-    if (steppedAt - cpuReadAt < CPU_READING_MS) return;
-    cpuReadAt = steppedAt;
-    cpuMsAtStep = threadCpuMs();
-  };
   let slowdown = 1;
   for (let progressMs = expectedMs; ;) {
-    const action = prepare(step);
-    step();
-    const began = steppedAt;
+    const action = prepare(() => void (steppedAt = now()));
+    const began = (steppedAt = now());
     const deadlineMs = TIMEOUT_FACTOR * timeoutMs * slowdown + PROGRESS_FACTOR * progressMs;
     const finished = runWithin(action, deadlineMs);
     if (finished !== null) return finished.result;
     progressMs = steppedAt - began;
     const stalledMs = now() - steppedAt;
     if (stalledMs < timeoutMs) continue;
-    const cpuMs = threadCpuMs() - cpuMsAtStep;
-    if (cpuMs >= timeoutMs || cpuMs < BLOCKED_SHARE * stalledMs)
-      throw new WatchdogTimeout(timeoutMs);
-    slowdown = stalledMs / cpuMs;
+    slowdown = measureSlowdown(Math.min(LOAD_SAMPLE.share * timeoutMs, LOAD_SAMPLE.msMax));
+    if (stalledMs >= timeoutMs * slowdown) throw new WatchdogTimeout(timeoutMs);
   }
 }
 

@@ -5,7 +5,7 @@
 // For example, with 30 s left, `budget.part(1 / 3)` ends in 10 s. If that step takes only 4 s, 26 s
 // remain.
 import { errorCode, LispingError, type ProgramKind } from '@lisping/core';
-import { threadCpuMs } from '@lisping/runtime/host/instruments';
+import { measureSlowdown, threadCpuMs } from '@lisping/runtime/host/instruments';
 import { realNow } from './instrument/timers.ts';
 
 export type Limit =
@@ -43,6 +43,12 @@ const STEP_INTERVAL_MS = 10;
 const CPU_READING_MS = 1;
 /** The machine's load is estimated as if the check had begun with this long on an idle core. */
 const WARM_UP_MS = 100;
+/**
+ * A program that waits, as for a disk or for a thread of its own, uses no CPU time, and would never
+ * reach the limit. So an interval counts with at least this share of the CPU time that the machine
+ * had to offer in it. Finding that out takes `sampleMs`.
+ */
+const WAITING = { intervalMs: 5000, share: 1 / 4, sampleMs: 50 };
 
 /** Measures how much of a limit has been spent. */
 export class Meter {
@@ -61,6 +67,7 @@ export class Meter {
   #readAt = realNow();
   #cpuReadAt = this.#readAt;
   #cpuMs = threadCpuMs();
+  #interval = { began: this.#readAt, cpuMs: this.#cpuMs };
   #steppedAt = 0;
   #ticksUntilReading = 0;
 
@@ -106,8 +113,20 @@ export class Meter {
       this.#work += cpuMs - this.#cpuMs;
       this.#cpuMs = cpuMs;
       this.#cpuReadAt = this.#readAt;
+      if (this.#readAt - this.#interval.began >= WAITING.intervalMs) this.#countWaiting();
     }
     return this.spent;
+  }
+
+  /** Ends the current interval, and counts it as `WAITING` says. */
+  #countWaiting(): void {
+    const usedMs = this.#cpuMs - this.#interval.cpuMs;
+    const leastMs = WAITING.share * WAITING.intervalMs;
+    if (usedMs < leastMs) {
+      this.#work += Math.max(0, leastMs / measureSlowdown(WAITING.sampleMs) - usedMs);
+      this.#cpuMs = threadCpuMs();
+    }
+    this.#interval = { began: realNow(), cpuMs: this.#cpuMs };
   }
 
   /**

@@ -11,8 +11,14 @@ import type { CheckResult } from './result.ts';
 
 export const ROWS_MIN = 1000;
 
-/** No step gets less than about a third of the time limit, so a limit must be this much larger. */
+/** A step may get only a quarter of the time limit, so the limit must be four times its cost. */
 const LIMIT_PER_COST = 4;
+/** In case the cost was underestimated, a hint's limit is at least this many times the last. */
+const LIMIT_GROWTH_MIN = 2;
+/** A sample gets at most this fraction of the overtime, which leaves enough for the comparison. */
+const SAMPLE_SHARE = 0.75;
+/** The steps after a sample get at least this fraction of the usual limit. */
+const LATER_SHARE = 1 / 3;
 
 /** A step that has run out of time before it had enough rows. */
 export interface Shortfall {
@@ -40,8 +46,8 @@ export class Overtime {
     this.#progress = progress;
   }
 
-  /** Returns all the time that is left, and tells the user if the usual limit will not suffice. */
-  budgetFor({ cost }: Shortfall): Budget {
+  /** Returns the time for a step, and tells the user if the usual limit will not suffice. */
+  budgetFor({ step, cost }: Shortfall): Budget {
     const meter = this.#meter;
     const { limit, overtimeLimit } = meter;
     if (!this.#isAnnounced && overtimeLimit > limit && meter.read() + cost > limit) {
@@ -49,7 +55,14 @@ export class Overtime {
       const message = `The program is slow, so the check goes on for up to ${plural(overtimeLimit / 60_000, 'minute')}, until it has tested ${plural(ROWS_MIN, 'row')}`;
       this.#progress({ kind: 'notice', message });
     }
-    return new Budget(meter, overtimeLimit);
+    return new Budget(meter, overtimeLimit).part(step === 'sample' ? SAMPLE_SHARE : 1);
+  }
+
+  /** Returns the time for the steps after a sample, which may have used up the usual limit. */
+  budgetAfterSample(): Budget {
+    const meter = this.#meter;
+    const end = Math.max(meter.limit, meter.read() + LATER_SHARE * meter.limit);
+    return new Budget(meter, Math.min(end, meter.overtimeLimit));
   }
 }
 
@@ -60,8 +73,11 @@ export class Overtime {
 export function requireEvidence({ result, shortfall }: Tested, check: Check): CheckResult {
   if (result.verdict === 'failed' || shortfall === undefined) return result;
   const { step, rows, cost } = shortfall;
-  const enoughMs = Math.max(2 * check.budget.meter.overtimeLimit, LIMIT_PER_COST * cost);
-  const hint = `To test enough of the input, pass \`${formatLimit(enoughMs, check)}\`.`;
+  const { limit, overtimeLimit } = check.budget.meter;
+  const enoughMs = Math.max(LIMIT_GROWTH_MIN * overtimeLimit, LIMIT_PER_COST * cost);
+  const withoutLimit =
+    limit < overtimeLimit ? '' : ' Without a limit, a check goes on for up to 5 minutes.';
+  const hint = `To test enough of the input, pass \`${formatLimit(enoughMs, check)}\`.${withoutLimit}`;
   const { error } = result;
   if (error !== undefined) return { ...result, error: { ...error, hint: `${error.hint} ${hint}` } };
   const noun = result.kind === 'job' ? 'record' : 'row';

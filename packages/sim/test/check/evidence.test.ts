@@ -95,6 +95,29 @@ describe("a job's sample grows", () => {
     expect(failureOf(result).counterexample?.records).toHaveLength(2);
   });
 
+  test('and does not fail for an order of values that matters only on a part of the input', async () => {
+    // The limit leaves time for a third sample, but not for all records.
+    const clock = stopClock();
+    let samples = 0;
+    const program = () =>
+      job({
+        map: (line: string, emit) => emit('key', (clock.ms++, idOf(line))),
+        reduce(key, values, emit) {
+          const ids = [...values];
+          emit(key, samples >= 3 && ids.length < RECORDS ? ids[0] : Math.min(...ids));
+        },
+      });
+    const progress = (event: CheckProgress): void => {
+      if (event.kind === 'sampling') samples++;
+    };
+    const options = { only: ['value-order'], keepsFirstSample: false, progress } as const;
+    const { verdict } = await check(program, {
+      ...options,
+      limit: { cpuSeconds: 60, cpuSecondsMax: 300 },
+    });
+    expect({ verdict, samples }).toEqual({ verdict: 'passed', samples: 4 });
+  });
+
   test('until it is the whole input', async () => {
     const result = await check(droppingRepeats(-5), { only: [], keepsFirstSample: false });
     expect(result).toMatchObject({

@@ -99,12 +99,8 @@ const REPEAT_SHARE_MIN = 0.2;
  * leaves a part of the budget to the later ones.
  */
 const OVERTIME_MARGIN = 2;
-/** It gets at most this fraction of the overtime, which leaves enough for the two whole runs. */
-const OVERTIME_SHARE = 0.75;
 /** It is worthwhile only with this many times the budget that the last audit has spent. */
 const OVERTIME_GROWTH_MIN = 1.5;
-/** The comparisons that follow it get this fraction of the usual limit. */
-const AFTER_OVERTIME_SHARE = 1 / 3;
 
 /** What sets a repeated audit apart from the first. */
 interface Attempt {
@@ -189,19 +185,17 @@ async function auditUntilConclusive(check: Check, onDateAccess: () => void): Pro
     run = await audit.runPasses();
   };
 
-  let { budget } = check;
+  const { budget } = check;
   // A limit in rows has no time that could go unused.
   const hasTime = !meter.countsRows && !budget.isSpent();
   if (hasTime && budget.left >= REPEAT_SHARE_MIN * meter.limit && audit.isInconclusiveOnSample(run))
     await repeat({ budget: budget.part(AUDIT_SHARES.most), isGreedy: true });
   while (!meter.countsRows && run.shortfall !== undefined) {
-    const overtime = check.overtime.budgetFor(run.shortfall);
-    const own = overtime.part(OVERTIME_SHARE).take(OVERTIME_MARGIN * run.shortfall.cost);
+    const own = check.overtime.budgetFor(run.shortfall).take(OVERTIME_MARGIN * run.shortfall.cost);
     if (own.left < OVERTIME_GROWTH_MIN * run.cost) break;
     await repeat({ budget: own });
-    budget = overtime.take(Math.max(check.budget.left, AFTER_OVERTIME_SHARE * meter.limit));
   }
-  const { result, shortfall } = await audit.finish(run, budget);
+  const { result, shortfall } = await audit.finish(run, check.overtime.budgetAfterSample());
   return { result: withEarlierWarnings(result, warnings), shortfall };
 }
 

@@ -22,7 +22,12 @@ import {
   type Output,
   type Variant as RunVariant,
 } from '../compare/variants.ts';
-import { compareTwoRuns, type Allowance, type Layout } from '../compare/whole-runs.ts';
+import {
+  compareTwoRuns,
+  FURTHER_RUN_MS,
+  type Allowance,
+  type Layout,
+} from '../compare/whole-runs.ts';
 import { describeHead } from '../engine/head.ts';
 import { compare, outputsOf } from '../harness/difference.ts';
 import type { Outcome } from '../harness/harness.ts';
@@ -175,22 +180,23 @@ export async function agreesWithAudit(
 ): Promise<boolean> {
   const usual = readOutputs(audited);
   if ('cause' in usual) return false;
-  const compareWith = async (variant: Variant) => {
-    const other = await runAndRead(context, variant, Infinity, budget);
+  const compareWith = async (variant: Variant, own: Budget = budget) => {
+    const other = await runAndRead(context, variant, Infinity, own);
     return 'cause' in other ? 'error' : compare(usual, other);
   };
-  for (const layout of furtherLayouts) {
-    const kind = await compareWith({ layout });
-    if (kind !== null && kind !== 'order') return false;
-  }
   const onOtherHost = { host: LARGE_HOST };
-  if (context.functions.length > 0) {
-    const change = { ...otherSources(context.monitor), ...onOtherHost };
-    const kind = await compareWith({ layout: 'reversed', change });
-    if (kind !== 'order') return kind === null;
-  }
+  const change = { ...otherSources(context.monitor), ...onOtherHost };
+  const hasFunctions = context.functions.length > 0;
+  let kind = hasFunctions ? await compareWith({ layout: 'reversed', change }) : 'order';
   // A reversed run may change the order of the output, but another host must not.
-  return (await compareWith({ layout: 'one-task', change: onOtherHost })) === null;
+  if (kind === 'order') kind = await compareWith({ layout: 'one-task', change: onOtherHost });
+  if (kind !== null) return false;
+  for (const layout of furtherLayouts) {
+    const own = budget.part(1 / 2).take(FURTHER_RUN_MS);
+    const further = await compareWith({ layout }, own);
+    if (further !== null && further !== 'order' && !own.isSpent()) return false;
+  }
+  return true;
 }
 
 /** Returns a sample of as many rows as all comparisons can run on for the cost `planned`. */

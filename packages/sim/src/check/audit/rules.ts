@@ -62,7 +62,7 @@ const START_HINT =
 export function stateHint(shadows: ShadowInstances): string {
   const names = shadows.findChangedVariables().map((name) => `\`${name}\``);
   if (names.length === 0) return STATE_HINT;
-  return `The program changes ${names.join(' and ')} while it runs. If that is a cache, its key must have every column on which the cached value depends. ${STATE_HINT}`;
+  return `The program changes ${names.join(' and ')} while it runs, which may be the cause. If that is a cache, its key must have every column on which the cached value depends. ${STATE_HINT}`;
 }
 
 /** What the functions of a pass share. */

@@ -51,15 +51,16 @@ function hintFor({ host, stallMs }: Change, source: Source): string {
   return stallMs === undefined ? RETRY_HINT : DEADLINE_HINT;
 }
 
+/** One of the hidden properties is the `lastIndex` of a regular expression. */
+const INSPECTION = { showHidden: true, customInspect: false };
+
 /** Returns the text of each variable that a function has captured, by its name. */
 function describeVariables({ callee }: UserFunction): Map<string, string> {
   const scopes = inspectFunction(callee)?.scopes.filter(
     ({ description }) => description !== 'Global',
   );
   const variables = (scopes ?? []).toReversed().flatMap(({ object }) => Object.entries(object));
-  return new Map(
-    variables.map(([name, value]) => [name, inspect(value, { customInspect: false })]),
-  );
+  return new Map(variables.map(([name, value]) => [name, inspect(value, INSPECTION)]));
 }
 
 export class ShadowInstances {

@@ -68,10 +68,10 @@ const UNPROVEN_SHARE = 1 / 2;
  */
 const CAUSE_FACTOR = 1.5;
 /**
- * A further run is abandoned once it has taken this many times as long as the comparison before it,
- * plus `ms`. Small tasks are too slow for a program that is slow to evaluate.
+ * A further run is abandoned once it has taken this much longer than the comparison before it.
+ * Small tasks are too slow for a program that is slow to evaluate.
  */
-const FURTHER_RUN = { factor: 2, ms: 8000 };
+export const FURTHER_RUN_MS = 8000;
 
 /** The layout of a run that is compared with the first. */
 export type Layout = Exclude<Head['layout'], 'one-task' | 'many-tasks'>;
@@ -176,7 +176,7 @@ async function compareFurther(
   { budget }: Allowance,
 ): Promise<Problem | undefined> {
   for (const layout of layouts) {
-    const own = budget.take(FURTHER_RUN.factor * cost + FURTHER_RUN.ms);
+    const own = budget.take(cost + FURTHER_RUN_MS);
     // A run takes at least half as long as the two of the comparison.
     if (own.left < cost / 2) break;
     const result = await compareWithFirst(program, first, { rows, layout }, undefined, own);

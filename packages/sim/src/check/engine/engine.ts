@@ -23,7 +23,7 @@ import { isOutOfBudget, type Budget } from '../budget.ts';
 import { totalBytes, type Check } from '../request.ts';
 import { divideRows, isDivided, type Head } from './head.ts';
 import type { Change, Monitor } from './monitor.ts';
-import { inDirection, type Direction } from './spool.ts';
+import { inOrder, type Order } from './spool.ts';
 import {
   bytesOf,
   GREEDY_PHASE_FRACTION,
@@ -249,10 +249,10 @@ export class BudgetedEngine implements Engine {
   }
 
   /**
-   * The direction in which a pass reads its inputs, and the records of each. The `map` of a job may
+   * The order in which a pass reads its inputs, and the records of each. The `map` of a job may
    * rely on the order of its file, so `ComparedJob` shuffles the reducer's values instead.
    */
-  get #direction(): Direction {
+  get #order(): Order {
     const { compiled, settings } = this.#check;
     const layout = this.#options.head?.layout;
     if (layout === 'shuffled' && compiled.kind === 'dataset')
@@ -260,11 +260,11 @@ export class BudgetedEngine implements Engine {
     return layout === 'reversed' ? 'backward' : 'forward';
   }
 
-  /** Returns the direction of a task's stage. It orders both the tasks and the records of each. */
-  #directionOf(task: Task | undefined): Direction {
+  /** Returns the order of a task's stage. It orders both the tasks and the records of each. */
+  #orderOf(task: Task | undefined): Order {
     const isReversed =
       task?.kind === 'map' && this.#reversedParts.has(task.slices[0].file.location);
-    return isReversed ? 'forward' : this.#direction;
+    return isReversed ? 'forward' : this.#order;
   }
 
   /** Returns the part of the remaining budget that the map or the reduce tasks of a pass get. */
@@ -325,7 +325,7 @@ export class BudgetedEngine implements Engine {
     if (observer.finish?.(files) === false) return null;
     const parts = runner.partsOf(written.tasks);
     for (const { location } of parts) this.#shares.set(location, written.share);
-    if (plan.reduces === 0 && this.#direction === 'backward')
+    if (plan.reduces === 0 && this.#order === 'backward')
       for (const { location } of parts) this.#reversedParts.add(location);
     return parts;
   }
@@ -335,14 +335,14 @@ export class BudgetedEngine implements Engine {
     const { plan, observer, ofBroadcasts } = pass;
     const stages = planMapStages(plan, this.#check, this.#options.head).map((stage) => ({
       ...stage,
-      tasks: inDirection(stage.tasks, this.#directionOf(stage.tasks[0])),
+      tasks: inOrder(stage.tasks, this.#orderOf(stage.tasks[0])),
     }));
     const budget = this.#budgetOf(plan, 'map');
     // Smaller inputs go first, so that they are likely to be read completely, and a join finds its
     // matches.
     const bySize = [...stages].sort((a, b) => bytesOf(a.tasks) - bytesOf(b.tasks));
     const shares: number[] = [];
-    for (const [at, stage] of inDirection(bySize, this.#direction).entries()) {
+    for (const [at, stage] of inOrder(bySize, this.#order).entries()) {
       const ofStage = this.#options.isGreedy ? budget : budget.part(1 / (stages.length - at));
       const coverage = await this.#runStage(pass, stage, ofStage);
       const ofFiles = this.#shareOf(plan.files.filter(({ input }) => input === stage.input));
@@ -358,7 +358,7 @@ export class BudgetedEngine implements Engine {
     // quarter of the pairs.
     const share =
       plan.join === undefined ? Math.min(1, ...shares) : shares.reduce((a, b) => a * b, 1);
-    return { tasks: inDirection(stages, this.#direction).flatMap(({ tasks }) => tasks), share };
+    return { tasks: inOrder(stages, this.#order).flatMap(({ tasks }) => tasks), share };
   }
 
   /** Runs the reduce tasks. Returns null after a failure. */
@@ -470,7 +470,7 @@ export class BudgetedEngine implements Engine {
     head: Head,
   ): Promise<RowsRead> {
     const { budget } = this.#options;
-    const direction = this.#directionOf(task);
+    const order = this.#orderOf(task);
     const sideBytes = Object.values(plan.sideFiles).reduce((sum, { size }) => sum + size, 0);
     const isStart = (offset: number): boolean => head.startsTask?.(plan.index, offset) ?? false;
     const { spool, read, starts } = runner.spool(task, budget, isStart);
@@ -483,9 +483,9 @@ export class BudgetedEngine implements Engine {
         ...fileStarts,
         ...starts,
       ]);
-      for (const range of inDirection(ranges, direction)) {
+      for (const range of inOrder(ranges, order)) {
         await observer.prepare();
-        const files = spool.read(range, direction);
+        const files = spool.read(range, order);
         runner.runUnsampled(task, budget, { ...task, files });
       }
     } finally {

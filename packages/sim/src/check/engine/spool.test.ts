@@ -26,7 +26,7 @@ function entriesOf(files: readonly MapFile[]): unknown[] {
   return entries;
 }
 
-test('reads any range in both directions, from memory and from files', () => {
+test('reads any range in both orders, from memory and from files', () => {
   const { spool, directory } = createSpool();
   const valuesOf = (id: number) => [-0, Number.NaN, null, 7n, new Date(id), decimal('1.50')];
   const added = Array.from({ length: 3000 }, (_, id) => {

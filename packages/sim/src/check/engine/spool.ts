@@ -41,7 +41,7 @@ const COPIED_CLASSES = new Set<unknown>([
 const ENCODED_TYPES = new Set(['string', 'number', 'boolean', 'bigint', 'object']);
 
 /** The order of tasks, blocks and records. `Draws` shuffle them. */
-export type Direction = 'forward' | 'backward' | Draws;
+export type Order = 'forward' | 'backward' | Draws;
 
 /** The numbers of the records from `start` up to `end`, which it excludes. */
 export interface RecordRange {
@@ -184,12 +184,12 @@ export class Spool {
   }
 
   /** Returns the input of a map task that reads the records of `range`. */
-  read(range: RecordRange, direction: Direction): MapFile[] {
+  read(range: RecordRange, order: Order): MapFile[] {
     const blocks = this.#blocks.filter(({ start, end }) => start < range.end && end > range.start);
-    return inDirection(blocks, direction).map(({ start, origin, load }) =>
+    return inOrder(blocks, order).map(({ start, origin, load }) =>
       asMapFile(origin, (emit) => {
         const entries = load(Math.max(0, range.start - start), range.end - start);
-        for (const { record, offset } of inDirection(entries, direction)) emit(record, offset);
+        for (const { record, offset } of inOrder(entries, order)) emit(record, offset);
       }),
     );
   }
@@ -200,10 +200,10 @@ export class Spool {
   }
 }
 
-export function inDirection<T>(items: readonly T[], direction: Direction): readonly T[] {
-  if (direction === 'forward') return items;
-  if (direction === 'backward') return items.toReversed();
-  return sortedByRank(items, (_, index) => direction.bits(index));
+export function inOrder<T>(items: readonly T[], order: Order): readonly T[] {
+  if (order === 'forward') return items;
+  if (order === 'backward') return items.toReversed();
+  return sortedByRank(items, (_, index) => order.bits(index));
 }
 
 /** Returns the items in ascending order of their ranks, each of which is computed once. */

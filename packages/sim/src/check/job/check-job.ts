@@ -84,7 +84,7 @@ export async function checkJob(check: Check): Promise<Tested> {
   const job = new ComparedJob(check);
   const measuredRows = Math.max(1, result.passes[0]?.recordsIn ?? 0);
   const { runs, judgment } = await compareJob(job, result, {
-    budget,
+    budget: check.overtime.budgetAfterSample(),
     mayOverrun: false,
     costPerRow: Math.max(1, first.scanCost) / measuredRows,
     measuredRows,
@@ -109,13 +109,8 @@ async function compareJob(
   const { check } = job;
   const judged = (runs: WholeRunResult): JudgedRuns => ({ runs, judgment: judge(runs, job) });
   let found = judged(await compareWholeRuns(job, allowance, ['reversed', 'shuffled']));
-  const { problem: ofReversal } = found.runs;
-  if (
-    found.judgment.kind === 'none' &&
-    ofReversal?.kind !== 'failed' &&
-    ofReversal?.layout === 'reversed'
-  ) {
-    // A `map` may rely on the order of its file. The shuffled run reads each file forward.
+  if (reliesOnFileOrder(found)) {
+    // The shuffled run reads each file forward, so it still applies.
     const { obstacle } = found.judgment.compared;
     const forward = await compareWholeRuns(job, allowance, ['shuffled']);
     found = judged({
@@ -138,6 +133,11 @@ async function compareJob(
   return judged(
     ofAll.kind === 'agreed' ? { compared: ofAll.first.extent } : { ...found.runs, problem: ofAll },
   );
+}
+
+/** Returns true if only the reversed run has gone wrong, in a way that is legal for a `map`. */
+function reliesOnFileOrder({ runs: { problem }, judgment }: JudgedRuns): boolean {
+  return judgment.kind === 'none' && problem?.kind !== 'failed' && problem?.layout === 'reversed';
 }
 
 /**

@@ -145,9 +145,9 @@ function sparingCombiner(job: AnyJob): AnyJob {
 }
 
 /**
- * Returns a job whose `reduce` gets its values in the order of a seeded hash of their content. So a
- * rare value is as likely to come first as a frequent one. Among a hundred times "NO", one "SE" is
- * either the first value or the last.
+ * Returns a job whose `reduce` gets its values in the order of a seeded hash of their content.
+ * Equal values have one hash, so a rare value is as likely to come first as a frequent one. For
+ * example, if one of a key's hundred values differs, it becomes either the first or the last.
  */
 function shufflingValues(job: AnyJob, seed: string): AnyJob {
   const { reduce } = job;

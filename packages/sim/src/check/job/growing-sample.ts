@@ -4,11 +4,12 @@
 //
 // For example, the properties take 2 s on the first 5,000 of a million records. With 20 s left, the
 // next sample has 42,500. If those take only 8 s, a third sample has 54,000.
-import { isOutOfBudget, type Budget } from '../budget.ts';
+import { Budget, isOutOfBudget } from '../budget.ts';
 import { ROWS_MIN, type Shortfall } from '../evidence.ts';
 import type { Check } from '../request.ts';
 import { hasPassed, withEarlierWarnings } from '../verdict.ts';
-import { laterSize, type SampleSize } from './sample.ts';
+import { ABOUT_VALUES } from './hints.ts';
+import { laterSize, RECORDS_MAX, type SampleSize } from './sample.ts';
 import { checkSample, type Sampled } from './sampling-engine.ts';
 
 /** An inconclusive first sample is repeated once, with a scan this many times as large. */
@@ -52,11 +53,33 @@ export async function growSample(check: Check, first: GrownSample): Promise<Grow
     budget.meter.read();
     const growth = Math.min(GROWTH_MAX, (PLANNED_SHARE * budget.left) / cost);
     const next = growth < GROWTH_MIN ? null : await checkLarger(check, last, growth, budget);
-    if (next === null) break;
+    if (next === null || (await hasFailedByChance(next, check))) break;
     if (countSelected(next) < GROWTH_MIN * countSelected(last)) return next;
     last = next;
   }
   return last;
+}
+
+/**
+ * Returns true if a later sample has failed only because it has just some of a key's values. For
+ * example, it may have two tied values, and lack the larger one. The size of such a sample depends
+ * on the speed of the machine, so the whole input decides, if it fits in memory and time.
+ */
+async function hasFailedByChance({ result }: Sampled, check: Check): Promise<boolean> {
+  const { records, share, isWhole } = result.sample;
+  const only = result.properties
+    .filter(({ status }) => status === 'failed')
+    .map(({ name }) => name);
+  const isAboutValues = only.length > 0 && only.every((name) => ABOUT_VALUES.has(name));
+  if (isWhole || !isAboutValues || records > (share ?? 1) * RECORDS_MAX) return false;
+  const { meter } = check.budget;
+  const narrowed = { ...check, settings: { ...check.settings, only } };
+  const all = await tryLater(
+    narrowed,
+    () => laterSize(0, RECORDS_MAX),
+    new Budget(meter, meter.overtimeLimit),
+  );
+  return all?.result.verdict === 'passed' && all.result.sample.isWhole;
 }
 
 /** A limit in rows asks for the same tests on every machine, whatever time is left. */
@@ -80,7 +103,7 @@ function findShortfall(first: Sampled, check: Check): Shortfall | undefined {
 
 /**
  * Tests a sample with `growth` times the records of the last, and at least `ROWS_MIN`. Returns null
- * if that is inconclusive, so that the last result stands.
+ * if the last result stands.
  */
 async function checkLarger(
   check: Check,
@@ -88,17 +111,26 @@ async function checkLarger(
   growth: number,
   budget: Budget,
 ): Promise<Sampled | null> {
-  if (budget.isSpent()) return null;
   const sizeOf = (pass: number): SampleSize => {
     const { scanned = 0, selected = 0 } = last.sizes[pass] ?? {};
     return laterSize(scanned, Math.max(ROWS_MIN, Math.ceil(growth * selected)));
   };
+  const next = await tryLater(check, sizeOf, budget);
+  return next && { ...next, result: withEarlierWarnings(next.result, last.result.warnings) };
+}
+
+/** Tests a later sample within a budget. Returns null if that is inconclusive. */
+async function tryLater(
+  check: Check,
+  sizeOf: (pass: number) => SampleSize,
+  budget: Budget,
+): Promise<Sampled | null> {
+  if (budget.isSpent()) return null;
   try {
-    const next = await checkSample({ ...check, budget }, sizeOf);
+    const sampled = await checkSample({ ...check, budget }, sizeOf);
+    const { verdict, error } = sampled.result;
     // A call may just be slow on more records, as when `reduce` compares all pairs of a group.
-    const { verdict, error } = next.result;
-    if (verdict === 'inconclusive' || error?.code === 'LISPING_E_TASK_STUCK') return null;
-    return { ...next, result: withEarlierWarnings(next.result, last.result.warnings) };
+    return verdict === 'inconclusive' || error?.code === 'LISPING_E_TASK_STUCK' ? null : sampled;
   } catch (error) {
     if (isOutOfBudget(error)) return null;
     throw error;

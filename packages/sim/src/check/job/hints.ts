@@ -9,14 +9,14 @@ import type { PropertyName, PropertyResult } from '../result.ts';
 
 const FRACTIONS_HINT =
   'Adding fractions with + also depends on their order, even if the result is rounded. Use exactSum, as in `exactSum(values)`.';
-/** The properties that a job violates if it adds fractions with +. */
-const ABOUT_SUMS: ReadonlySet<PropertyName> = new Set(['value-order', 'combiner', 'fold']);
+/** The properties about the values of a key, which a job violates if it adds fractions with +. */
+export const ABOUT_VALUES: ReadonlySet<PropertyName> = new Set(['value-order', 'combiner', 'fold']);
 /** Matches `1.5`, also in `1.5ms`. It skips the digits of a name, a path, a date or a time. */
 const NUMBER = /(?<![\w./-]|\d:)-?\d+(?:\.\d+)?(?:e[+-]?\d+)?(?![\d_./:-])/g;
 
 /** Returns the hint about `exactSum` if a violation of the property has changed some numbers. */
 export function fractionsHints(name: PropertyName, difference: DifferingLines): string[] {
-  if (!ABOUT_SUMS.has(name)) return [];
+  if (!ABOUT_VALUES.has(name)) return [];
   const isAlike = countAlike(difference, (line) => line.replaceAll(NUMBER, '0')) > 0;
   // The lists [1, 2] and [2, 1] have the same numbers. Only their order differs, and no sum does.
   const [left, right] = difference.map(({ lines }) =>

@@ -21,7 +21,8 @@ const FIRST_SAMPLE: SampleLimits = { records: 5000, bytes: 256 * 1024, pairs: 20
 const FIRST_SCAN: SampleLimits = { records: 100_000, bytes: 2 * 2 ** 20, pairs: 500_000 };
 const FIRST_FILES = 1000;
 /** The records of a sample are held in memory, so a later sample stays within these limits. */
-const LARGEST: SampleLimits = { records: 200_000, bytes: 64 * 2 ** 20, pairs: 2_000_000 };
+export const RECORDS_MAX = 200_000;
+const LARGEST: SampleLimits = { records: RECORDS_MAX, bytes: 64 * 2 ** 20, pairs: 2_000_000 };
 /** How often records are removed from a selection on which `reduce` throws. */
 const PRUNINGS_MAX = 4;
 /** A scan that takes more than this share of the time is repeated on far fewer records. */
@@ -122,8 +123,8 @@ function scanLimits(size: SampleSize): SampleLimits & { readonly files: number }
 /** Returns the size of a sample that selects more records than an earlier one has. */
 export function laterSize(scannedBefore: number, selected: number): SampleSize {
   // Selecting among more records finds more keys that several records share.
-  const scanned = Math.max(scannedBefore, Math.min(2 * selected, LARGEST.records));
-  return { kind: 'later', scanned, selected: Math.min(selected, LARGEST.records) };
+  const scanned = Math.max(scannedBefore, Math.min(2 * selected, RECORDS_MAX));
+  return { kind: 'later', scanned, selected: Math.min(selected, RECORDS_MAX) };
 }
 
 function sampleOf(options: SampleOptions, scan: Scan, isInputWhole: boolean): Sample {
