@@ -96,12 +96,15 @@ describe("a job's sample grows", () => {
   });
 
   test('and does not fail for an order of values that matters only on a part of the input', async () => {
-    // The limit leaves time for a third sample, but not for all records.
+    // By the cost of the first two samples, there is time for a third, but not for all records.
     const clock = stopClock();
     let samples = 0;
     const program = () =>
       job({
-        map: (line: string, emit) => emit('key', (clock.ms++, idOf(line))),
+        map(line: string, emit) {
+          if (samples < 3) clock.ms++;
+          emit('key', idOf(line));
+        },
         reduce(key, values, emit) {
           const ids = [...values];
           emit(key, samples >= 3 && ids.length < RECORDS ? ids[0] : Math.min(...ids));
