@@ -5,7 +5,8 @@
  * - all faults and restarts,
  * - the chain of messages and writes that led to the focus, however long ago it began,
  * - the last calls on the same object, if a history is not linearizable, and
- * - the entries closest to the focus or to a fault, not counting repetitions such as heartbeats.
+ * - the entries closest to the focus or to a fault, not counting repetitions. Late messages, and
+ *   those that served the last calls, count as closer than they are. Idle heartbeats come last.
  */
 import { plural } from '@lisping/core';
 import type { Microseconds } from '@lisping/core/protocol';
@@ -38,9 +39,12 @@ const RELATED_CALLS_MAX = 5;
 /** An entry after a fault counts as this many times as distant as one before the focus. */
 const FAULT_DISTANCE = 3;
 /**
- * Records are what checks look at, so one counts as this many times closer to the focus than it is.
+ * A record, which is what checks look at, counts as this many times closer to the focus than it is.
+ * So does a message that is likely to have led to the violation.
  */
-const RECORD_CLOSENESS = 6;
+const SUSPECT_CLOSENESS = 6;
+/** A message is late if it takes more than this many times as long as the median one. */
+const LATE_FACTOR = 10;
 /**
  * The second of two like entries can be the duplicate that causes the failure, so only later ones
  * are folded.
@@ -51,11 +55,16 @@ const REPEATS_SHOWN = 2;
 export function excerpt(all: readonly Entry[], violation: Violation): TimelineLine[] {
   const entries = upToFocus(all, violation);
   const repeats = findRepeats(entries, violation);
+  const calls = relatedCalls(entries, violation);
+  const suspects = new Set([...calls.flatMap(chainOfCauses), ...lateMessages(entries)]);
+  // If a system is stuck, its idle traffic is what there is to explain.
+  const heartbeats = violation.isLiveness ? new Set<Entry>() : findHeartbeats(entries);
+  const candidates = entries.filter((entry) => !repeats.has(entry));
   const shown = new Set([
     ...entries.filter(({ category }) => category === 'fault'),
     ...chainOfCauses(entries.at(-1)),
-    ...relatedCalls(entries, violation),
-    ...nearby(entries.filter((entry) => !repeats.has(entry))),
+    ...calls,
+    ...nearby(candidates, suspects, heartbeats),
   ]);
   const lines: TimelineLine[] = [];
   let skipped: Entry[] = [];
@@ -104,12 +113,38 @@ function findRepeats(entries: readonly Entry[], { isLiveness }: Violation): Set<
       byShape.clear();
       continue;
     }
-    const text = `${entry.node} ${entry.text}`;
-    // A number follows a space or a bracket. The digits in a name such as `worker-1` do not.
-    const shape = text.replaceAll(/(?<=[ [])-?[\d.,]+/g, '#');
-    if (Math.max(count(byText, text), count(byShape, shape)) > REPEATS_SHOWN) repeats.add(entry);
+    const sameText = count(byText, `${entry.node} ${entry.text}`);
+    if (Math.max(sameText, count(byShape, shapeOf(entry))) > REPEATS_SHOWN) repeats.add(entry);
   }
   return repeats;
+}
+
+/** The node and the text, without the numbers. */
+function shapeOf({ node, text }: Entry): string {
+  // A number follows a space or a bracket. The digits in a name such as `worker-1` do not.
+  return `${node} ${text}`.replaceAll(/(?<=[ [])-?[\d.,]+/g, '#');
+}
+
+/**
+ * Finds the idle heartbeats: traffic of a shape that has been seen before, in an exchange that
+ * records and writes nothing. An exchange is all that follows from one timer or start.
+ */
+function findHeartbeats(entries: readonly Entry[]): Set<Entry> {
+  const roots = new Map<Entry | undefined, Entry>();
+  for (const entry of entries) roots.set(entry, roots.get(entry.cause) ?? entry);
+  const byShape = new Map<string, number>();
+  const seenBefore = new Set(entries.filter((entry) => count(byShape, shapeOf(entry)) > 1));
+  const exchanges = [...Map.groupBy(entries, (entry) => roots.get(entry)).values()];
+  const idle = exchanges.filter((all) => all.every(({ category }) => category === 'traffic'));
+  return seenBefore.intersection(new Set(idle.flat()));
+}
+
+/** Returns the deliveries that a fault has delayed, since their messages may be stale. */
+function lateMessages(entries: readonly Entry[]): Entry[] {
+  const delayOf = ({ at, cause }: Entry): Microseconds => at - (cause?.at ?? at);
+  const delayed = entries.filter((entry) => entry.category === 'traffic' && delayOf(entry) > 0);
+  const median = delayed.map(delayOf).sort((a, b) => a - b)[delayed.length >> 1] ?? 0;
+  return delayed.filter((entry) => delayOf(entry) > LATE_FACTOR * median);
 }
 
 /** Counts an occurrence of the key, and returns the new total. */
@@ -137,7 +172,11 @@ function relatedCalls(entries: readonly Entry[], { unorderable }: Violation): En
   );
 }
 
-function nearby(entries: readonly Entry[]): Entry[] {
+function nearby(
+  entries: readonly Entry[],
+  suspects: ReadonlySet<Entry>,
+  heartbeats: ReadonlySet<Entry>,
+): Entry[] {
   const candidates: { readonly entry: Entry; readonly distance: number }[] = [];
   let lastFault = -Infinity;
   for (const [index, entry] of entries.entries()) {
@@ -145,11 +184,12 @@ function nearby(entries: readonly Entry[]): Entry[] {
       lastFault = index;
       continue;
     }
-    const closeness = entry.category === 'record' ? RECORD_CLOSENESS : 1;
+    const closeness = entry.category === 'record' || suspects.has(entry) ? SUSPECT_CLOSENESS : 1;
     const toFocus = (entries.length - index) / closeness;
     candidates.push({ entry, distance: Math.min(toFocus, (index - lastFault) * FAULT_DISTANCE) });
   }
-  candidates.sort((a, b) => a.distance - b.distance);
+  const rank = (entry: Entry): number => (heartbeats.has(entry) && !suspects.has(entry) ? 1 : 0);
+  candidates.sort((a, b) => rank(a.entry) - rank(b.entry) || a.distance - b.distance);
   return candidates.slice(0, NEARBY_MAX).map(({ entry }) => entry);
 }
 
