@@ -60,14 +60,18 @@ export function baseFaultText(fault: BaseFault): string {
 const END_TEXT: Readonly<Partial<Record<BaseFaultKind, string>>> = {
   pause: 'resumes',
   slow: 'runs at normal speed again',
-  clock: 'clock runs at normal speed again',
+  clock: 'clock stops drifting',
   'disk-full': 'disk has free space again',
   'disk-slow': 'disk runs at normal speed again',
   tie: 'event order is back to normal',
 };
 
-/** What happens when the fault ends. Null for a crash, because the restart is its own event. */
+/**
+ * What happens when the fault ends. Null for a crash, because the restart is its own event, and for
+ * a jump of a clock, which remains.
+ */
 export function baseFaultEndText(fault: BaseFault): string | null {
+  if (fault.kind === 'clock' && fault.drift === 0) return null;
   if (isLinkKind(fault.kind)) return `heals ${formatLink(fault.target)}`;
   return END_TEXT[fault.kind] ?? null;
 }

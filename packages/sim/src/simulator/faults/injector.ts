@@ -42,7 +42,10 @@ export interface FaultTargets<P extends InjectableProtocol> {
 }
 
 export class FaultInjector<P extends InjectableProtocol> {
-  /** The time by which every fault has begun and every temporary fault has ended. */
+  /**
+   * The time by which every fault has begun, every temporary fault has ended, and every clock that
+   * was set back runs again.
+   */
   healTime: Microseconds = 0;
   /** The number of faults injected, by kind. */
   readonly applied: Map<P['fault']['kind'], number> = new Map();
@@ -65,6 +68,8 @@ export class FaultInjector<P extends InjectableProtocol> {
   private readonly restartTimes = new Map<FaultRecord, Microseconds>();
   /** The names of the nodes that crashed permanently. */
   private readonly permanentlyDown = new Set<string>();
+  /** For each node whose clock is set back, the time by which that clock runs again. */
+  private readonly clocksHeldUntil = new Map<number, Microseconds>();
 
   constructor(targets: FaultTargets<P>) {
     this.targets = targets;
@@ -95,6 +100,12 @@ export class FaultInjector<P extends InjectableProtocol> {
       if (until !== null) queue.add(until, EVENT.repair, node).fault = fault;
       const down = isCrashAtWrite(fault) ? (fault.down ?? 0) : 0;
       this.healTime = Math.max(this.healTime, at, (until ?? 0) + down);
+      if (isBaseFault(fault) && fault.kind === 'clock' && fault.offset < 0) {
+        // A clock that jumps back while it holds its value must catch up with both jumps.
+        const heldUntil = Math.max(at, this.clocksHeldUntil.get(node) ?? 0) - fault.offset;
+        this.clocksHeldUntil.set(node, heldUntil);
+        this.healTime = Math.max(this.healTime, heldUntil);
+      }
     }
   }
 
@@ -141,6 +152,9 @@ export class FaultInjector<P extends InjectableProtocol> {
     // `end` deletes from both collections, which is safe during iteration.
     for (const fault of this.crashPoints.keys()) this.end(fault, true);
     for (const fault of this.active) if (except?.has(fault) !== true) this.end(fault, true);
+    // A world may heal before `healTime`, and no deadline would pass on a clock that stands still.
+    const { world } = this.targets;
+    for (const node of this.clocksHeldUntil.keys()) world.process(node).skew?.release(world.now);
   }
 
   /** True if a permanent crash was injected into this process. */
@@ -217,7 +231,7 @@ export class FaultInjector<P extends InjectableProtocol> {
       }
       case 'clock': {
         const remaining = active.all('clock', fault.target).last;
-        return process.skew?.setDrift(world.now, remaining?.drift ?? 0);
+        return process.skew?.jump(world.now, 0, remaining?.drift ?? 0);
       }
       case 'cut':
       case 'loss':

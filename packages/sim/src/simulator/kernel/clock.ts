@@ -36,12 +36,10 @@ export class ClockSkew {
     this.drift = drift;
   }
 
-  /** Changes the drift without changing the current reading. */
-  setDrift(now: Microseconds, drift: number): void {
-    this.base = this.read(now);
-    this.floor = this.base;
-    this.since = now;
-    this.drift = drift;
+  /** Lets a clock that holds its value run on from that value. */
+  release(now: Microseconds): void {
+    const behind = this.read(now) - this.unclamped(now);
+    if (behind > 0) this.jump(now, behind, this.drift);
   }
 
   /** Converts a duration on this clock to world time, rounding up. */

@@ -62,7 +62,7 @@ test('every scenario occurs, and has a unique name', () => {
     },
   });
   expect([...seen].sort()).toEqual(
-    [...SCENARIOS.map(({ name }) => name), 'report-races', 'storm'].sort(),
+    [...SCENARIOS.map(({ name }) => name), 'compound-fault', 'report-races', 'storm'].sort(),
   );
 });
 

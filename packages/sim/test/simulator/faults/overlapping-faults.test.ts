@@ -49,6 +49,26 @@ function worker(): Machine {
   };
 }
 
+test.each([1, 2])(
+  '%i backward jumps outlast their faults, and healing waits for them',
+  (length) => {
+    const jump = { kind: 'clock', target: 'a', offset: -30_000_000, drift: 0 } as const;
+    let lag = 0;
+    const { failure } = simulateMachines({
+      nodes: { a: worker },
+      seed: 'a',
+      faults: Array.from({ length }, (_, at) => ({ ...jump, at, until: 1000 })),
+      atEnd: {
+        'measures the lag': ({ outputs }) => {
+          lag = Math.max(...outputs.map(({ at, value }) => at - Number(value)));
+          return true;
+        },
+      },
+    });
+    expect({ failure, lag }).toEqual({ failure: null, lag: length * 30_000_000 });
+  },
+);
+
 test.each([
   [10_000_000, 2_000_000],
   [2_000_000, 10_000_000],

@@ -8,6 +8,7 @@
  */
 import type { Microseconds } from '@lisping/core/protocol';
 import type { Choices } from '../../faults/choices.ts';
+import { drawCompoundFault } from '../../faults/compound.ts';
 import type { BaseFault } from '../../faults/fault.ts';
 import { joinLink } from '../../faults/target.ts';
 import { kindOf } from '../protocol.ts';
@@ -72,9 +73,12 @@ export function drawStorm(system: System, runs: Runs, choices: Choices): BaseFau
   // Faults prolong the work, so the storm outlasts the busy part of the run without them.
   const end = Math.min(duration, runs.faultless.busyUntil + choices.pick(3, 10, 30) * timer);
   const storm = { system, runs, choices, servers, timer, end };
-  return INGREDIENTS.filter(([, percent]) => choices.below(100) < percent)
-    .flatMap(([draw]) => draw(storm))
-    .filter((fault) => isAllowed(system, fault));
+  const drawn = INGREDIENTS.flatMap(([draw, percent]) =>
+    choices.below(100) < percent ? draw : [],
+  );
+  // Partitions and blocked messages last throughout, so they would hide what a compound fault does.
+  if (!drawn.includes(partitions) && !drawn.includes(blockedMessages)) drawn.push(compoundFaults);
+  return drawn.flatMap((draw) => draw(storm)).filter((fault) => isAllowed(system, fault));
 }
 
 // ------------------------------------------------------------------ faults that last throughout
@@ -155,7 +159,8 @@ function nodeTrouble(storm: Storm): BaseFault[] {
 
 /**
  * Clocks jump in both directions, often past a deadline. A lease then ends on one node while its
- * holder still works.
+ * holder still works. A clock stands still for as long as it has jumped back, so a backward jump is
+ * no longer than its outage. Dozens of far ones would postpone the healing by minutes.
  */
 function clockJumps(storm: Storm): BaseFault[] {
   const { system, choices, timer } = storm;
@@ -163,7 +168,7 @@ function clockJumps(storm: Storm): BaseFault[] {
   return drawOutages(storm).map((outage) => ({
     ...outage,
     kind: 'clock',
-    offset: choices.between(-farthest, farthest),
+    offset: Math.max(outage.at - outage.until, choices.between(-farthest, farthest)),
     drift: 0,
   }));
 }
@@ -191,6 +196,16 @@ function partitions(storm: Storm): BaseFault[] {
   return phases.flatMap((phase) => {
     const target = drawGroups(storm);
     return target === null ? [] : [{ ...phase, kind, target }];
+  });
+}
+
+/** One compound fault after another, each long enough for the other nodes to time out. */
+function compoundFaults(storm: Storm): BaseFault[] {
+  const { system, servers, choices, timer } = storm;
+  return drawPhases(storm, choices.pick(4, 8, 16) * timer, drawScale(storm)).flatMap((phase) => {
+    const target = choices.among(servers) ?? '';
+    const peers = system.nodes.filter((node) => node !== target);
+    return drawCompoundFault({ ...phase, target }, peers, choices);
   });
 }
 

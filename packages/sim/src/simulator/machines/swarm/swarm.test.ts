@@ -1,4 +1,4 @@
-// Tests how the swarm divides its schedules between the series and the storms.
+// Tests how the swarm divides its schedules, and that some have compound faults.
 import { expect, test } from 'vitest';
 import { Names } from '../protocol.ts';
 import { machineSwarm } from './swarm.ts';
@@ -30,4 +30,21 @@ test('a search begins with series, then takes turns, and later runs mostly storm
   expect(countStorms(0, 1000)).toBeGreaterThan(800);
   // The series do not stop.
   expect(countStorms(900, 1000)).toBeLessThan(100);
+});
+
+test("some schedules set back a node's clock for as long as its link is cut", () => {
+  const nodes = ['a', 'b', 'c'];
+  const log = new TriggerLog(new Names(nodes), Infinity);
+  const limits = { duration: 10_000_000, diskLatency: 0, timerMax: 60_000_000 };
+  const system = { ...limits, nodes, spare: [], without: [] };
+  const swarm = machineSwarm({ ...system, seed: 'a', logOf: () => log });
+  const schedules = Array.from({ length: 400 }, () => swarm.next().value.faults);
+  const compound = schedules.filter((faults) => {
+    const cuts = faults.filter((fault) => fault.kind === 'cut');
+    const jumps = faults.filter((fault) => fault.kind === 'clock');
+    return jumps.some(({ at, target, offset }) =>
+      cuts.some((cut) => cut.at === at && cut.until === at - offset && cut.target.includes(target)),
+    );
+  });
+  expect(compound.length).toBeGreaterThan(10);
 });

@@ -1,7 +1,8 @@
 /**
  * Draws the faults of a swarm schedule: a storm, a single named scenario, or a random mix of
  * scenarios and independent faults. Each mix enables a different subset of the fault kinds (Groce
- * et al., "Swarm Testing", ISSTA 2012). Some schedules also get races between task reports.
+ * et al., "Swarm Testing", ISSTA 2012). Some mixes also get a compound fault, which is several
+ * kinds of fault on one node at once, and some schedules get races between task reports.
  *
  * A schedule is one simulated run. A scenario is a template for faults that matter only together,
  * such as a pause of the primary and the start of its successor.
@@ -24,6 +25,7 @@ import type { FaultGeneratorOptions } from '../../cluster/faults/generator.ts';
 import type { InjectionPoint, StartTrialRun } from '../../cluster/faults/injection-point.ts';
 import { drawFaults } from './draw-faults.ts';
 import { raceReports } from './races.ts';
+import { COMPOUND_FAULT } from './scenarios/general.ts';
 import { SCENARIOS } from './scenarios/index.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 import { drawStormFaults, isStorm } from './storm.ts';
@@ -33,6 +35,8 @@ import { sortByTime } from '../../faults/fault.ts';
 const SINGLE_SCENARIO = 600;
 /** The share of schedules, storms aside, that also get races, in thousandths. */
 const WITH_RACES = 300;
+/** The share of mixes that also get a compound fault, in thousandths. */
+const WITH_COMPOUND = 200;
 
 /**
  * Returns the faults of one schedule, sorted by time. The same seed and options give the same
@@ -67,7 +71,7 @@ export function swarmFaults(seed: string, options: FaultGeneratorOptions): Fault
     return sortByTime(storm);
   }
   const drawsOf = (key: number): FaultDraws => new FaultDraws(draws, key, setting, theme);
-  const make = (scenario: Scenario, scenarioDraws: FaultDraws): Fault[] => {
+  const make = (scenario: Pick<Scenario, 'name' | 'make'>, scenarioDraws: FaultDraws): Fault[] => {
     const faults = scenario
       .make(scenarioDraws, setting)
       .filter(({ kind }) => allowed.includes(kind));
@@ -82,6 +86,9 @@ export function swarmFaults(seed: string, options: FaultGeneratorOptions): Fault
     ? (scenarios[draws.below(scenarios.length, 20)]?.(drawsOf(21)) ?? [])
     : [];
   const faults = single.length > 0 ? single : drawFaults(draws, allowed, scenarios, drawsOf);
+  if (single.length === 0 && draws.perMille(WITH_COMPOUND, 24)) {
+    faults.push(...make(COMPOUND_FAULT, drawsOf(25)));
+  }
   const hasRaces = startTrialRun !== undefined && draws.perMille(WITH_RACES, 22);
   const races = hasRaces ? raceReports(drawsOf(23), setting, faults, startTrialRun) : [];
   if (races.length > 0 && races.every(({ kind }) => allowed.includes(kind))) {

@@ -4,8 +4,9 @@
  * A scenario is a template from which `--faults swarm` draws faults that matter together. Times are
  * in microseconds.
  */
-import type { Fault } from '../../../cluster/faults/fault.ts';
+import type { Fault, FaultKind } from '../../../cluster/faults/fault.ts';
 import { faultOfKind } from '../../../cluster/faults/kinds.ts';
+import { drawCompoundFault } from '../../../faults/compound.ts';
 import {
   cancelJob,
   pausePrimary,
@@ -18,6 +19,22 @@ import {
 } from './scenario.ts';
 
 const isReplica = (name: string | null): name is string => name?.startsWith('replica-') === true;
+
+/** The kinds in a compound fault that only a replica can have. */
+const REPLICA_KINDS: readonly FaultKind[] = ['slow', 'disk-slow', 'disk-full'];
+
+/** Several kinds of fault at once, on the primary or on a replica. */
+export const COMPOUND_FAULT: Pick<Scenario, 'name' | 'make'> = {
+  name: 'compound-fault',
+  make(draws) {
+    const target = draws.node('primary');
+    const at = draws.at();
+    const until = at + draws.pick(draws.duration(), draws.long());
+    const peers = ['primary', 'store', ...draws.others(target)].filter((peer) => peer !== target);
+    const faults = drawCompoundFault({ at, until, target }, peers, draws);
+    return faults.filter(({ kind }) => isReplica(target) || !REPLICA_KINDS.includes(kind));
+  },
+};
 
 /** @param others The scenarios that may serve as the first step, to provoke rare events. */
 export function generalScenarios(others: readonly Scenario[]): readonly Scenario[] {
