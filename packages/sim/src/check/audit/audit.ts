@@ -66,6 +66,7 @@ import {
 import { Findings, passedOn, type ScopedFinding } from './findings.ts';
 import { FOLD_HINT } from './groups.ts';
 import { PassAudit, type AuditContext } from './pass-audit.ts';
+import { REPEATED_ROWS } from './rules.ts';
 import { ShadowInstances } from './shadow-instances.ts';
 import type { SkewCounter } from './skew.ts';
 
@@ -374,7 +375,9 @@ class Audit {
       hasMeasuredAll: !this.#engine.isPartial,
     };
     const needsRuns = needsWholeRuns(this.#check, context.functions);
-    const layouts = needsRuns ? await findFurtherLayouts(context) : [];
+    // A property test calls `sim` on many small inputs, of which the audit has reordered every row.
+    const isSmallSimulation = budget.meter.countsRows && auditedRows <= REPEATED_ROWS;
+    const layouts = needsRuns && !isSmallSimulation ? await findFurtherLayouts(context) : [];
     const hasAgreed =
       this.#engine.hasUndividedOutput &&
       (await agreesWithAudit(context, budget, describeOutputs(outputs, program.passes), layouts));
