@@ -477,7 +477,8 @@ export class BudgetedEngine implements Engine {
     try {
       const fileStarts = tasksSpanFiles(plan) ? [] : spool.fileStarts;
       // Small tasks are slow, so a program of many passes gets them only for its own inputs.
-      const isProgramInput = plan.inputs[task.slices[0].file.input]?.origin?.input !== undefined;
+      const { input = 0 } = task.slices[0].file;
+      const isProgramInput = plan.inputs[input]?.origin?.input !== undefined;
       const hasSmallTasks = head.layout === 'small-tasks' && isProgramInput;
       const ranges = divideRows(spool.length, hasSmallTasks ? 'small' : 'mixed', sideBytes, [
         ...fileStarts,
