@@ -14,7 +14,7 @@ export type Limit =
   /**
    * Seconds of CPU time, so that a busy machine makes the check slower, and not weaker. A check
    * runs on one thread, and counts only that thread, since the others may run other tests. It may
-   * go on until `cpuSecondsMax` to test enough rows (`evidence.ts`).
+   * go on until `cpuSecondsMax` to test enough rows (`overtime.ts`).
    */
   | { readonly cpuSeconds: number; readonly cpuSecondsMax: number }
   /** Counts a row once for each task and each function that takes it. */

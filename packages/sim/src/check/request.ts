@@ -11,8 +11,8 @@ import type {
 import type { Watchers } from '@lisping/runtime/host';
 import type { FileSystems } from '@lisping/storage/io';
 import type { Budget, Limit } from './budget.ts';
-import type { Overtime } from './evidence.ts';
 import type { SubjectOptions } from './harness/harness.ts';
+import type { Overtime } from './overtime.ts';
 import type { PropertyName } from './result.ts';
 
 /**

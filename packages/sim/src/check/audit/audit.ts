@@ -38,7 +38,8 @@ import { describeOutputs } from '../compare/variants.ts';
 import { compareWholeRuns, type Allowance, type Layout } from '../compare/whole-runs.ts';
 import { BudgetedEngine, type TaskFailure } from '../engine/engine.ts';
 import { Monitor } from '../engine/monitor.ts';
-import { ROWS_MIN, type Shortfall, type Tested } from '../evidence.ts';
+import type { Tested } from '../evidence.ts';
+import { ROWS_MIN, type Shortfall } from '../overtime.ts';
 import { unpassedVariableWarning, userReads } from '../properties/environment.ts';
 import { errorFinding, sideEffectOfTask } from '../properties/errors.ts';
 import { passed, type Finding } from '../properties/invariance.ts';
@@ -173,7 +174,7 @@ export async function auditDataset(check: Check): Promise<Tested> {
  * whole runs, and so reads only a half of the sales. If no shop reaches 1,000 in that half, the
  * `map` is untested. The comparisons cannot change that, so their time goes to a second attempt.
  *
- * A slow program is then audited in overtime, until the audit has had enough rows (`evidence.ts`).
+ * A slow program is then audited in overtime, until the audit has had enough rows (`overtime.ts`).
  */
 async function auditUntilConclusive(check: Check, onDateAccess: () => void): Promise<Tested> {
   const shared = { ...check, progress: withRisingShare(check.progress) };

@@ -21,7 +21,7 @@ import type { TaskFailure } from '../engine/engine.ts';
 import { describeHead, type Head } from '../engine/head.ts';
 import type { Change } from '../engine/monitor.ts';
 import { isFromProgram } from '../error-origin.ts';
-import { ROWS_MIN, type Overtime, type Shortfall } from '../evidence.ts';
+import { ROWS_MIN, type Overtime, type Shortfall } from '../overtime.ts';
 import type { ComparedRows } from '../result.ts';
 import { findCause, type ExplainedDifference, type RunDifference } from './causes.ts';
 import { findDifferingLines } from './output-difference.ts';

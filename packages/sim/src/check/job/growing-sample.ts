@@ -5,7 +5,7 @@
 // For example, the properties take 2 s on the first 5,000 of a million records. With 20 s left, the
 // next sample has 42,500. If those take only 8 s, a third sample has 54,000.
 import { Budget, isOutOfBudget } from '../budget.ts';
-import { ROWS_MIN, type Shortfall } from '../evidence.ts';
+import { ROWS_MIN, type Shortfall } from '../overtime.ts';
 import type { Check } from '../request.ts';
 import { hasPassed, withEarlierWarnings } from '../verdict.ts';
 import { ABOUT_VALUES } from './hints.ts';

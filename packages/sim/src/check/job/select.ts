@@ -6,7 +6,7 @@
 // that customer's orders.
 import { recordText, type LispingError } from '@lisping/core';
 import { Draws, hashText } from '@lisping/runtime/host/instruments';
-import { ROWS_MIN } from '../evidence.ts';
+import { ROWS_MIN } from '../overtime.ts';
 import { byFile, type Subject } from '../harness/harness.ts';
 import { bytesOf, spread } from '../harness/read.ts';
 import type { InputRecord } from '../records.ts';
