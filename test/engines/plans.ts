@@ -84,17 +84,18 @@ export default graph([
 
   // Each round moves the totals to the next user in the alphabet. `--env` sets the number of
   // rounds. The rows carry a time and an id from the load of an earlier task, which must be those
-  // of every later task.
+  // of every later task. The simulator rejects such rows, so it gets a constant in their place.
   'dataset.mjs': `import { randomUUID } from 'node:crypto';
 import { csv, jsonLines, lines, read, sideFile } from 'lisping';
-const stamp = new Date().toISOString() + randomUUID();
+const loadedAt = new Date().toISOString() + randomUUID();
+let stamp;
 const bonus = sideFile('bonus', (bytes) => bytes.length);
 const schema = { user: 'string', amount: 'int' };
 const orders = read('orders', csv({ header: true, quotedNewlines: false, malformed: 'skip', schema }));
 const users = read('users', jsonLines({ schema: { id: 'string', city: 'string', next: 'string?' } }));
 read('refunds', lines());
 
-export default ({ parameter }) => parameter('throws', 'yes') && orders
+export default ({ parameter }) => (stamp = parameter('throws', 'yes') === 'yes' ? loadedAt : 'x'.repeat(loadedAt.length)) && orders
   .groupBy('user')
   .aggregate((a) => ({ total: a.sum('amount') }))
   .map((row) => ({ ...row, loaded: stamp }))

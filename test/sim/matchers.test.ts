@@ -252,13 +252,11 @@ test('an order of rows that depends on the host fails', async () => {
   expect((await toSurviveOnce(here, onRows)).message()).toContain('host');
 });
 
-test('toPassCheck compares two whole runs of a job only if it has a time limit', async () => {
+test('toPassCheck tests a job beyond its first sample, as the command does', async () => {
   const lines = Array.from({ length: 3000 }, (_, id) => `${id}${' '.repeat(2000)}`);
   const failsAtEnd = job({
     map: (line: string, emit) => (line.startsWith('2999') ? expect.unreachable() : emit('a')),
   });
-  const options = { input: { lines }, seed: 1 };
-  expect((await matchers.toPassCheck(failsAtEnd, options)).pass).toBe(true);
-  const timed = await matchers.toPassCheck(failsAtEnd, { ...options, timeLimit: 3600 });
-  expect(timed.message()).toContain('LISPING_E_JOB_THREW');
+  const result = await matchers.toPassCheck(failsAtEnd, { input: { lines }, seed: 1 });
+  expect(result.message()).toContain('LISPING_E_JOB_THREW');
 });

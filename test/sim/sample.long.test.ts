@@ -48,15 +48,6 @@ test('the check command of a failure keeps --sample all', async () => {
   expect(await json(...command.split(' '), '--no-types')).toMatchObject(VALUE_ORDER);
 });
 
-test('the test that check saves for a bug outside the sample compares two whole runs', async () => {
-  const args = ['check', 'job.ts', '--input=large.txt', '--seed=s', '--no-types'];
-  expect(await json(...args, '--as-test=whole.test.ts')).toMatchObject({
-    ...VALUE_ORDER,
-    sample: { isWhole: false },
-  });
-  expect(readFileSync(sandbox.file('whole.test.ts'), 'utf8')).toContain('timeLimit: 30');
-});
-
 test('check tests every record with --sample all', async () => {
   const args = ['check', 'job.ts', '--input=large.txt', '--seed=s', '--no-types'];
   expect(await json(...args, '--sample=all', '--as-test=check.test.ts')).toMatchObject({

@@ -5,6 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { audit, count, failureOf, ROWS, table } from './support/audit.ts';
 import { failedProperty, messageOf } from './support/whole-runs.ts';
+import { stopClock } from './support/whole-runs-of-jobs.ts';
 
 /** Fills the one gap, in row 1,500, with the value of the row before it. */
 function forwardFill() {
@@ -37,6 +38,7 @@ describe('a wrong program fails', () => {
   });
 
   test('for a cache whose key lacks a column, if the odd rows are in the middle', async () => {
+    stopClock();
     const program = () => {
       const rateByShop = new Map<number, number>();
       const rateOf = (id: number): number => (id > 2600 && id < 2700 && id % 11 === 0 ? 9 : 1);
