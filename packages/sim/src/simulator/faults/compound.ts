@@ -27,7 +27,7 @@ export function drawCompoundFault(
   const stop = { ...outage, until: outage.at + choices.between(1, length) };
   const link = { ...outage, target: drawLink(outage.target, peers, choices) };
   const by = choices.between(1, length);
-  // After a backward jump, the clock stands still for the whole interval.
+  // After a backward jump, the clock is paused for the whole interval.
   const offset = choices.pick(-length, -length, length);
   // Kinds that stop the node's work are rare, since a node that does nothing violates nothing.
   const candidates: readonly (readonly [fault: BaseFault, percent: number])[] = [

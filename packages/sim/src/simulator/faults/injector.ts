@@ -152,7 +152,7 @@ export class FaultInjector<P extends InjectableProtocol> {
     // `end` deletes from both collections, which is safe during iteration.
     for (const fault of this.crashPoints.keys()) this.end(fault, true);
     for (const fault of this.active) if (except?.has(fault) !== true) this.end(fault, true);
-    // A world may heal before `healTime`, and no deadline would pass on a clock that stands still.
+    // A world may heal before `healTime`, and no deadline would pass on a clock that is paused.
     const { world } = this.targets;
     for (const node of this.clocksHeldUntil.keys()) world.process(node).skew?.release(world.now);
   }

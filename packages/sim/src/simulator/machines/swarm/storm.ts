@@ -159,7 +159,7 @@ function nodeTrouble(storm: Storm): BaseFault[] {
 
 /**
  * Clocks jump in both directions, often past a deadline. A lease then ends on one node while its
- * holder still works. A clock stands still for as long as it has jumped back, so a backward jump is
+ * holder still works. A clock is paused for as long as it has jumped back, so a backward jump is
  * no longer than its outage. Dozens of far ones would postpone the healing by minutes.
  */
 function clockJumps(storm: Storm): BaseFault[] {
