@@ -16,6 +16,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { CommandInput } from '../src/submit/cli/command-inputs.ts';
 import { submitThroughCommand, type CommandJob } from '../src/submit/cli/hadoop-command.ts';
+import type { Ending } from '../src/submit/job-history.ts';
 import type { StreamingInput, StreamingJob } from '../src/submit/streaming-job.ts';
 
 let directory: string;
@@ -42,6 +43,8 @@ interface Started {
 interface Changes {
   readonly job?: Partial<StreamingJob>;
   readonly input?: CommandInput;
+  /** What the job's history file says. */
+  readonly ending?: Ending;
 }
 
 const INPUT: StreamingInput = {
@@ -83,6 +86,10 @@ function started(script: readonly string[], killExitCode = 0, changes: Changes =
     },
     input: changes.input ?? { paths: ['/in'], splitBytes: null },
     fileSystem: 'hdfs://localhost:8020',
+    historyOf: () => ({
+      tryReadEnding: async () => changes.ending ?? null,
+      readCounters: async () => changes.ending?.counters ?? null,
+    }),
     onSubmitted: () => void events.push('named'),
     onAccepted: () => void events.push('accepted'),
     onTrackingUrl: (url) => void events.push(url),
@@ -187,6 +194,16 @@ test('reports a failed job as ended', async () => {
     message: 'application_1_0001 failed: Task failed',
   });
   expect(job.mayRun()).toBe(false);
+});
+
+test('the history file overrides the exit code', async () => {
+  const run = (exit: number, ending: Pick<Ending, 'finalStatus' | 'counters'>) =>
+    started([ID_ASSIGNED, SUBMITTED, `exit ${exit}`], 0, {
+      ending: { state: 'FINISHED', diagnostics: 'Task failed', ...ending },
+    }).job.counters;
+  const counters = [{ group: 'g', name: 'n', total: 1 }];
+  expect(await run(5, { finalStatus: 'SUCCEEDED', counters })).toEqual(counters);
+  await expect(run(0, { finalStatus: 'FAILED', counters: null })).rejects.toThrow('failed: Task');
 });
 
 test('reports a job that another user has killed', async () => {

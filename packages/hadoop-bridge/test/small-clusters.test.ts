@@ -1,5 +1,5 @@
-// What a submission does on a self-made cluster, whose files name few addresses, which may run no
-// history server, and whose queue may have no room.
+// What a submission does on a self-made cluster, whose files name few addresses, and whose queue
+// may have no room.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { read } from '@lisping/core/dataset';
@@ -73,34 +73,6 @@ test('a submission without ACLs has no list of them', async () => {
   await cluster.submit(LENGTHS).result;
   const [application = expect.unreachable()] = cluster.applications;
   expect(application.body['am-container-spec']).not.toHaveProperty('application-acls');
-});
-
-describe('without a history server, a failed task suggests --ship-node', () => {
-  const HINT = { hint: expect.stringContaining('--ship-node') };
-
-  async function startFailing(): Promise<StubCluster> {
-    const cluster = await StubCluster.start({ '/in/a': 'a' });
-    cluster.configuration.set('mapreduce.jobhistory.webapp.address', '127.0.0.1:1');
-    cluster.onRunning = (application) => {
-      const diagnostics = 'Task failed task_1_1_m_000000';
-      application.status = { state: 'FINISHED', finalStatus: 'FAILED', diagnostics };
-    };
-    return cluster;
-  }
-
-  test('in submit', async () => {
-    const cluster = await startFailing();
-    await expect(cluster.submit(LENGTHS).result).rejects.toMatchObject(HINT);
-  });
-
-  test('in doctor', async () => {
-    const cluster = await startFailing();
-    const checks: Check[] = [];
-    const onCheck = (check: Check) => checks.push(check);
-    const options = { inputs: [], output: null, trial: true, onCheck, onEvent() {} };
-    await checkCluster({ ...cluster.route, ...options }).done;
-    expect(checks.at(-1)).toMatchObject({ name: 'node-on-cluster', error: HINT });
-  });
 });
 
 /** Returns the options for a `hadoop` command that prints some lines, and fails after `end`. */

@@ -12,6 +12,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { variations } from '@lisping/test-support/cases';
 import { readSettings } from '../src/streaming/program.ts';
 import type { Submission } from '../src/submit/submission.ts';
+import { jobEnded } from './support/history-file.ts';
 import { pathOnCluster } from './support/staged-job.ts';
 import { StubCluster, type StubApplication } from './support/stub-cluster.ts';
 import type { StubReply } from './support/stub-server.ts';
@@ -251,10 +252,25 @@ describe('a job that succeeds', () => {
     expect(cluster.hdfs.list('/lake/t')).toHaveLength(2);
   });
 
-  test('warns, and reports no count of its input, if the history server has no counters', async () => {
+  test('stops at a pass without counters, and repeats only that pass', async () => {
     const cluster = await StubCluster.start(INPUT);
-    cluster.intercept = ({ path }) => (path.endsWith('/counters') ? [500] : undefined);
-    expect(await cluster.submit(WORD_COUNT).result).toMatchObject({
+    cluster.editCounters = (counters) => (cluster.applications.length === 2 ? [] : counters);
+    await expect(cluster.submit(TWO_PASSES).result).rejects.toMatchObject({
+      code: 'LISPING_E_STOPPED',
+      hint: expect.stringMatching(/--allow LISPING_W_NO_COUNTERS.*repeat the command/s),
+    });
+    expect(cluster.hdfs.stat('/out')).toBeUndefined();
+    const { applications } = await cluster.submit(TWO_PASSES).result;
+    expect(applications).toEqual(['application_1_1', 'application_1_3']);
+    expect(cluster.remains()).toEqual(['out']);
+  });
+
+  test('resumes without counters if that is allowed, and reports no count of its input', async () => {
+    const cluster = await StubCluster.start(INPUT);
+    cluster.editCounters = () => null;
+    await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow('LISPING_W_NO_COUNTERS');
+    const settings = { allow: ['LISPING_W_NO_COUNTERS'] } as const;
+    expect(await cluster.submit(WORD_COUNT, { settings }).result).toMatchObject({
       inputRecords: null,
       warnings: [{ code: 'LISPING_W_NO_COUNTERS' }],
       parts: [{ records: 3 }],
@@ -338,8 +354,8 @@ describe('a job that fails', () => {
       'LISPING_E_HADOOP_JOB',
       'Hadoop sent 7 records to the tasks, but they read 0',
       async (cluster, application) => {
+        cluster.editCounters = (counters) => counters.filter(({ name }) => name !== 'records_read');
         await cluster.finish(application);
-        application.counters = application.counters!.filter(({ name }) => name !== 'records_read');
       },
     ],
     [
@@ -529,7 +545,6 @@ describe('the priority of an application', () => {
   });
 });
 
-// The history server outlasts the ResourceManager's memory (ClientServiceDelegate.java).
 describe('an application that YARN forgets', () => {
   async function forgetAfter(end: (cluster: StubCluster, application: StubApplication) => unknown) {
     const cluster = await StubCluster.start(INPUT);
@@ -540,11 +555,8 @@ describe('an application that YARN forgets', () => {
     return cluster;
   }
 
-  test('is committed if the history server says that it has succeeded, even after an error', async () => {
+  test('is committed if its history file says that it has succeeded', async () => {
     const cluster = await forgetAfter((each, application) => each.finish(application));
-    let asked = 0;
-    cluster.intercept = ({ path }) =>
-      path === '/ws/v1/history/mapreduce/jobs/job_1_1' && ++asked === 1 ? [500] : undefined;
     await cluster.submit(WORD_COUNT).result;
     expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
   });
@@ -560,16 +572,14 @@ describe('an application that YARN forgets', () => {
     expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
   });
 
-  test.each<[string, StubReply]>([
-    ['failed: No room', [200, { job: { state: 'FAILED', diagnostics: 'No room' } }]],
-    ['application_1_1 failed', [200, { job: { state: 'ERROR' } }]],
-    ['application_1_1 was killed', [200, { job: { state: 'KILLED' } }]],
-    ['Neither YARN nor the history server has a record of application_1_1', [404]],
-    ["Cannot get the job's state from the history server: HTTP 403", [403]],
-  ])('commits nothing otherwise: %s', async (message, reply) => {
-    const cluster = await forgetAfter(() => {});
-    cluster.intercept = ({ path }) =>
-      path === '/ws/v1/history/mapreduce/jobs/job_1_1' ? reply : undefined;
+  test.each([
+    ['failed: No room', [jobEnded('FAILED', 'No room')]],
+    ['application_1_1 was killed', [jobEnded('KILLED')]],
+    ['YARN has no record of application_1_1, and the job has not recorded its end', []],
+  ])('commits nothing otherwise: %s', async (message, events) => {
+    const cluster = await forgetAfter((each, application) =>
+      each.writeHistory(application, events),
+    );
     await expect(cluster.submit(WORD_COUNT).result).rejects.toThrow(message);
     expect(cluster.hdfs.stat('/out')).toBeUndefined();
   });
@@ -692,7 +702,7 @@ describe('a run of two passes', () => {
     expect(cluster.remains()).toEqual(['out']);
   });
 
-  test('is resumed, and adopts the application that only the history server remembers', async () => {
+  test('is resumed, and adopts the application that YARN has forgotten', async () => {
     const cluster = await StubCluster.start(INPUT);
     const application = await loseSecondPass(cluster);
     await cluster.finish(application);
@@ -701,20 +711,6 @@ describe('a run of two passes', () => {
     expect(cluster.applications).toHaveLength(2);
     expect(cluster.hdfs.texts('/out')).toEqual(COUNTS);
     expect(cluster.remains()).toEqual(['out']);
-  });
-
-  test('deletes the files of an unknown application before it waits for the history server', async () => {
-    const cluster = await StubCluster.start(INPUT);
-    await loseSecondPass(cluster);
-    cluster.applications.pop();
-    const wasStaged = new Set<boolean>();
-    cluster.intercept = ({ path }) => {
-      if (path === '/ws/v1/history/mapreduce/jobs/job_1_2')
-        wasStaged.add(cluster.remains().includes('job_1_2'));
-      return undefined;
-    };
-    await cluster.submit(TWO_PASSES).result;
-    expect([...wasStaged]).toEqual([false]);
   });
 
   test.each(variations([false, true]))(
@@ -757,8 +753,9 @@ describe('a run of two passes', () => {
       [
         'has no counters',
         async (cluster, application) => {
+          cluster.editCounters = (counters) =>
+            cluster.applications.length === 2 ? null : counters;
           await cluster.finish(application);
-          application.counters = null;
         },
       ],
     ]),

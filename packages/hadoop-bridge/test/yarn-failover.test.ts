@@ -89,7 +89,7 @@ async function track(urls: readonly string[], onWait?: (note: string) => void) {
   await resourceManager.configuration();
   return {
     resourceManager,
-    historyServer: resourceManager.service,
+    history: { readEnding: async () => null },
     application: ID,
     onProgress: () => undefined,
     onNote: () => undefined,

@@ -4,13 +4,14 @@
 import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { isLispingError, type LispingError } from '@lisping/core';
-import type { Hdfs } from '@lisping/storage/hdfs';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import type { FileStatus, Hdfs } from '@lisping/storage/hdfs';
+import { expect, test } from 'vitest';
 import { diagnoseFailure } from '../../../packages/hadoop-bridge/src/submit/diagnose/diagnose.ts';
 import { createLauncher } from '../../../packages/hadoop-bridge/src/submit/create-launcher.ts';
 import { taskMemory } from '../../../packages/hadoop-bridge/src/submit/memory.ts';
 import type { HttpRoute } from '../../../packages/hadoop-bridge/src/submit/route.ts';
 import { createResourceManager } from '../../../packages/hadoop-bridge/src/yarn/resource-manager.ts';
+import { historyFile } from '../../../packages/hadoop-bridge/test/support/history-file.ts';
 import { FAILURE_CASES, RECORDED_CASES } from '../support/failures/catalog.ts';
 import { expectError } from '../support/failures/failure-case.ts';
 import {
@@ -30,37 +31,49 @@ test('the cases have unique names, and each recording belongs to a case', () => 
 
 for (const failureCase of RECORDED_CASES) {
   test(failureCase.name, async () => {
-    const error = await followApplication(await serve(readRecording(failureCase)));
+    const error = await followApplication(readRecording(failureCase));
     expectError(failureCase, error.toJSON());
   });
 }
 
-/**
- * Starts one server in place of the ResourceManager, the history server and the NodeManager.
- * Returns its URL.
- */
+/** Starts one server in place of the ResourceManager and the NodeManager. Returns its URL. */
 async function serve(recording: Recording): Promise<string> {
-  vi.useFakeTimers({ toFake: ['performance'] });
-  onTestFinished(() => void vi.useRealTimers());
   const server = createServer(({ url = '', headers: { host = '' } }, response) => {
     const body = recording[url.replace(/\?.*/, '')];
-    if (body === undefined) {
-      // The client would wait for the history server to learn of the job.
-      vi.advanceTimersByTime(60_000);
-      response.writeHead(404).end();
-      return;
-    }
+    if (body === undefined) return response.writeHead(404).end();
     const text = Array.isArray(body) ? body.join('\n') : JSON.stringify(body);
-    response.end(text.replaceAll(RECORDED_ADDRESS, host));
+    return response.end(text.replaceAll(RECORDED_ADDRESS, host));
   });
   return `http://127.0.0.1:${await listen(server)}`;
 }
 
+/** Returns the parts of HDFS with which the client reads the history file, and deletes it. */
+function hdfsWithHistory(recording: Recording, url: string): Hdfs {
+  const { hostname, port } = new URL(url);
+  const bytes = Buffer.from(
+    historyFile(recording['history'] as object[]).replaceAll(
+      '"trackerName":"cluster.example.org","httpPort":8042',
+      `"trackerName":"${hostname}","httpPort":${port}`,
+    ),
+  );
+  const file = { path: '/job_1.jhist', length: bytes.length } as FileStatus;
+  const hdfs: Pick<Hdfs, 'status' | 'list' | 'open' | 'delete'> = {
+    status: async () => file,
+    list: async () => [file],
+    async *open() {
+      yield bytes;
+    },
+    delete: async () => false,
+  };
+  return hdfs as Hdfs;
+}
+
 /** Follows the application to its end, and returns the error that the user gets. */
-async function followApplication(url: string): Promise<LispingError> {
+async function followApplication(recording: Recording): Promise<LispingError> {
+  const url = await serve(recording);
   const user = 'lisping-user';
   const resourceManager = createResourceManager({ resourceManager: url, user });
-  // To follow an application, the launcher needs only these parts of a route and of HDFS.
+  // To follow an application, the launcher needs only these parts of a route.
   const route = {
     via: 'http',
     user,
@@ -68,8 +81,8 @@ async function followApplication(url: string): Promise<LispingError> {
     application: { id: application },
     cluster: { historyServer: url },
   } as HttpRoute;
-  const hdfs: Pick<Hdfs, 'delete'> = { delete: async () => false };
-  const launcher = createLauncher(route, { hdfs: hdfs as Hdfs, hdfsOptions: { nameNodes: [] } });
+  const hdfs = hdfsWithHistory(recording, url);
+  const launcher = createLauncher(route, { hdfs, hdfsOptions: { nameNodes: [] } });
   const running = launcher.attach(application, { properties: {}, onProgress() {}, onNote() {} });
   const original: unknown = await running.counters.catch((error: unknown) => error);
   if (!isLispingError(original)) expect.unreachable(`Expected an error, got ${String(original)}`);
@@ -79,6 +92,7 @@ async function followApplication(url: string): Promise<LispingError> {
   return await diagnoseFailure({
     application,
     containers,
+    history: launcher.historyOf(application),
     historyServer,
     resourceManager,
     shipsNode: false,

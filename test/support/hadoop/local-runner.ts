@@ -3,7 +3,7 @@
 //
 // The job still reads and writes the cluster's HDFS, and goes through Streaming, Hadoop's sort and
 // its committer. But it needs one JVM, where YARN starts one for the application master and one for
-// each task. It gets no second attempt.
+// each task. It gets no second attempt, and `local-history.ts` writes its history file.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,11 +12,16 @@ import { javaHome } from './jdk.ts';
 import { inputFormatSource } from './paths.ts';
 import type { HadoopCluster } from './state.ts';
 
+const HISTORY_WRITER = join(import.meta.dirname, 'local-history.ts');
+
 /**
  * Writes `bin/hadoop` in the directory `home`. With that as HADOOP_HOME, `lisping submit --via cli`
  * uses it.
  */
-export function installLocalRunner({ command, library }: HadoopCluster, home: string): void {
+export function installLocalRunner(
+  { command, library, nameNode }: HadoopCluster,
+  home: string,
+): void {
   if (existsSync(join(home, 'bin/hadoop'))) return;
   const jar = buildInputFormat(library, home);
   const script = `#!/usr/bin/env bash
@@ -31,6 +36,10 @@ for word in "$@"; do
     words+=(-libjars "${jar}")
     # Lisping reports a pass as Hadoop's only if it has an application, which YARN's client announces like this.
     echo "Submitted application application_0_$$" >&2
+  elif [[ "$word" = yarn.app.mapreduce.am.staging-dir=* ]]; then
+    user=\${HADOOP_USER_NAME:-$(id -un)}
+    history="\${word#*=}/$user/.staging/job_0_$$/job_0_$$_1.jhist?op=CREATE&user.name=$user"
+    words+=("$word")
   elif [[ "$word" = mapreduce.job.maps=* ]]; then
     words+=("requested.$word")
   elif [[ "$word" = /*,hdfs://* ]]; then
@@ -44,7 +53,10 @@ for word in "$@"; do
 done
 # Each task would log its own counters, which YARN's client never shows.
 export JDK_JAVA_OPTIONS="-Dlog4j.configuration=file:${home}/log4j.properties"
-exec "${command}" "\${words[@]}"
+[ -n "$history" ] || exec "${command}" "\${words[@]}"
+set -o pipefail
+"${command}" "\${words[@]}" 2>&1 | tee log || exit
+"${process.execPath}" "${HISTORY_WRITER}" "${nameNode}/webhdfs/v1$history" < log
 `;
   mkdirSync(join(home, 'bin'), { recursive: true });
   writeFileSync(join(home, 'bin/hadoop'), script, { mode: 0o755 });

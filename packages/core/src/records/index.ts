@@ -127,6 +127,7 @@ export {
   warningKindOf,
   warningsIn,
   withInstructions,
+  withoutAllowances,
 } from './plan/exchange.ts';
 export {
   isInOutput,
@@ -303,6 +304,7 @@ export {
   allowedCode,
   enforceWarnings,
   isAllowed,
+  stopError,
   rejectWarnings,
   type WarningPolicy,
 } from './errors/warning-policy.ts';

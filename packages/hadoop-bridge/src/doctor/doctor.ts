@@ -27,7 +27,7 @@ import {
 } from '../submit/route.ts';
 import { userStagingDirectory } from '../submit/staging-directory.ts';
 import type { SubmitEvent } from '../submit/options.ts';
-import { historyServerAt } from '../yarn/mapreduce-job.ts';
+import { historyServerAt } from '../yarn/container-log.ts';
 import { createResourceManager } from '../yarn/resource-manager.ts';
 import { createCheckRunner, KERBEROS, type Check, type CheckRunner } from './check.ts';
 import { checkDataNode, checkWritable, checkNameNode } from './hdfs-checks.ts';

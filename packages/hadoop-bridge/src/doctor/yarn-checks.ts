@@ -101,8 +101,8 @@ export async function checkRoom(
 }
 
 /**
- * Checks that the history server answers, and warns if it does not. Jobs run without a history
- * server, but Lisping cannot get their counters or diagnose failures.
+ * Checks that the history server answers, and warns if it does not. Lisping asks it only for the log
+ * of a failed task that YARN has already aggregated.
  */
 export async function checkHistoryServer(historyServer: Service): Promise<Finding> {
   const { url } = historyServer;
@@ -112,7 +112,7 @@ export async function checkHistoryServer(historyServer: Service): Promise<Findin
   } catch (error) {
     if (!isLispingError(error) || error.code !== 'LISPING_E_NETWORK') throw error;
     const loss =
-      'Jobs run without it, but Lisping cannot show their counters, warnings and errors.';
+      "Jobs run without it, but Lisping cannot show a task's error once YARN has aggregated the logs.";
     return { message: error.message, hint: `${loss} ${error.hint}` };
   }
   assertAuthenticated(historyServer, response);

@@ -1,14 +1,19 @@
 // Creates the launcher for the route that a submission has chosen.
-import { historyServerAt } from '../yarn/mapreduce-job.ts';
+import { historyServerAt } from '../yarn/container-log.ts';
 import { commandLauncher } from './cli/launcher.ts';
 import { httpLauncher } from './http/launcher.ts';
+import { JobHistory } from './job-history.ts';
 import type { Clients, Launcher } from './launcher.ts';
 import type { CommandRoute, HttpRoute } from './route.ts';
+import { stagingDirectory } from './staging-directory.ts';
 
 export function createLauncher(route: HttpRoute | CommandRoute, clients: Clients): Launcher {
-  const historyServer = historyServerAt(route.cluster.historyServer, route.user);
+  const historyOf = (application: string): JobHistory =>
+    new JobHistory(clients.hdfs, stagingDirectory(route.cluster, route.user, application));
+  const all = { ...clients, historyOf };
   return {
-    historyServer,
-    ...(route.via === 'http' ? httpLauncher(route, clients) : commandLauncher(route, clients)),
+    historyServer: historyServerAt(route.cluster.historyServer, route.user),
+    historyOf,
+    ...(route.via === 'http' ? httpLauncher(route, all) : commandLauncher(route, all)),
   };
 }

@@ -6,6 +6,7 @@ import type { Hdfs, HdfsOptions } from '@lisping/storage/hdfs';
 import type { ResourceManager } from '../yarn/resource-manager.ts';
 import type { Service } from '../yarn/rest.ts';
 import type { Properties } from './http/job-xml.ts';
+import type { JobHistory } from './job-history.ts';
 import type { Container } from './memory.ts';
 import type { HadoopCounter } from './output/counters.ts';
 import type { StreamingInput, StreamingJob } from './streaming-job.ts';
@@ -46,7 +47,13 @@ export interface Launcher {
    * splits for mappers that read their input themselves.
    */
   readonly keepsTaskOrder: boolean;
+  /** Serves the logs that YARN has aggregated. A cluster may lack it. */
   readonly historyServer: Service;
+  /**
+   * Returns the history of an application. The caller deletes its directory once it has no more use
+   * for it, unless the application was killed or never accepted.
+   */
+  readonly historyOf: (application: string) => JobHistory;
   readonly resourceManager: ResourceManager | null;
   /** @throws LISPING_E_YARN if the cluster would refuse the queue or the size of the tasks. */
   check(queue: string | null): Promise<void>;
@@ -59,7 +66,7 @@ export interface Launcher {
   prepare(job: StreamingJob, events: PassEvents): Promise<() => RunningPass>;
   /**
    * Follows an application that another client has submitted. The `hadoop` command can only kill
-   * it.
+   * one that is still running.
    */
   attach(application: string, options: AttachOptions): RunningPass;
   /**
@@ -67,6 +74,9 @@ export interface Launcher {
    */
   mayRun(application: string): Promise<boolean>;
 }
+
+/** The part of a launcher that depends on the route. */
+export type RouteLauncher = Omit<Launcher, 'historyServer' | 'historyOf'>;
 
 export interface AttachOptions extends Pick<PassEvents, 'onProgress' | 'onNote'> {
   readonly properties: Properties;
@@ -78,7 +88,9 @@ export interface Clients {
   readonly hdfsOptions: HdfsOptions;
 }
 
-export interface PassOptions extends Clients {
+export type LauncherClients = Clients & Pick<Launcher, 'historyOf'>;
+
+export interface PassOptions extends LauncherClients {
   readonly job: StreamingJob;
   readonly events: PassEvents;
 }

@@ -57,8 +57,10 @@ export interface YarnRunner {
   ): Promise<PassOutcome>;
   /**
    * Waits for an application that an earlier client has submitted. The `hadoop` command cannot
-   * follow an application, and kills it instead. Returns null if the application has ended without
-   * a usable result.
+   * follow a running application, and kills it instead. Returns null if the application has ended
+   * without a usable result.
    */
   adopt(application: string, onProgress: OnProgress): Promise<PassOutcome | null>;
+  /** Deletes the staging directory of an application that has ended, and with it its counters. */
+  release(application: string): Promise<void>;
 }

@@ -157,6 +157,9 @@ async function submit(submission: Submission = {}) {
       const counters = succeeded.get(application);
       return counters === undefined ? null : { application, counters };
     },
+    async release(application) {
+      succeeded.delete(application);
+    },
   };
   const runner = new ClientPasses({
     containers: taskMemory(null, Infinity).containers,
@@ -170,6 +173,7 @@ async function submit(submission: Submission = {}) {
   const engine = new SubmissionEngine({
     files,
     yarn,
+    allow: [],
     client: { runner, localBytes: localBytes ?? 1_000 },
     log,
     workspace,

@@ -19,6 +19,12 @@ export function nodeManagerAt(node: string, { url, user }: Service): Service {
   return { name: 'NodeManager', url: `${new URL(url).protocol}//${node}`, user };
 }
 
+export function historyServerAt(url: string, user: string): Service {
+  const property = `mapreduce.jobhistory.webapp.${url.startsWith('https:') ? 'https.' : ''}address`;
+  const unreachableHint = `Start it on that host with \`mapred --daemon start historyserver\` (in Hadoop 2, \`mr-jobhistory-daemon.sh start historyserver\`). If it runs elsewhere, pass --property ${property}=HOST:PORT.`;
+  return { name: 'history server', url, user, unreachableHint };
+}
+
 /** Returns the last lines of a log, or none if it is no longer available. */
 export async function fetchLog(
   { node, container }: ContainerRef,

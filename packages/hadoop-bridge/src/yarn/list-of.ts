@@ -1,4 +1,4 @@
-// The schema of a list in a response of YARN, an application master or the history server.
+// The schema of a list in a response of YARN or an application master.
 import * as v from 'valibot';
 
 /** Also accepts a bare element, which is how Hadoop 3.5 writes a list of one. */

@@ -9,10 +9,9 @@ import {
 } from '../../test/support/stub-server.ts';
 import { fetchLog } from './container-log.ts';
 import { Failover } from './failover.ts';
-import { endedJob, fetchCounters, fetchProgress, pollHistory } from './mapreduce-job.ts';
+import { fetchProgress } from './mapreduce-job.ts';
 import { createResourceManager } from './resource-manager.ts';
 import { waitForContainerExit } from './running-container.ts';
-import { fetchAttempts, fetchTasks } from './task-attempts.ts';
 
 /** Starts a server that gives each reply in turn, and then repeats the last. */
 async function answering(...replies: StubReply[]) {
@@ -22,7 +21,7 @@ async function answering(...replies: StubReply[]) {
     return replies[requests.length - 1] ?? replies.at(-1)!;
   });
   const yarn = createResourceManager({ resourceManager: `${url}/`, user: 'ann' });
-  return { yarn, requests, history: endedJob(yarn.service), node: new URL(url).host };
+  return { yarn, requests, node: new URL(url).host };
 }
 
 describe('the ResourceManager', () => {
@@ -124,46 +123,10 @@ describe('the ResourceManager', () => {
 });
 
 describe('the history server', () => {
-  test('is asked for a job for 10 s', async () => {
-    const delays = skipSleeps();
-    expect(await pollHistory(async () => null)).toBeNull();
-    expect(Math.round(delays.reduce((sum, ms) => sum + ms) / 1000)).toBe(10);
-    const answers = [null, null, 'found'];
-    expect(await pollHistory(async () => answers.shift())).toBe('found');
-  });
-
-  test('has no counters yet after a 404, and none of a failed job', async () => {
-    const { history } = await answering([404], [200, { jobCounters: {} }], [500]);
-    expect([await fetchCounters(history, 'j'), await fetchCounters(history, 'j')]).toEqual([
-      null,
-      [],
-    ]);
-    await expect(fetchCounters(history, 'j')).rejects.toThrow('HTTP 500');
-  });
-
-  test('describes tasks, and their attempts in the order of their creation', async () => {
-    const task = [
-      { id: 'task_1_1_r_000012', type: 'REDUCE', state: 'FAILED', successfulAttempt: '' },
-      { id: 'task_1_1_m_000000', type: 'MAP', successfulAttempt: 'a_0' },
-    ];
-    const taskAttempt = ['a_10', 'a_9'].map((id) => ({ id, state: 'FAILED' }));
-    const { history } = await answering(
-      [200, { tasks: { task } }],
-      [200, { taskAttempts: { taskAttempt } }],
-      [200, { taskAttempts: {} }],
-    );
-    expect(await fetchTasks(history, 'j')).toMatchObject([
-      { kind: 'reduce', number: 12, succeeded: false, hasFailed: true },
-      { kind: 'map', number: 0, succeeded: true, hasFailed: false },
-    ]);
-    expect(await fetchAttempts(history, 'j', 't')).toMatchObject([{ id: 'a_9' }, { id: 'a_10' }]);
-    expect(await fetchAttempts(history, 'j', 't')).toEqual([]);
-  });
-
   test('has the end of a log that the NodeManager no longer has', async () => {
     const log = 'LogType:stderr\nLogContents:\nfirst \n\n\tsecond\nEnd of LogType:stderr\n***';
-    const { history, node, requests } = await answering([307], [200, log], 'cut');
-    const fetch = () => fetchLog({ node, container: 'c' }, 'stderr', history.service);
+    const { yarn, node, requests } = await answering([307], [200, log], 'cut');
+    const fetch = () => fetchLog({ node, container: 'c' }, 'stderr', yarn.service);
     expect(await fetch()).toEqual(['first', '\tsecond']);
     expect(requests.map(({ target }) => target)).toEqual([
       '/ws/v1/node/containers/c/logs/stderr?size=-65536&user.name=ann',
@@ -176,12 +139,12 @@ describe('the history server', () => {
 test('the progress of a large job is that of its finished tasks, and an empty phase is complete', async () => {
   const maps = { mapsCompleted: 50, mapsTotal: 200, mapsRunning: 9, mapProgress: 90 };
   const job = { ...maps, reducesCompleted: 0, reducesTotal: 0 };
-  const { history } = await answering([200, { job }], [302]);
-  expect(await fetchProgress(history, 'j')).toEqual({
+  const { yarn } = await answering([200, { job }], [302]);
+  expect(await fetchProgress(yarn.service, 'application_1_1')).toEqual({
     maps: { done: 50, total: 200, fraction: 0.25 },
     reduces: { done: 0, total: 0, fraction: 1 },
   });
-  expect(await fetchProgress(history, 'j')).toBeNull();
+  expect(await fetchProgress(yarn.service, 'application_1_1')).toBeNull();
 });
 
 test.each<StubReply[]>([[[200, { container: { state: 'DONE' } }]], [[404]], ['cut']])(

@@ -3,20 +3,12 @@ import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { PROGRESS_COUNTER } from '../streaming/reporter.ts';
-import { fetchLog } from './container-log.ts';
-import {
-  endedJob,
-  fetchCounters,
-  historyServerAt,
-  fetchProgress,
-  runningJob,
-} from './mapreduce-job.ts';
+import { fetchLog, historyServerAt } from './container-log.ts';
+import { fetchProgress } from './mapreduce-job.ts';
 import { createResourceManager } from './resource-manager.ts';
 import { request } from './rest.ts';
 import { waitForContainerExit } from './running-container.ts';
-import { fetchAttempts, fetchTasks } from './task-attempts.ts';
 
-const ATTEMPT = { id: 'attempt_1_1_m_0_0', state: 'FAILED' };
 const COUNTER = { name: 'n', totalCounterValue: 3, mapCounterValue: 1, reduceCounterValue: 2 };
 const RUNNING_JOB = {
   mapsCompleted: 1,
@@ -28,19 +20,6 @@ const RUNNING_JOB = {
   reduceProgress: 10,
 };
 const RESPONSES: Readonly<Record<string, unknown>> = {
-  '/ws/v1/history/mapreduce/jobs/job_3_5/tasks': { tasks: { task: { id: 't_0', type: 'MAP' } } },
-  '/ws/v1/history/mapreduce/jobs/job_3_5/tasks/t_0/attempts': {
-    taskAttempts: { taskAttempt: ATTEMPT },
-  },
-  '/ws/v1/history/mapreduce/jobs/job_3_5/counters': {
-    jobCounters: { counterGroup: { counterGroupName: 'g', counter: COUNTER } },
-  },
-  '/ws/v1/history/mapreduce/jobs/job_1_1/tasks': {
-    tasks: { task: [{ id: 'task_1_1_m_0', type: 'MAP' }] },
-  },
-  '/ws/v1/history/mapreduce/jobs/job_1_1/tasks/task_1_1_m_0/attempts': {
-    taskAttempts: { taskAttempt: [ATTEMPT] },
-  },
   '/ws/v1/node/containers/c/logs/stderr': 'LogContents:\nwhy\nEnd of LogType:stderr',
   '/ws/v1/node/containers/c': { container: { state: 'DONE' } },
   '/proxy/application_1_1/ws/v1/mapreduce/jobs/job_1_1': {
@@ -49,6 +28,7 @@ const RESPONSES: Readonly<Record<string, unknown>> = {
   '/proxy/application_1_2/ws/v1/mapreduce/jobs/job_1_2': { job: RUNNING_JOB },
   '/proxy/application_1_2/ws/v1/mapreduce/jobs/job_1_2/counters': { jobCounters: {} },
   '/proxy/application_1_3/ws/v1/mapreduce/jobs/job_1_3': { job: RUNNING_JOB },
+  // Hadoop 3.5 writes a list of one as a bare object.
   '/proxy/application_1_3/ws/v1/mapreduce/jobs/job_1_3/counters': {
     jobCounters: {
       counterGroup: {
@@ -81,25 +61,16 @@ afterAll(() => {
   server.closeAllConnections();
 });
 
-test('sends the user name to the history server and the NodeManagers', async () => {
-  const source = endedJob(historyServerAt(here, 'ann & co'));
-  expect(await fetchTasks(source, 'job_1_1')).toMatchObject([{ id: 'task_1_1_m_0', kind: 'map' }]);
-  expect(await fetchAttempts(source, 'job_1_1', 'task_1_1_m_0')).toMatchObject([ATTEMPT]);
+test('sends the user name to the NodeManagers', async () => {
+  const service = historyServerAt(here, 'ann & co');
   const container = { node: new URL(here).host, container: 'c' };
-  expect(await fetchLog(container, 'stderr', source.service)).toEqual(['why']);
-  await waitForContainerExit(container, source.service);
-});
-
-test('reads a list of one that Hadoop 3.5 writes as a bare object', async () => {
-  const source = endedJob(historyServerAt(here, 'ann & co'));
-  expect(await fetchTasks(source, 'job_3_5')).toMatchObject([{ id: 't_0' }]);
-  expect(await fetchAttempts(source, 'job_3_5', 't_0')).toMatchObject([ATTEMPT]);
-  expect(await fetchCounters(source, 'job_3_5')).toMatchObject([{ group: 'g', total: 3 }]);
+  expect(await fetchLog(container, 'stderr', service)).toEqual(['why']);
+  await waitForContainerExit(container, service);
 });
 
 test('reaches the application master through the ResourceManager', async () => {
   const { service } = createResourceManager({ resourceManager: here, user: 'ann & co' });
-  const progress = await fetchProgress(runningJob(service, 'application_1_1'), 'job_1_1');
+  const progress = await fetchProgress(service, 'application_1_1');
   expect(progress).toMatchObject({ maps: { done: 1, total: 2 }, reduces: { done: 0, total: 3 } });
 });
 
@@ -108,7 +79,7 @@ test.each([
   ['the counter of mappers that read their own splits', '1_3', 0.6],
 ])('takes the progress of running tasks from %s', async (_, id, fraction) => {
   const { service } = createResourceManager({ resourceManager: here, user: 'ann & co' });
-  const progress = await fetchProgress(runningJob(service, `application_${id}`), `job_${id}`);
+  const progress = await fetchProgress(service, `application_${id}`);
   expect(progress).toMatchObject({ maps: { fraction }, reduces: { fraction: 0.1 } });
 });
 

@@ -1,6 +1,7 @@
 // One loopback server that stands for a cluster: WebHDFS, the ResourceManager, an application
 // master and the history server. An application advances by one state each time that the client
-// asks for its status.
+// asks for its status. Its master leaves a history file if the job's properties ask for that.
+import { basename } from 'node:path/posix';
 import { outlineProgram, errorMessage } from '@lisping/core';
 import {
   programOf,
@@ -17,6 +18,7 @@ import type { HadoopCounter } from '../../src/submit/output/counters.ts';
 import type { SubmitResult } from '../../src/submit/result.ts';
 import { Submission } from '../../src/submit/submission.ts';
 import type { Application } from '../../src/yarn/resource-manager.ts';
+import { historyFile, jobEnded, jobFinished } from './history-file.ts';
 import {
   FILE_SYSTEM,
   pathOnCluster,
@@ -34,8 +36,6 @@ export const STAGING = `${LOGS}/.staging`;
 export interface StubApplication extends StagedJob {
   readonly body: SubmissionBody;
   status: Omit<Application, 'diagnostics' | 'queue'> & { readonly diagnostics?: string };
-  /** Null if the history server does not know the job. */
-  counters: readonly HadoopCounter[] | null;
   /** Whether the ResourceManager has dropped the application, as it does with old ones. */
   isForgotten?: boolean;
 }
@@ -78,6 +78,8 @@ export class StubCluster {
    * its status.
    */
   onRunning: (application: StubApplication) => unknown = (application) => this.finish(application);
+  /** Changes the counters that the master records. Null cuts the history file before its end. */
+  editCounters: (counters: HadoopCounter[]) => HadoopCounter[] | null = (counters) => counters;
   #allocated = 0;
   #exported: unknown;
   /** Two clients may follow one application, whose tasks must run once. */
@@ -182,13 +184,23 @@ export class StubCluster {
 
   async #runTasks(application: StubApplication): Promise<void> {
     try {
-      application.counters = await new StubStreaming(this.hdfs, application, this.#exported).run();
+      const streaming = new StubStreaming(this.hdfs, application, this.#exported);
+      const counters = this.editCounters(await streaming.run());
+      this.writeHistory(application, counters === null ? [] : [jobFinished(counters)]);
       application.status = { state: 'FINISHED', finalStatus: 'SUCCEEDED' };
     } catch (error) {
       const diagnostics = errorMessage(error);
+      this.writeHistory(application, [jobEnded('FAILED', diagnostics)]);
       application.status = { state: 'FINISHED', finalStatus: 'FAILED', diagnostics };
     }
-    this.hdfs.delete(pathOnCluster(application.properties['mapreduce.job.dir']));
+    if (application.properties['mapreduce.task.files.preserve.filepattern'] === undefined)
+      this.hdfs.delete(pathOnCluster(application.properties['mapreduce.job.dir']));
+  }
+
+  /** Writes the history file of the first attempt of an application's master. */
+  writeHistory({ properties }: StubApplication, events: readonly object[]): void {
+    const directory = pathOnCluster(properties['mapreduce.job.dir']);
+    this.hdfs.write(`${directory}/${basename(directory)}_1.jhist`, historyFile(events));
   }
 
   async answer(request: StubRequest): Promise<StubReply> {
@@ -229,7 +241,7 @@ export class StubCluster {
   #receive(body: SubmissionBody): StubReply {
     try {
       const status = { state: 'SUBMITTED', finalStatus: 'UNDEFINED' } as const;
-      this.applications.push({ ...readStagedJob(this.hdfs, body), body, status, counters: null });
+      this.applications.push({ ...readStagedJob(this.hdfs, body), body, status });
       return [202];
     } catch (error) {
       return [400, errorMessage(error)];
@@ -256,21 +268,8 @@ export class StubCluster {
         return [202];
       case 'GET /proxy/ID/ws/v1/mapreduce/jobs/ID':
         return [200, { job: PROGRESS }];
-      case 'GET /ws/v1/history/mapreduce/jobs/ID':
-        if (finalStatus === 'UNDEFINED') return [404];
-        return [200, { job: { state: finalStatus, diagnostics: application.status.diagnostics } }];
-      case 'GET /ws/v1/history/mapreduce/jobs/ID/tasks':
-        return [200, { tasks: null }];
-      case 'GET /ws/v1/history/mapreduce/jobs/ID/counters':
-        if (application.counters === null) return [404];
-        return [200, { jobCounters: { counterGroup: application.counters.map(toCounterGroup) } }];
       default:
         return [404];
     }
   }
-}
-
-function toCounterGroup({ group, name, total }: HadoopCounter): object {
-  const values = { totalCounterValue: total, mapCounterValue: 0, reduceCounterValue: 0 };
-  return { counterGroupName: group, counter: [{ name, ...values }] };
 }

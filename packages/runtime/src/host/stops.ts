@@ -1,5 +1,5 @@
 // Adds what the watchers of a host have noticed to a task's counters, and fails the task if that is
-// a stop. The driver would not see the stop on a Hadoop cluster without a history server.
+// a stop. The driver would see the stop only after the whole pass.
 import {
   allowedCode,
   CounterSet,

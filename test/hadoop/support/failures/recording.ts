@@ -1,15 +1,19 @@
-// Records what YARN and the history server say about a failed application, so that a test can
+// Records what YARN and the job's history file say about a failed application, so that a test can
 // replay it without a cluster. A recording leaves out routine log lines and most stack frames, and
 // has nothing of the recording machine.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
+import * as consumers from 'node:stream/consumers';
+import { webHdfs } from '@lisping/storage/hdfs';
+import { poll } from './fixture.ts';
 import { ROOT } from '../../../support/cli.ts';
 import type { HadoopCluster } from '../../../support/hadoop/index.ts';
 import type { FailureCase } from './failure-case.ts';
 
 /**
  * The bodies of the successful responses, by the path of the request. A log is an array of lines.
+ * `history` has the events of the history file.
  */
 export type Recording = Readonly<Record<string, object>>;
 
@@ -19,34 +23,39 @@ export const RECORDINGS: string = join(ROOT, 'test/hadoop/testdata/yarn-failures
 export const RECORDED_APPLICATION = 'application_1700000000000_0001';
 export const RECORDED_ADDRESS = 'cluster.example.org:8042';
 
+/** Where the history server keeps the history files. */
+const DONE = '/tmp/hadoop-yarn/staging/history/done';
+
 /** The fields of YARN's JSON that a recording keeps. */
 const FIELDS = [
   'app',
   'appAttempts',
   'appAttempt',
-  'tasks',
-  'task',
-  'taskAttempts',
-  'taskAttempt',
   'id',
   'type',
   'queue',
   'state',
   'finalStatus',
-  'successfulAttempt',
   'diagnostics',
   'nodeHttpAddress',
   'containerId',
-  'assignedContainerId',
 ];
+/** The fields of a history event that a recording keeps. */
+const EVENT_FIELDS = new Set([
+  'taskid',
+  'attemptId',
+  'trackerName',
+  'httpPort',
+  'containerId',
+  'status',
+  'error',
+  'jobStatus',
+  'diagnostics',
+]);
 
 /** The parts of those responses that lead to further requests. */
 interface Listing {
   readonly appAttempts?: { readonly appAttempt: readonly { readonly containerId: string }[] };
-  readonly tasks?: { readonly task?: readonly { readonly id: string }[] } | null;
-  readonly taskAttempts?: {
-    readonly taskAttempt?: readonly { readonly assignedContainerId?: string }[];
-  } | null;
 }
 
 export function recordingName({ name }: FailureCase): string {
@@ -64,18 +73,19 @@ export async function writeRecording(
   failureCase: FailureCase,
   application: string,
 ): Promise<void> {
-  const text = JSON.stringify(await record(cluster, application), null, 2);
+  const json = JSON.stringify(await record(cluster, application), null, 2);
   mkdirSync(RECORDINGS, { recursive: true });
   writeFileSync(
     join(RECORDINGS, recordingName(failureCase)),
-    `${scrub(text, cluster, application)}\n`,
+    `${scrub(json, cluster, application)}\n`,
   );
 }
 
-async function record(
-  { resourceManager, historyServer, nodeManagers: [nodeManager = ''] }: HadoopCluster,
-  application: string,
-): Promise<Recording> {
+async function record(cluster: HadoopCluster, application: string): Promise<Recording> {
+  const {
+    resourceManager,
+    nodeManagers: [nodeManager = ''],
+  } = cluster;
   const recording: Record<string, object> = {};
   const recordJson = async (server: string, path: string): Promise<Listing> => {
     const text = await fetchText(server + path, 'application/json');
@@ -98,16 +108,62 @@ async function record(
   const { appAttempts } = await recordJson(resourceManager, `${report}/appattempts`);
   for (const { containerId } of appAttempts?.appAttempt ?? [])
     await recordLog(containerId, 'syslog');
-  const taskList = `/ws/v1/history/mapreduce/jobs/${application.replace('application', 'job')}/tasks`;
-  const { tasks } = await recordJson(historyServer, taskList);
-  for (const { id } of tasks?.task ?? []) {
-    const { taskAttempts } = await recordJson(historyServer, `${taskList}/${id}/attempts`);
-    for (const { assignedContainerId = '' } of taskAttempts?.taskAttempt ?? []) {
-      await recordLog(assignedContainerId, 'stderr');
-      await recordLog(assignedContainerId, 'syslog');
-    }
+  const events = await readHistory(cluster, application);
+  recording['history'] = events;
+  for (const { event } of events) {
+    const { containerId, attemptId } = Object.values(event)[0] ?? {};
+    if (typeof containerId !== 'string' || attemptId === undefined) continue;
+    await recordLog(containerId, 'stderr');
+    await recordLog(containerId, 'syslog');
   }
   return recording;
+}
+
+interface HistoryEvent {
+  readonly type: string;
+  readonly event: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+}
+
+/**
+ * Reads the master's copy of the history file, since the client has deleted the original. The
+ * history server may move the copy at any time.
+ */
+async function readHistory(cluster: HadoopCluster, application: string): Promise<HistoryEvent[]> {
+  const job = application.replace('application', 'job');
+  // This request returns once the server has begun to move the file.
+  if (
+    (await fetchText(
+      `${cluster.historyServer}/ws/v1/history/mapreduce/jobs/${job}`,
+      'application/json',
+    )) === null
+  )
+    return [];
+  const hdfs = webHdfs({ nameNodes: [cluster.nameNode], user: cluster.user });
+  const find = async (directory: string): Promise<string | undefined> => {
+    for (const { path, kind } of await hdfs.list(directory)) {
+      const found = kind === 'directory' ? await find(path) : path;
+      if (found?.includes(`/${job}-`) && found.endsWith('.jhist')) return found;
+    }
+    return undefined;
+  };
+  const lines = (await consumers.text(hdfs.open(await poll(() => find(DONE)))))
+    .split('\n')
+    .slice(2);
+  await hdfs.close();
+  return lines
+    .filter((line) => line.trim() !== '')
+    .map((line) => trimEvent(JSON.parse(line) as HistoryEvent));
+}
+
+function trimEvent({ type, event }: HistoryEvent): HistoryEvent {
+  const [record, fields] = Object.entries(event)[0]!;
+  const kept = Object.entries(fields)
+    .filter(([name]) => EVENT_FIELDS.has(name))
+    .map(
+      ([name, value]) =>
+        [name, name === 'error' ? trimLog(String(value)).join('\n') : value] as const,
+    );
+  return { type, event: { [record]: Object.fromEntries(kept) } };
 }
 
 /** Returns null unless the request succeeds. */
@@ -145,6 +201,8 @@ function scrub(text: string, cluster: HadoopCluster, application: string): strin
     .replaceAll(dirname(cluster.conf), '/hadoop')
     .replaceAll(cluster.library, '/hadoop/lib')
     .replaceAll(process.execPath, '/usr/bin/node')
+    .replaceAll(/"trackerName": ".*"/g, '"trackerName": "cluster.example.org"')
+    .replaceAll(/"httpPort": \d+/g, '"httpPort": 8042')
     .replaceAll(/\blisping-\d+-\d+/g, 'lisping-user')
     .replaceAll(
       new RegExp(`\\b(127\\.0\\.0\\.1|localhost|${hostname()})[:_]\\d+`, 'g'),

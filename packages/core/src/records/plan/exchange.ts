@@ -106,6 +106,12 @@ const RETURNS_PAIRS = 'lisping.returns_pairs';
 const VALUES_WAIT = 'lisping.values_wait';
 const CHANGE_COLUMNS = 'lisping.change_columns';
 
+/** Returns the parameters of a pass without the values of `--allow`, which change no output. */
+export function withoutAllowances(parameters: Parameters): Parameters {
+  const { [ALLOWED_STOPS]: _, [ALLOWED_WARNINGS]: __, ...others } = parameters;
+  return others;
+}
+
 /** Adds instructions to the parameters of a pass. */
 export function withInstructions(
   parameters: Parameters,

@@ -1,6 +1,5 @@
 // Fails a task at its first warning that is a stop. The driver would also find the stop in the
-// task's counters, but only after the whole pass, and not at all on a Hadoop cluster without a
-// history server.
+// task's counters, but only after the whole pass.
 import { isAllowed, stopError } from '../errors/warning-policy.ts';
 import { instructionsIn } from '../plan/exchange.ts';
 import type { TaskConfig } from './config.ts';

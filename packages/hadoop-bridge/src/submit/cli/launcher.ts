@@ -3,20 +3,18 @@ import { LispingError } from '@lisping/core';
 import { exists, hdfsFileSystem } from '@lisping/storage/hdfs';
 import { escapeName } from '@lisping/storage/io';
 import { createResourceManager } from '../../yarn/resource-manager.ts';
+import { outcomeOf } from '../http/ended-application.ts';
 import { killedError } from '../http/poll.ts';
-import type { Clients, Launcher, PassOptions, RunningPass } from '../launcher.ts';
+import type { LauncherClients, PassOptions, RouteLauncher, RunningPass } from '../launcher.ts';
 import { reportPercentages, reportQueueState } from '../pass-progress.ts';
 import type { CommandRoute } from '../route.ts';
-import { deleteUntilGone, stagingDirectory } from '../staging-directory.ts';
+import { deleteUntilGone } from '../staging-directory.ts';
 import { explainCommandWait } from '../waiting.ts';
 import { checkMemory } from '../yarn-checks.ts';
 import { commandInput, type CommandInput } from './command-inputs.ts';
 import { killIfRunning, submitThroughCommand } from './hadoop-command.ts';
 
-export function commandLauncher(
-  route: CommandRoute,
-  clients: Clients,
-): Omit<Launcher, 'historyServer'> {
+export function commandLauncher(route: CommandRoute, clients: LauncherClients): RouteLauncher {
   const files = hdfsFileSystem(clients.hdfs);
   return {
     memoryMax: route.limits.enlargedMb,
@@ -40,27 +38,33 @@ export function commandLauncher(
       return () => runThroughCommand(route, input, { ...clients, job, events });
     },
     attach(application, { properties }) {
+      const history = clients.historyOf(application);
       let hasEnded = false;
-      const killed = killIfRunning(route.command, application, properties).then(async () => {
+      const ended = history.readEnding().then(async (ending) => {
+        if (ending === null) await killIfRunning(route.command, application, properties);
         hasEnded = true;
-        await deleteUntilGone(
-          clients.hdfs,
-          stagingDirectory(route.cluster, route.user, application),
-        );
+        if (ending?.finalStatus !== 'SUCCEEDED')
+          await deleteUntilGone(clients.hdfs, history.directory);
+        return ending;
       });
-      const counters = killed.then(() => Promise.reject(killedError(application, '')));
-      return { counters, mayRun: () => !hasEnded, kill: () => killed };
+      const counters = ended.then((ending) => {
+        if (ending === null) throw killedError(application, '');
+        return outcomeOf(application, history, ending);
+      });
+      return { counters, mayRun: () => !hasEnded, kill: () => ended.then(() => undefined) };
     },
-    // The application master deletes the staging directory when the job ends.
-    mayRun: (application) =>
-      exists(clients.hdfs, stagingDirectory(route.cluster, route.user, application)),
+    async mayRun(application) {
+      const history = clients.historyOf(application);
+      const isStaged = await exists(clients.hdfs, history.directory);
+      return isStaged && (await history.readEnding()) === null;
+    },
   };
 }
 
 function runThroughCommand(
   { command, cluster, user, resourceManagerUrl }: CommandRoute,
   input: CommandInput,
-  { job, hdfs, events }: PassOptions,
+  { job, hdfs, historyOf, events }: PassOptions,
 ): RunningPass {
   let accepted: string | null = null;
   let hasStarted = false;
@@ -85,6 +89,7 @@ function runThroughCommand(
     job,
     input,
     fileSystem: cluster.fileSystem,
+    historyOf,
     onSubmitted: (application) => {
       // The log's next append reports the failure.
       events.onAllocated(application).catch(() => undefined);
@@ -104,7 +109,7 @@ function runThroughCommand(
   });
   const kill = async (): Promise<void> => {
     await running.kill();
-    if (accepted !== null) await deleteUntilGone(hdfs, stagingDirectory(cluster, user, accepted));
+    if (accepted !== null) await deleteUntilGone(hdfs, historyOf(accepted).directory);
   };
   return { ...running, counters: running.counters.finally(() => exited.abort()), kill };
 }

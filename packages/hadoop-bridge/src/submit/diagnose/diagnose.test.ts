@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { LispingError } from '@lisping/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { historyServerAt } from '../../yarn/mapreduce-job.ts';
+import { historyServerAt } from '../../yarn/container-log.ts';
 import { taskMemory } from '../memory.ts';
 import { diagnoseFailure } from './diagnose.ts';
 
@@ -18,26 +18,15 @@ function diagnose(error: LispingError): Promise<LispingError> {
  */
 async function diagnoseExit(code: number, stderr: readonly string[]): Promise<LispingError> {
   const diagnostics = `Error: java.lang.RuntimeException: PipeMapRed.waitOutputThreads(): subprocess failed with code ${code}`;
-  const server = createServer(({ url = '', headers: { host } }, response) => {
-    if (url.includes('/logs/')) return response.end(stderr.join('\n'));
-    const task = [{ id: 'task_0', type: 'REDUCE', state: 'FAILED' }];
-    const taskAttempt = [
-      {
-        id: 'attempt_0',
-        state: 'FAILED',
-        nodeHttpAddress: host,
-        assignedContainerId: 'container',
-        diagnostics,
-      },
-    ];
-    return response.end(JSON.stringify({ tasks: { task }, taskAttempts: { taskAttempt } }));
-  });
+  const server = createServer((_, response) => response.end(stderr.join('\n')));
   onTestFinished(() => server.close().closeAllConnections());
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const node = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const attempts = [{ node, container: 'container', diagnostics }];
   return await diagnoseFailure({
     application: 'application_1_1',
-    historyServer: historyServerAt(url, 'me'),
+    history: { readFailedTasks: async () => [{ kind: 'reduce', number: 0, attempts }] },
+    historyServer: historyServerAt('http://127.0.0.1:1', 'me'),
     resourceManager: null,
     shipsNode: false,
     containers: taskMemory(new Map([['mapreduce.reduce.memory.mb', '4096']]), 7000).containers,
@@ -94,35 +83,19 @@ test('a long line of stderr keeps both ends', async () => {
 });
 
 test.each([
-  [
-    'Task failed task_1_1_m_000000',
-    /m_000000\. Cannot connect to the history server/,
-    /mapred --daemon start historyserver/,
-  ],
+  ['Task failed task_1_1_m_000000', /failed: Task failed task_1_1_m_000000/, /yarn logs/],
   ['AM Container for a exited with exitCode: 137', /master was killed/, /^The machine/],
-])("without a history server, YARN's diagnostics are shown: %s", async (cause, message, hint) => {
-  const error = await diagnoseWithoutHistory(cause, { shipsNode: false });
-  expect(error.message).toMatch(message);
-  expect(error.hint).toMatch(hint);
-});
-
-test('a job that ships Node is not told to ship it', async () => {
-  const { hint } = await diagnoseWithoutHistory('Task failed task_1_1_m_000000', {
-    shipsNode: true,
-  });
-  expect(hint).toMatch(/^Lisping needs the history server/);
-});
-
-function diagnoseWithoutHistory(
-  cause: string,
-  { shipsNode }: { shipsNode: boolean },
-): Promise<LispingError> {
-  return diagnoseFailure({
+])("without a history file, YARN's diagnostics are shown: %s", async (cause, message, hint) => {
+  const unreadable = new LispingError('LISPING_E_HDFS_DENIED', 'Permission denied');
+  const error = await diagnoseFailure({
     application: 'application_1_1',
+    history: { readFailedTasks: () => Promise.reject(unreadable) },
     historyServer: historyServerAt('http://127.0.0.1:1', 'me'),
     resourceManager: null,
-    shipsNode,
+    shipsNode: false,
     containers: taskMemory(null, Infinity).containers,
     original: new LispingError('LISPING_E_HADOOP_JOB', 'failed', { cause }),
   });
-}
+  expect(error.message).toMatch(message);
+  expect(error.hint).toMatch(hint);
+});

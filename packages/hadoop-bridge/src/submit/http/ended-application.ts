@@ -1,18 +1,12 @@
 // What the client does after an application has ended: it waits for the application master to exit,
 // and turns the last status into counters or an error.
 import { isLispingError, LispingError } from '@lisping/core';
-import {
-  endedJob,
-  fetchCounters,
-  jobIdOf,
-  pollHistory,
-  type Status,
-} from '../../yarn/mapreduce-job.ts';
+import type { Status } from '../../yarn/mapreduce-job.ts';
 import type { ResourceManager } from '../../yarn/resource-manager.ts';
-import type { Service } from '../../yarn/rest.ts';
 import { waitForContainerExit } from '../../yarn/running-container.ts';
+import type { JobHistory } from '../job-history.ts';
 import type { HadoopCounter } from '../output/counters.ts';
-import { killedError, type TrackedApplication } from './poll.ts';
+import { killedError } from './poll.ts';
 
 /**
  * Waits for the application master's container to exit, and ignores cluster errors. A master that
@@ -35,30 +29,14 @@ export async function waitForMasterExit(
  * killed.
  */
 export async function outcomeOf(
-  { historyServer, application }: TrackedApplication,
+  application: string,
+  history: Pick<JobHistory, 'readCounters'>,
   { state, finalStatus, diagnostics }: Status,
 ): Promise<readonly HadoopCounter[] | null> {
-  if (finalStatus === 'SUCCEEDED') return await countersFrom(historyServer, application);
+  if (finalStatus === 'SUCCEEDED') return await history.readCounters();
   const isKilled = state === 'KILLED' || finalStatus === 'KILLED';
   if (isKilled) throw killedError(application, diagnostics);
   const cause = diagnostics.trim();
   const message = `${application} failed${cause === '' ? '' : `: ${cause}`}`;
   throw new LispingError('LISPING_E_HADOOP_JOB', message, { cause });
-}
-
-/**
- * Fetches the counters of a successful job. Returns null if the history server fails, since the job
- * is unaffected.
- */
-async function countersFrom(
-  historyServer: Service,
-  application: string,
-): Promise<readonly HadoopCounter[] | null> {
-  try {
-    const source = endedJob(historyServer);
-    return await pollHistory(async () => await fetchCounters(source, jobIdOf(application)));
-  } catch (error) {
-    if (isLispingError(error)) return null;
-    throw error;
-  }
 }

@@ -8,7 +8,7 @@ export interface PropertiesOptions {
   readonly job: StreamingJob;
   readonly cluster: ClusterConfig;
   readonly user: string;
-  /** The URI of the job's staging directory. Hadoop deletes it when the job ends. */
+  /** The URI of the job's staging directory. */
   readonly directory: string;
   readonly maps: number;
   readonly files: readonly Resource[];

@@ -1,26 +1,23 @@
 // Starts a Streaming job through YARN's REST API, or follows one that another client has started.
-import { isLispingError } from '@lisping/core';
-import type { Hdfs } from '@lisping/storage/hdfs';
-import { historyServerAt, logInToHistoryServer } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication, Queue } from '../../yarn/resource-manager.ts';
-import type { AttachOptions, Clients, Launcher, RunningPass } from '../launcher.ts';
+import type { AttachOptions, LauncherClients, RouteLauncher, RunningPass } from '../launcher.ts';
 import type { HadoopCounter } from '../output/counters.ts';
 import { reportProgress, reportQueueState } from '../pass-progress.ts';
 import type { HttpRoute } from '../route.ts';
-import { deleteUntilGone, stagingDirectory } from '../staging-directory.ts';
+import { deleteUntilGone } from '../staging-directory.ts';
 import { checkMemory, checkQueue } from '../yarn-checks.ts';
 import { outcomeOf, waitForMasterExit } from './ended-application.ts';
 import { HttpPass } from './pass.ts';
 import {
   fetchStatus,
   killWithRetry,
-  lookUpForgotten,
+  forgottenError,
   retryWhileUnreachable,
   waitUntilEnded,
   type TrackedApplication,
 } from './poll.ts';
 
-export function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher, 'historyServer'> {
+export function httpLauncher(route: HttpRoute, clients: LauncherClients): RouteLauncher {
   const {
     resourceManager,
     configuration,
@@ -39,28 +36,28 @@ export function httpLauncher(route: HttpRoute, clients: Clients): Omit<Launcher,
     },
     computesSplits: async () => true, // Lisping writes the split files itself
     async prepare(job, events) {
-      await logInToHistoryServer(historyServerAt(route.cluster.historyServer, route.user));
       const application =
         unused ?? (await retryWhileUnreachable(() => resourceManager.newApplication()));
       unused = null;
       await events.onAllocated(application.id);
       return () => new HttpPass(route, application, { ...clients, job, events, queues });
     },
-    attach: (application, options) => attachOverHttp(route, application, clients.hdfs, options),
+    attach: (application, options) => attachOverHttp(route, application, clients, options),
     mayRun: async (application) =>
       (await resourceManager.application(application))?.finalStatus === 'UNDEFINED',
   };
 }
 
 function attachOverHttp(
-  { resourceManager, cluster, user }: HttpRoute,
+  { resourceManager }: HttpRoute,
   application: string,
-  hdfs: Hdfs,
+  { hdfs, historyOf }: LauncherClients,
   options: AttachOptions,
 ): RunningPass {
+  const history = historyOf(application);
   const tracked: TrackedApplication = {
     resourceManager,
-    historyServer: historyServerAt(cluster.historyServer, user),
+    history,
     application,
     onProgress: (progress) => reportProgress(progress, options),
     onQueueState: (isQueued) => reportQueueState(isQueued, options),
@@ -69,14 +66,14 @@ function attachOverHttp(
   let hasEnded = false;
   const follow = async (): Promise<readonly HadoopCounter[] | null> => {
     // YARN may have forgotten the application, or the other client died before it submitted it.
-    const known = (await fetchStatus(tracked)) && (await waitUntilEnded(tracked));
+    const isKnown = (await fetchStatus(tracked)) !== null;
+    const last = isKnown ? await waitUntilEnded(tracked) : await history.readEnding();
     hasEnded = true;
-    if (known?.state === 'KILLED') await waitForMasterExit(resourceManager, application);
-    // The lookup can take seconds, in which the other client must not be able to start the job.
-    await deleteUntilGone(hdfs, stagingDirectory(cluster, user, application));
-    const last = known ?? (await lookUpForgotten(tracked));
-    if (isLispingError(last)) throw last;
-    return await outcomeOf(tracked, last);
+    if (last?.state === 'KILLED') await waitForMasterExit(resourceManager, application);
+    // Without its files, the other client can no longer start the job.
+    if (last?.finalStatus !== 'SUCCEEDED') await deleteUntilGone(hdfs, history.directory);
+    if (last === null) throw forgottenError(application);
+    return await outcomeOf(application, history, last);
   };
   return {
     counters: follow(),

@@ -2,13 +2,13 @@
 // after it.
 import { isLispingError, LispingError } from '@lisping/core';
 import { cancelToken, redactUrl } from '@lisping/storage/hdfs';
-import { historyServerAt, type Status } from '../../yarn/mapreduce-job.ts';
+import type { Status } from '../../yarn/mapreduce-job.ts';
 import type { NewApplication, Queue } from '../../yarn/resource-manager.ts';
 import type { PassOptions, RunningPass } from '../launcher.ts';
 import type { HadoopCounter } from '../output/counters.ts';
 import { reportProgress, reportQueueState } from '../pass-progress.ts';
 import type { HttpRoute } from '../route.ts';
-import { deleteUntilGone, stagingDirectory } from '../staging-directory.ts';
+import { deleteUntilGone } from '../staging-directory.ts';
 import { getApplicationToken } from './application-token.ts';
 import { outcomeOf, waitForMasterExit } from './ended-application.ts';
 import { killWithRetry, rejectedError, waitUntilEnded, type TrackedApplication } from './poll.ts';
@@ -55,7 +55,7 @@ export class HttpPass implements RunningPass {
     this.#options = options;
     this.#tracked = {
       resourceManager: route.resourceManager,
-      historyServer: historyServerAt(route.cluster.historyServer, route.user),
+      history: options.historyOf(application.id),
       application: application.id,
       onProgress: (progress) => reportProgress(progress, options.events),
       onQueueState: (isQueued) => reportQueueState(isQueued, options.events),
@@ -89,16 +89,13 @@ export class HttpPass implements RunningPass {
     }
   }
 
-  /**
-   * Stages the application's files, takes the application through its states, and deletes the
-   * files.
-   */
+  /** Stages the application's files, and takes the application through its states. */
   async #run(token: string | null): Promise<readonly HadoopCounter[] | null> {
     const { resourceManager, cluster, inherited, user } = this.#route;
     const { hdfs, queues } = this.#options;
     const job = { ...this.#options.job, queue: this.#options.job.queue ?? cluster.queue };
     const application = this.#application;
-    const staging = stagingDirectory(cluster, user, application.id);
+    const history = this.#options.historyOf(application.id);
     const submission = await prepareSubmission({
       job,
       hdfs,
@@ -116,14 +113,12 @@ export class HttpPass implements RunningPass {
       const last = await this.#waitForEnd();
       if (last.state === 'KILLED') {
         await waitForMasterExit(resourceManager, application.id);
-        await deleteUntilGone(hdfs, staging);
+        await deleteUntilGone(hdfs, history.directory);
       }
-      return await outcomeOf(this.#tracked, last);
+      return await outcomeOf(application.id, history, last);
     } finally {
-      // The application master deletes the staging directory, unless it was killed or never
-      // started.
-      if (this.#isIn('ended', 'not accepted'))
-        await hdfs.delete(staging, { recursive: true }).catch(() => false);
+      if (this.#isIn('not accepted'))
+        await hdfs.delete(history.directory, { recursive: true }).catch(() => false);
     }
   }
 

@@ -48,7 +48,7 @@ function track(methods: Partial<ResourceManager>) {
   const real = createResourceManager({ resourceManager: 'invalid', user: 'ann' });
   return {
     resourceManager: { ...real, ...methods },
-    historyServer: real.service,
+    history: { readEnding: async () => null },
     application: 'application_1_1',
     onProgress() {},
     onNote() {},
@@ -64,9 +64,9 @@ describe('the wait for acceptance', () => {
     },
   );
 
-  test('gives up after 30 s without a record, and 10 s for the history server', async () => {
+  test('gives up after 30 s without a record', async () => {
     expect(await waitUntilAccepted(track(states(null)))).toBeNull();
-    expect(secondsSlept()).toBeCloseTo(40, -0.5);
+    expect(secondsSlept()).toBeCloseTo(30, -0.5);
   });
 });
 

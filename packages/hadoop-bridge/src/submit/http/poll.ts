@@ -1,17 +1,9 @@
 // Polls the ResourceManager for an application's state, from submission until it ends.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLispingError, LispingError } from '@lisping/core';
-import {
-  fetchEnding,
-  fetchProgress,
-  jobIdOf,
-  pollHistory,
-  runningJob,
-  type JobProgress,
-  type Status,
-} from '../../yarn/mapreduce-job.ts';
+import { fetchProgress, type JobProgress, type Status } from '../../yarn/mapreduce-job.ts';
 import type { Application, ResourceManager } from '../../yarn/resource-manager.ts';
-import type { Service } from '../../yarn/rest.ts';
+import type { JobHistory } from '../job-history.ts';
 import type { Container } from '../memory.ts';
 import { QueueWait, TaskWait } from '../waiting.ts';
 
@@ -25,7 +17,11 @@ const KILL_TIMEOUT_MS = 15_000;
 
 export interface TrackedApplication {
   readonly resourceManager: ResourceManager;
-  readonly historyServer: Service;
+  /**
+   * Tells how the application has ended if YARN has forgotten it. By default, YARN keeps 1,000
+   * finished applications, and none over a restart (yarn-default.xml).
+   */
+  readonly history: Pick<JobHistory, 'readEnding'>;
   readonly application: string;
   readonly onProgress: (progress: JobProgress) => void;
   /** Called when the application starts to wait in its queue, and when it starts to run. */
@@ -51,7 +47,7 @@ export async function waitUntilAccepted(tracked: TrackedApplication): Promise<St
         if (tracked.resourceManager.service.url !== receiver) return null;
         if (performance.now() - startedAt <= UNKNOWN_TIMEOUT_MS) break;
         // The client may have been suspended while the whole job ran.
-        return await lookUpForgotten(tracked).then((last) => (isLispingError(last) ? null : last));
+        return await tracked.history.readEnding();
       case 'NEW':
       case 'NEW_SAVING':
       case 'SUBMITTED':
@@ -76,8 +72,8 @@ export async function waitUntilEnded(tracked: TrackedApplication): Promise<Statu
   for (;;) {
     const found = await fetchStatus(tracked);
     if (found === null) {
-      const last = await lookUpForgotten(tracked);
-      if (isLispingError(last)) throw last;
+      const last = await tracked.history.readEnding();
+      if (last === null) throw forgottenError(application);
       return last;
     }
     if (found.state === 'FINISHED' || found.state === 'FAILED' || found.state === 'KILLED') {
@@ -99,29 +95,6 @@ export async function waitUntilEnded(tracked: TrackedApplication): Promise<Statu
 }
 
 /**
- * Asks the history server how an application that the ResourceManager does not know has ended, as
- * Hadoop's client does (ClientServiceDelegate.java). By default, YARN keeps 1,000 finished
- * applications, and none over a restart (yarn-default.xml). Returns an error if there is no answer.
- */
-export async function lookUpForgotten({
-  historyServer,
-  application,
-}: TrackedApplication): Promise<Status | LispingError> {
-  let failure: LispingError | undefined;
-  const last = await pollHistory(async () => {
-    failure = undefined;
-    try {
-      return await fetchEnding(historyServer, jobIdOf(application));
-    } catch (error) {
-      if (!isLispingError(error)) throw error;
-      failure = error;
-      return null;
-    }
-  });
-  return last ?? forgottenError(application, failure);
-}
-
-/**
  * Reports the job's progress, and ignores errors: the application master may not be up yet, or may
  * have exited.
  */
@@ -130,8 +103,7 @@ async function reportProgress(
   onProgress: (progress: JobProgress) => void,
 ): Promise<void> {
   try {
-    const source = runningJob(resourceManager.service, application);
-    const progress = await fetchProgress(source, jobIdOf(application));
+    const progress = await fetchProgress(resourceManager.service, application);
     if (progress !== null) onProgress(progress);
   } catch (error) {
     if (!isLispingError(error)) throw error;
@@ -229,17 +201,10 @@ function inOneLine(text: string): string {
   return text.replaceAll(/\s+/g, ' ').trim();
 }
 
-/** `failure` is the error of the last request to the history server, if that has failed. */
-function forgottenError(application: string, failure: LispingError | undefined): LispingError {
-  if (failure === undefined) {
-    const message = `Neither YARN nor the history server has a record of ${application}`;
-    return new LispingError('LISPING_E_YARN', message, {
-      hint: 'The ResourceManager was probably restarted while the job ran.',
-    });
-  }
-  const message = `YARN has no record of ${application}. ${failure.message}`;
+/** Returns the error for an application of which neither YARN nor its history file has the end. */
+export function forgottenError(application: string): LispingError {
+  const message = `YARN has no record of ${application}, and the job has not recorded its end`;
   return new LispingError('LISPING_E_YARN', message, {
-    hint: `Only the history server can tell whether the job has succeeded. ${failure.hint}`,
-    cause: failure,
+    hint: 'The ResourceManager was probably restarted while the job ran.',
   });
 }

@@ -61,19 +61,15 @@ test("adds up a counter that is listed twice, and ignores Hadoop's groups", () =
   expect(jobCounters(groups.map((group) => ({ group, name: 'n', total: 2 })))).toEqual({ n: 4 });
 });
 
-test.each([TASK_COUNTERS, 'Map-Reduce Framework'])(
-  'the tasks must have read exactly the records that %s counts',
-  (group) => {
-    const check = (total: number) => () =>
-      checkRecordsRead([
-        { group: 'lisping', name: 'MAP_INPUT_RECORDS', total: 100 },
-        { group: 'lisping', name: 'records_read', total: 100 },
-        { group, name: 'MAP_INPUT_RECORDS', total: 3 },
-        { group, name: 'REDUCE_INPUT_RECORDS', total: 4 },
-        { group: 'lisping check', name: 'records_read', total },
-      ]);
-    expect(check(7)).not.toThrow();
-    for (const total of [6, 8]) expect(check(total)).toThrow(`sent 7 records to the tasks`);
-    expect(() => checkRecordsRead([])).not.toThrow();
-  },
-);
+test('the tasks must have read exactly the records that Hadoop counts', () => {
+  const check = (total: number) => () =>
+    checkRecordsRead([
+      { group: 'lisping', name: 'MAP_INPUT_RECORDS', total: 100 },
+      { group: 'lisping', name: 'records_read', total: 100 },
+      { group: TASK_COUNTERS, name: 'MAP_INPUT_RECORDS', total: 3 },
+      { group: TASK_COUNTERS, name: 'REDUCE_INPUT_RECORDS', total: 4 },
+      { group: 'lisping check', name: 'records_read', total },
+    ]);
+  expect(check(7)).not.toThrow();
+  for (const total of [6, 8]) expect(check(total)).toThrow(`sent 7 records to the tasks`);
+});

@@ -20,8 +20,7 @@ export function jobCounters(all: readonly HadoopCounter[]): Counters {
   return unpackWarnings(Object.fromEntries(counters));
 }
 
-/** Hadoop's task counter group, as named by the REST API and by the `hadoop` command. */
-const TASK_GROUP = /TaskCounter$|^Map-Reduce Framework$/;
+const TASK_GROUP = 'org.apache.hadoop.mapreduce.TaskCounter';
 
 /**
  * Checks that the tasks read every record that Hadoop sent them. Hadoop reports success even if a
@@ -31,7 +30,7 @@ const TASK_GROUP = /TaskCounter$|^Map-Reduce Framework$/;
  */
 export function checkRecordsRead(all: readonly HadoopCounter[]): void {
   const totalOf = (wanted: string): number =>
-    all.find(({ group, name }) => TASK_GROUP.test(group) && name === wanted)?.total ?? 0;
+    all.find(({ group, name }) => group === TASK_GROUP && name === wanted)?.total ?? 0;
   const read = all.find(({ group, name }) => group === CHECK_GROUP && name === 'records_read');
   const sent = totalOf('MAP_INPUT_RECORDS') + totalOf('REDUCE_INPUT_RECORDS');
   if ((read?.total ?? 0) === sent) return;

@@ -1,12 +1,13 @@
 // Deletes what a run leaves in HDFS: when the run ends, when a new run replaces it, or when it has
 // been abandoned.
 import { isLispingError } from '@lisping/core';
-import { childOf, deleteReceipt, type FileSystem } from '@lisping/storage/io';
+import { childOf, deleteReceipt, inParallel, type FileSystem } from '@lisping/storage/io';
 import type { Context } from '../context.ts';
 import { ignoreFileErrors } from '../output/errors.ts';
 import { RunLog } from './run-log.ts';
 import { Workspace } from './workspace.ts';
 
+const CONCURRENCY = 8;
 const HOUR_MS = 3_600_000;
 /**
  * A run is abandoned once its log has not changed for this many days, and its application has
@@ -25,6 +26,10 @@ export async function endRun(context: Context, log: RunLog): Promise<void> {
   const { pending, plannedCommit, start } = log;
   if (pending !== undefined && pending.client !== log.client)
     await killApplication(context, pending.application);
+  // A client that has died, or has failed after a pass, has not deleted that pass's history.
+  await inParallel(CONCURRENCY, log.applications, (application) =>
+    context.hdfs.delete(context.launcher.historyOf(application).directory, { recursive: true }),
+  );
   await Workspace.delete(context, start);
   if (plannedCommit !== undefined)
     await deleteReceipt(context.fileSystems, plannedCommit.record, start.runId);

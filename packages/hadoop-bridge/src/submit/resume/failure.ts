@@ -31,6 +31,8 @@ interface Failure {
    * be deleted.
    */
   readonly mayRun: boolean;
+  /** Whether the run has stopped because its last pass has left no counters. */
+  readonly lacksCounters: boolean;
   /** Deletes the staged output, which for S3 is not in the workspace. */
   readonly abort: () => Promise<void>;
 }
@@ -45,15 +47,16 @@ export async function settleFailure(
   failure: Failure,
 ): Promise<unknown> {
   const { log } = run;
-  const { error, mayRun, abort } = failure;
+  const { error, mayRun, lacksCounters, abort } = failure;
   // A client that takes over moves files and kills applications, which causes misleading errors
   // here.
   if (await log.isDisplaced()) {
     await ignoreFileErrors(deleteIfEnded(context, log));
     return displacedError();
   }
-  const isFinal = !mayRun && isLispingError(error) && FINAL_ERRORS.includes(error.code);
-  const hint = isFinal ? null : hintToResume(context, run, mayRun);
+  const isPending = mayRun || lacksCounters;
+  const isFinal = !isPending && isLispingError(error) && FINAL_ERRORS.includes(error.code);
+  const hint = isFinal ? null : hintToResume(context, run, isPending);
   if (hint !== null)
     return isLispingError(error) ? error.replacing({ hint: `${error.hint}\n${hint}` }) : error;
   await ignoreFileErrors(discard(context, log, abort));
@@ -62,15 +65,15 @@ export async function settleFailure(
 
 /**
  * Returns a hint on how to resume a run and how to delete its files, or null if the run has nothing
- * to resume.
+ * to resume. `isPending` says that a resumed run can adopt this client's application.
  */
 export function hintToResume(
   { route }: Context,
   { log, workspace }: Run,
-  mayRun: boolean,
+  isPending: boolean,
 ): string | null {
   const { pending, start } = log;
-  const hasApplication = mayRun || (pending !== undefined && pending.client !== log.client);
+  const hasApplication = isPending || (pending !== undefined && pending.client !== log.client);
   if (log.state !== 'running' || !(hasApplication || log.finishedCount > 0)) return null;
   const flag = start.loading === undefined ? '' : ' with `--resume`';
   const when =

@@ -21,7 +21,13 @@
 // a client that dies while it submits can leave an application that the log lacks, whose output is
 // never used.
 import { randomBytes } from 'node:crypto';
-import { assert, compareStrings, isLispingError, LispingError } from '@lisping/core';
+import {
+  assert,
+  compareStrings,
+  isLispingError,
+  LispingError,
+  withoutAllowances,
+} from '@lisping/core';
 import type { CommitResult, PassPlan } from '@lisping/runtime/driver';
 import type { EvaluationConditions } from '@lisping/runtime/host';
 import {
@@ -197,6 +203,11 @@ export class RunLog {
     const clients = new Set(this.#current().map(({ client }) => client));
     clients.delete(this.client);
     return [...clients].reverse();
+  }
+
+  /** The applications that the current run has submitted. */
+  get applications(): string[] {
+    return this.#ofKind('submitted').map(({ application }) => application);
   }
 
   get finishedCount(): number {
@@ -430,7 +441,7 @@ async function readEntry(files: FileSystem, location: string): Promise<Entry | n
  * of logged passes.
  */
 function digestOfPlan({ index, files, splits, reduces, parameters, sideFiles }: PassPlan): string {
-  const sorted = Object.keys(parameters).sort(compareStrings);
+  const sorted = Object.keys(withoutAllowances(parameters)).sort(compareStrings);
   const values = sorted.map((name) => [name, parameters[name]]);
   return digestOf([
     index,

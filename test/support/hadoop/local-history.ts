@@ -1,0 +1,31 @@
+// Writes the history file that YARN's application master would have written for a job of the local
+// runner. It takes the counters from the log of the `hadoop` command, on standard input.
+//
+//   node local-history.ts WEBHDFS_URL_OF_THE_FILE < LOG
+import { text } from 'node:stream/consumers';
+import {
+  historyFile,
+  jobFinished,
+} from '../../../packages/hadoop-bridge/test/support/history-file.ts';
+
+/** The log has display names, and the history file has the real ones. */
+const NAMES: Readonly<Record<string, string>> = {
+  'Map-Reduce Framework': 'org.apache.hadoop.mapreduce.TaskCounter',
+  'Map input records': 'MAP_INPUT_RECORDS',
+  'Reduce input records': 'REDUCE_INPUT_RECORDS',
+};
+const realName = (name: string): string => (Object.hasOwn(NAMES, name) ? NAMES[name]! : name);
+
+const log = await text(process.stdin);
+// Each task logs its own counters before the job's.
+const listed = log.split(/Counters: \d+\n/).at(-1)!;
+const counters = [...listed.matchAll(/^\t(\S.*)\n((?:\t\t.*\n)*)/gm)].flatMap(([, group, lines]) =>
+  [...lines!.matchAll(/^\t\t(.*)=(-?\d+)$/gm)].map(([, name, total]) => ({
+    group: realName(group!),
+    name: realName(name!),
+    total: Number(total),
+  })),
+);
+const body = historyFile([jobFinished(counters)]);
+const response = await fetch(process.argv[2]!, { method: 'PUT', body });
+if (!response.ok) throw new Error(`Cannot write the history file: ${await response.text()}`);
