@@ -223,9 +223,9 @@ export const WARNINGS = {
     hint: 'The rows are complete, but each reader must replay the commits since the last checkpoint. The next run that writes to the table tries to add one.',
   },
   LISPING_W_NO_COUNTERS: {
-    severity: 'doubt',
-    summary: 'Hadoop returned no counters, so lost records and warnings would go unnoticed',
-    hint: 'Counters come from the MapReduce history server. If the cluster has none, start it with `mapred --daemon start historyserver`. `lisping doctor` checks its address. With Kerberos, your ticket must still be valid when the job ends. With `--via cli`, the counters come from the log of the `hadoop` command, so its `log4j.properties` must print INFO messages to the console, in a pattern that ends with `%m%n`.',
+    severity: 'stop',
+    summary: 'Hadoop left no counters of a pass, so lost records and warnings would go unnoticed',
+    hint: "Lisping reads the counters from the job's history file, in its staging directory. If this happens again, check that the nodes do not mark `mapreduce.jobhistory.jhist.format` or `mapreduce.task.files.preserve.filepattern` as final.",
   },
   LISPING_W_NULL_AS_ZERO: {
     severity: 'stop',
