@@ -39,6 +39,7 @@ export {
 export { addTime, datetime, day, startOf, timeBetween, timestamp } from './types/time-functions.ts';
 export type { Time } from './types/time-values.ts';
 export type { ZoneOptions } from './types/time-zones.ts';
+export { listOffsetChanges, listUsedZones } from './types/zone-offsets.ts';
 export { parseTime, printTime } from './types/time-text.ts';
 export { partitionerOf } from './tables/target.ts';
 export {

@@ -1,5 +1,13 @@
 // The functions for times, compared with DuckDB and with Temporal.
-import { addTime, datetime, day, startOf, timeBetween, timestamp } from '@lisping/core/formats';
+import {
+  addTime,
+  datetime,
+  day,
+  listOffsetChanges,
+  startOf,
+  timeBetween,
+  timestamp,
+} from '@lisping/core/formats';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import * as fc from 'fast-check';
@@ -9,6 +17,10 @@ const zone = 'America/New_York';
 /** The clocks of these change by an hour, by half an hour, at midnight, and not at all. */
 const ZONES = [zone, 'Australia/Lord_Howe', 'America/Santiago', 'Asia/Kathmandu', 'UTC'];
 const UNITS = ['year', 'quarter', 'month', 'week', 'day', 'hour', 'minute', 'second'] as const;
+
+const needsTemporal = { tags: 'needs-temporal' };
+
+const changesByZone = new Map(ZONES.map((each) => [each, listOffsetChanges(each)!]));
 
 /** A timestamp and a zone. Half of the timestamps lie within two days of a change of the clocks. */
 const zonedTime = fc
@@ -20,11 +32,10 @@ const zonedTime = fc
     microseconds: fc.nat(59_999_999),
   })
   .map(({ zone, days, isNearChange, minutes, microseconds }) => {
-    const start = Temporal.Instant.fromEpochMilliseconds(days * 86_400_000).toZonedDateTimeISO(
-      zone,
-    );
-    const near = (isNearChange && start.getTimeZoneTransition('next')) || start;
-    return { zone, at: timestamp(near.add({ minutes }).add({ microseconds })) };
+    const start = days * 86_400_000;
+    const next = changesByZone.get(zone)!.find(({ change }) => isNearChange && change > start);
+    const near = timestamp(new Date(next?.change ?? start));
+    return { zone, at: addTime(near, { minutes, microseconds }) };
   });
 
 const durations = fc.record({
@@ -64,7 +75,7 @@ test('local times, periods, sums and differences are those of DuckDB', () =>
   ));
 
 // DuckDB takes the later of two equal local times, whereas Temporal and Spark take the earlier.
-test('in a zone, periods and sums are those of Temporal', () =>
+test('in a zone, periods and sums are those of Temporal', needsTemporal, () =>
   fc.assert(
     fc.property(zonedTime, durations, ({ at, zone }, { months, days, minutes }) => {
       const time = Temporal.Instant.from(at).toZonedDateTimeISO(zone);
@@ -79,9 +90,34 @@ test('in a zone, periods and sums are those of Temporal', () =>
       expect(addTime(at, { days, minutes }, { zone })).toBe(timestamp(sum));
     }),
     { numRuns: caseCount(5000, { quick: 300 }) },
-  ));
+  ),
+);
 
-const inOslo = Temporal.ZonedDateTime.from('2026-03-01T00:30[Europe/Oslo]');
+test.each(ZONES)('the clocks of %s change when Temporal says so', needsTemporal, (zone) => {
+  const expected: number[] = [];
+  let time = Temporal.ZonedDateTime.from(`1800-01-01[${zone}]`).getTimeZoneTransition('next');
+  for (; time !== null && time.year < 2050; time = time.getTimeZoneTransition('next'))
+    if (time.offset !== time.subtract({ seconds: 1 }).offset) expected.push(time.epochMilliseconds);
+  expect(changesByZone.get(zone)!.map(({ change }) => change)).toEqual(expected);
+});
+
+test.each([
+  ['Pacific/Chatham', 'hour', '2026-09-26T14:05Z', '2026-09-26T14:00Z'], // 02:45 became 03:45
+  ['America/St_Johns', 'hour', '2006-04-02T03:40Z', '2006-04-02T03:31Z'], // 00:01 became 01:01
+  ['America/Toronto', 'day', '1919-03-31T04:40Z', '1919-03-31T04:30Z'], // 23:30 became 00:30
+] as const)('in %s, the %s of %s starts at the end of a gap', (zone, unit, at, start) => {
+  expect(startOf(at, unit, { zone })).toBe(timestamp(start));
+});
+
+test('Temporal values are arguments', needsTemporal, () => {
+  const hebrew = Temporal.PlainDate.from('2026-03-01[u-ca=hebrew]');
+  expect(addTime(hebrew, Temporal.Duration.from('P1W'))).toBe('2026-03-08');
+  const inOslo = Temporal.ZonedDateTime.from('2026-03-01T00:30[Europe/Oslo]');
+  expect([day(inOslo), day(inOslo, { zone: 'UTC' })]).toEqual(['2026-03-01', '2026-02-28']);
+  expect(() => day(Temporal.PlainTime.from('08:30') as never)).toThrow('day() cannot convert');
+  const fine = Temporal.Instant.fromEpochNanoseconds(1n);
+  expect(() => timestamp(fine)).toThrow('finer than a microsecond');
+});
 
 test.each<[string, () => unknown, unknown]>([
   ['a day never moves', () => day('2026-03-01', { zone }), '2026-03-01'],
@@ -113,17 +149,7 @@ test.each<[string, () => unknown, unknown]>([
     () => startOf('1969-12-31T23:59:59.999999Z', 'quarter'),
     '1969-10-01T00:00:00.000000Z',
   ],
-  [
-    'a PlainDate',
-    () =>
-      addTime(Temporal.PlainDate.from('2026-03-01[u-ca=hebrew]'), Temporal.Duration.from('P1W')),
-    '2026-03-08',
-  ],
-  [
-    "a ZonedDateTime's own zone",
-    () => [day(inOslo), day(inOslo, { zone: 'UTC' })],
-    ['2026-03-01', '2026-02-28'],
-  ],
+  ['an offset', () => day('2026-03-01T00:30Z', { zone: '+23:45' }), '2026-03-02'],
   ['local times in a zone', () => timeBetween('2026-03-08', '2026-03-09', 'hours', { zone }), 23],
   ['a fraction', () => timeBetween('2026-03-02', new Date('2026-03-01T12:00Z'), 'days'), -0.5],
 ])('%s', (_, compute, expected) => {
@@ -138,8 +164,8 @@ test.each<[() => unknown, string]>([
   [() => day('2026-03-01', { zone: null as never }), 'does not know the zone null'],
   [() => day('2026-03-01', { timeZone: zone } as never), 'has no option "timeZone"'],
   [() => day('2026-03-01', zone as never), 'as options'],
-  [() => day(Temporal.PlainTime.from('08:30') as never), 'day() cannot convert'],
-  [() => timestamp(Temporal.Instant.fromEpochNanoseconds(1n)), 'finer than a microsecond'],
+  [() => day('2026-03-01', { zone: 'BST' }), 'does not know the zone "BST"'],
+  [() => day({} as never), 'day() cannot convert'],
   [() => addTime('2026-03-01', { day: 1 } as never), 'invalid duration: { day: 1 }'],
   [() => addTime('2026-03-01', { days: 1.5 }), 'invalid duration'],
   [() => addTime('2026-03-01', 30 as never), 'invalid duration: 30'],

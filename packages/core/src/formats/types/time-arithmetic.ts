@@ -1,9 +1,9 @@
 // Adds a duration to a time, and finds the start of a period.
 import { describeValue, InvalidValueError, isPlainObject } from '@lisping/core';
+import { dateAt, daysSince1970 } from './calendar.ts';
 import { DAY_MS, hasFourDigitYear } from './time-text.ts';
-import { isInstant, readTime, type ParsedTime } from './time-values.ts';
+import { isInstant, readTime, tagOf, type ParsedTime } from './time-values.ts';
 import { UTC, type Zone } from './time-zones.ts';
-import { cached } from './times.ts';
 
 /**
  * The fields of a Temporal duration, such as `{ days: 30 }`. Each is an integer, and may be
@@ -53,7 +53,7 @@ export function readDuration(name: string, value: unknown, sign: 1 | -1 = 1): In
 function isDuration(value: unknown): value is Duration {
   if (typeof value !== 'object' || value === null) return false;
   const fields: Duration = value;
-  if (!isPlainObject(value) && !(value instanceof Temporal.Duration)) return false;
+  if (!isPlainObject(value) && tagOf(value) !== 'Temporal.Duration') return false;
   for (const field in fields)
     if (!IS_DURATION_FIELD.has(field) || !Number.isSafeInteger(Reflect.get(fields, field)))
       return false;
@@ -66,22 +66,21 @@ function describeDuration(value: unknown): string {
   return fields.length === 0 ? describeValue(value) : `{ ${fields.join(', ')} }`;
 }
 
-// Months are numbered from January 1970, and days from its first day. Temporal converts them, and
-// its answers are cached, because a call takes microseconds.
+// Months are numbered from January 1970, and days from its first day.
 
-const findMonth = cached((days: number): number => {
-  const { year, month } = new Temporal.PlainDate(1970, 1, 1).add({ days });
+function findMonth(days: number): number {
+  const { year, month } = dateAt(days);
   return 12 * (year - 1970) + month - 1;
-});
+}
 
-/** Far outside the years 0 to 9999, Temporal would throw an error of its own. */
+/** Far outside the years 0 to 9999, the calendar's arithmetic would overflow. */
 const MONTHS_MAX = 1_000_000;
 
-const findFirstDay = cached((months: number): number => {
+function findFirstDay(months: number): number {
   if (Math.abs(months) > MONTHS_MAX) return Number.NaN;
-  const origin = new Temporal.PlainDate(1970, 1, 1);
-  return origin.until(origin.add({ months })).days;
-});
+  const years = Math.floor(months / 12);
+  return daysSince1970(1970 + years, months - 12 * years + 1, 1);
+}
 
 /**
  * Adds the months, then the days, and then the rest, as Temporal and SQL do. Months and days keep
@@ -141,7 +140,7 @@ export function findStart(time: ParsedTime, unit: keyof typeof PERIOD_STARTS, zo
   // When the clocks go back, an hour occurs twice, and each is a period of its own.
   const isClockUnit = unit === 'hour' || unit === 'minute' || unit === 'second';
   const atSameOffset = time.milliseconds - (local - start);
-  return isClockUnit && zone.toLocal(atSameOffset) === start ? atSameOffset : zone.toInstant(start);
+  return isClockUnit && zone.toLocal(atSameOffset) === start ? atSameOffset : zone.toStart(start);
 }
 
 /** Returns the microseconds from 1970 to a time, after adding an interval in UTC. */

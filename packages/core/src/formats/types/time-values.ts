@@ -56,13 +56,25 @@ function readText(name: string, text: string, mayRound: boolean): ParsedTime {
   return { type: hasZone ? 'timestamp' : local, milliseconds, microseconds };
 }
 
+/**
+ * Returns the name of an object's class, such as `Temporal.Instant`. Unlike `instanceof`, it works
+ * where Node has no Temporal, and for the values of a polyfill.
+ */
+export function tagOf(value: unknown): unknown {
+  return Reflect.get(Object(value), Symbol.toStringTag);
+}
+
 function readTemporal(name: string, value: unknown, mayRound: boolean): ParsedTime {
-  if (value instanceof Temporal.Instant) return readText(name, value.toString(), mayRound);
-  if (value instanceof Temporal.ZonedDateTime)
-    return { ...readTemporal(name, value.toInstant(), mayRound), zone: value.timeZoneId };
-  if (value instanceof Temporal.PlainDate || value instanceof Temporal.PlainDateTime)
-    return readText(name, value.toString({ calendarName: 'never' }), mayRound);
-  throw invalidTimeError(name, value);
+  const tag = tagOf(value);
+  if (tag === 'Temporal.Instant') return readText(name, String(value), mayRound);
+  if (tag === 'Temporal.ZonedDateTime') {
+    const time = value as Temporal.ZonedDateTime;
+    return { ...readTemporal(name, time.toInstant(), mayRound), zone: time.timeZoneId };
+  }
+  if (tag !== 'Temporal.PlainDate' && tag !== 'Temporal.PlainDateTime')
+    throw invalidTimeError(name, value);
+  const text = (value as Temporal.PlainDate).toString({ calendarName: 'never' });
+  return readText(name, text, mayRound);
 }
 
 function invalidTimeError(name: string, value: unknown): InvalidValueError {

@@ -1,10 +1,8 @@
 // Converts between instants and the local times of a zone. Both are milliseconds since 1970.
-//
-// Temporal knows the zones, but a call of it takes microseconds. So its answer is cached for each
-// day on which the clocks do not change.
 import { describeValue, InvalidValueError, isPlainObject } from '@lisping/core';
 import { DAY_MS } from './time-text.ts';
 import { cached } from './times.ts';
+import { findInstant, findOffsets, searchChange } from './zone-offsets.ts';
 
 /** The options of the functions for times. */
 export interface ZoneOptions {
@@ -22,29 +20,29 @@ export interface Zone {
    * forward by the length of the gap.
    */
   toInstant(local: number): number;
+  /** Like `toInstant`, but a local time that the clocks skip gives the end of the gap. */
+  toStart(local: number): number;
 }
 
-export const UTC: Zone = { toLocal: (instant) => instant, toInstant: (local) => local };
+const unchanged = (time: number): number => time;
 
-const loadZone = cached((id: string): Zone => {
-  const offsetAt = (instant: number): number =>
-    Temporal.Instant.fromEpochMilliseconds(instant).toZonedDateTimeISO(id).offsetNanoseconds / 1e6;
-  offsetAt(0); // throws for an unknown zone
-  const offsetAtMidnight = cached((days: number) => offsetAt(days * DAY_MS));
-  /** Returns the offset around a time, or undefined if the clocks change within a day or two. */
-  const steadyOffset = (time: number): number | undefined => {
-    const days = Math.floor(time / DAY_MS);
-    const offset = offsetAtMidnight(days - 1);
-    return offset === offsetAtMidnight(days + 2) ? offset : undefined;
-  };
+export const UTC: Zone = { toLocal: unchanged, toInstant: unchanged, toStart: unchanged };
+
+/**
+ * The abbreviations that are not IANA zones. `Intl` accepts some of them, but takes `BST` for
+ * Bangladesh and `AST` for Alaska.
+ */
+const ABBREVIATION = /^(?!CET|EET|EST|GMT|HST|MET|MST|UCT|WET)[A-Z]{2}T$/i;
+
+const loadZone = cached((id: string): Zone | undefined => {
+  if (id === 'UTC') return UTC; // avoids Intl, which is slow to load
+  const offsetAt = ABBREVIATION.test(id) ? undefined : findOffsets(id);
+  if (offsetAt === undefined) return undefined;
   return {
-    toLocal: (instant) => instant + (steadyOffset(instant) ?? offsetAt(instant)),
-    toInstant(local) {
-      const offset = steadyOffset(local);
-      if (offset !== undefined) return local - offset;
-      const inUtc = Temporal.Instant.fromEpochMilliseconds(local).toZonedDateTimeISO('UTC');
-      return inUtc.toPlainDateTime().toZonedDateTime(id).epochMilliseconds;
-    },
+    toLocal: (instant) => instant + offsetAt(instant),
+    toInstant: (local) => findInstant(offsetAt, local) ?? local - offsetAt(local - DAY_MS),
+    toStart: (local) =>
+      findInstant(offsetAt, local) ?? searchChange(offsetAt, local - DAY_MS).change,
   };
 });
 
@@ -55,11 +53,8 @@ export function readZone(name: string, options: unknown, fallback?: string): Zon
   const given = findZoneOption(name, options);
   const id = given === undefined ? fallback : given;
   if (id === undefined) return UTC;
-  try {
-    if (typeof id === 'string') return loadZone(id);
-  } catch {
-    // It gets the error below.
-  }
+  const zone = typeof id === 'string' ? loadZone(id) : undefined;
+  if (zone !== undefined) return zone;
   throw new InvalidValueError(`${name}() does not know the zone ${describeValue(id)}`, ZONE_HINT);
 }
 
