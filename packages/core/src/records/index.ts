@@ -109,6 +109,8 @@ export {
   limitPropertyCounters,
   listUnfoundProperties,
   unfoundCounterOf,
+  listZoneRules,
+  zoneRulesCounterOf,
   lacksKeyType,
   type Counters,
   createAllows,

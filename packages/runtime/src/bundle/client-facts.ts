@@ -3,7 +3,7 @@
 // copy, and one that looks for `blocked.txt` cannot know that a local run would have found it.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { digestOfPath, isLibraryFile, type JobEnvironment } from '@lisping/runtime/host';
+import { digestOfPath, isLibraryFile, ZONE_DATA, type JobEnvironment } from '@lisping/runtime/host';
 import { nullOnError } from './cache-directory.ts';
 import { entriesOf } from './left-behind.ts';
 
@@ -33,7 +33,7 @@ export function describeSources(
   return { own, usesFiles: USES_FILES.test(code) };
 }
 
-/** Adds `spelled` and `clientFiles` to the environment of a run on a cluster. */
+/** Adds `spelled`, `clientFiles` and `zoneData` to the environment of a run on a cluster. */
 export function withClientFacts(
   environment: JobEnvironment,
   { own, usesFiles }: ProgramSources,
@@ -51,6 +51,7 @@ export function withClientFacts(
     ...environment,
     spelled: findSpelled(code, environment.unpassed),
     clientFiles: usesFiles ? listFiles([...given, ...strings]).map(digestOfPath) : [],
+    zoneData: ZONE_DATA,
   };
 }
 

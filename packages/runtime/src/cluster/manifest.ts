@@ -98,6 +98,7 @@ const manifestSchema = v.object({
     unpassed: v.array(v.string()),
     spelled: v.optional(v.array(v.string())),
     clientFiles: v.optional(v.array(v.string())),
+    zoneData: v.optional(v.string()),
     loading: v.optional(v.object({ time: v.number(), seed: v.string() })),
   }),
   capturesResults: v.boolean(),

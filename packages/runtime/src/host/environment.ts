@@ -16,6 +16,7 @@ import type { ZoneMismatch } from './local-time.ts';
 import { callerOf, type Locate } from './stack.ts';
 import { withWarnings, type HostWarning } from './stops.ts';
 import { translateZoneNames } from './zone-names.ts';
+import { reportZoneRules } from './zone-rules.ts';
 import { GUARD_PREFIX } from './guards/site.ts';
 
 type Variables = Record<string, string | undefined>;
@@ -33,11 +34,16 @@ export interface JobEnvironment {
   readonly spelled?: readonly string[] | undefined;
   /** For a cluster: the `digestOfPath` of the client's files that a task may look for. */
   readonly clientFiles?: readonly string[] | undefined;
+  /** For a cluster: the version of the client's time zone data. */
+  readonly zoneData?: string | undefined;
   /** The conditions under which the program is evaluated. Absent in `check`, which varies them. */
   readonly loading?: EvaluationConditions | undefined;
 }
 
-/** Adds a warning to `counters` if the job has read unpassed variables since the last call. */
+/**
+ * Adds a warning to `counters` if the job has read unpassed variables since the last call, and the
+ * rules of the time zones that it has read, if they may differ from the client's.
+ */
 export type ReportReads = (counters: Counters, locate: Locate) => Counters;
 
 /** The major version of this process's Node. A job can compute other results on another one. */
@@ -168,7 +174,7 @@ export function enterVariables(
         ]
       : [];
     return withWarnings(
-      counters,
+      reportZoneRules(counters, job),
       own.length > 0
         ? describeReads('LISPING_W_ENVIRONMENT.cluster', own)
         : describeReads('LISPING_W_ENVIRONMENT', locateReads(single, locate)),

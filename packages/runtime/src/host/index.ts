@@ -92,6 +92,7 @@ export {
 } from './source-map.ts';
 export { captureStack } from './stack.ts';
 export { enforceTaskStops } from './stops.ts';
+export { ZONE_DATA, zoneRulesWarnings } from './zone-rules.ts';
 export { LEFT_BEHIND_HOOK, PLACEHOLDER_DIRECTORY, REQUIRE_HOOK } from './unbundled.ts';
 export { watchLeftovers } from './leftovers.ts';
 export { isSyncingImports, syncImports } from './sync-imports.ts';

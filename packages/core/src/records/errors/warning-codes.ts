@@ -345,6 +345,11 @@ export const WARNINGS = {
     summary: 'The job never read a parameter or side file',
     hint: 'Check its name against the calls of context.parameter() or context.file(), or remove the option.',
   },
+  LISPING_W_ZONE_RULES: {
+    severity: 'stop',
+    summary: 'A time zone that the program uses has other rules on the cluster than here',
+    hint: 'Local times can differ from those of a local run. Install the same build of Node on all machines, or on Hadoop, pass `--ship-node`. `node -p process.versions.tz` prints the version of the zone data.',
+  },
 } as const;
 
 /** A key of {@link WARNINGS}. */
@@ -525,5 +530,11 @@ export const VARIANTS = {
     summary:
       'The job never read a parameter, and a parameter with a similar name has taken its default',
     hint: 'Correct the name in --param.',
+  },
+  'LISPING_W_ZONE_RULES.many': {
+    code: 'LISPING_W_ZONE_RULES',
+    severity: 'doubt',
+    summary: 'A task with other time zone data has used too many zones to compare their rules',
+    hint: 'Install the same build of Node on all machines, or on Hadoop, pass `--ship-node`.',
   },
 } as const;

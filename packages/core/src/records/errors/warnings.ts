@@ -41,6 +41,7 @@ export function isAboutWholeRun(code: WarningCode): boolean {
     code === 'LISPING_W_ENVIRONMENT' ||
     code === 'LISPING_W_LOCALE' ||
     code === 'LISPING_W_UNBUNDLED' ||
+    code === 'LISPING_W_ZONE_RULES' ||
     isAboutNodeBuild(code)
   );
 }

@@ -361,6 +361,24 @@ export function listUnfoundProperties(counters: Counters): UnfoundProperty[] {
   });
 }
 
+// From a task to the driver: the rules of the time zones that the task has used
+
+const ZONE_PREFIX = 'lisping.zone.';
+
+/** The digest of a zone's rules in one version of the zone data. No field has a space. */
+type ZoneDigest = Readonly<Record<'zone' | 'version' | 'digest', string>>;
+
+export function zoneRulesCounterOf({ zone, version, digest }: ZoneDigest): string {
+  return `${ZONE_PREFIX}${zone} ${version} ${digest}`;
+}
+
+export function listZoneRules(counters: Counters): ZoneDigest[] {
+  return suffixesOf(ZONE_PREFIX, counters).map((suffix) => {
+    const [zone = '', version = '', digest = ''] = suffix.split(' ');
+    return { zone, version, digest };
+  });
+}
+
 // From a task to the driver: the parameters and side files that the task has read
 
 const DEFAULT_PREFIX = 'lisping.default.';
@@ -509,6 +527,7 @@ export function publicCounters(counters: Counters): Counters {
 const PRIVATE_PREFIXES = [
   FAILED_ROWS_PREFIX,
   DEFAULT_PREFIX,
+  ZONE_PREFIX,
   ...Object.values(KEY_TYPE_PREFIXES),
   ...Object.values(PROPERTY_PREFIXES),
   ...Object.values(MASK_PREFIXES),

@@ -17,6 +17,7 @@ import {
   type Statistic,
   type Warning,
 } from '@lisping/core';
+import { zoneRulesWarnings } from '@lisping/runtime/host';
 import type { PassPlan, PassResult } from '../engine.ts';
 import { warningsWithHeaders } from '../inputs/headers.ts';
 import { listFailedExports } from '../inputs/missing-input.ts';
@@ -208,6 +209,7 @@ function collectWarnings(
     const found = [
       ...ignoredReducesWarnings(program, request, pass.plan),
       ...taskWarnings(pass).map((each) => withAllowedInput(each, pass.plan, request)),
+      ...zoneRulesWarnings(pass.result.counters),
     ];
     for (const warning of found) {
       if (!isRepeated(warning, warnings)) warnings.push(inPass(warning, pass.plan));
