@@ -48,6 +48,7 @@ const REQUIREMENTS: Readonly<Record<string, Requirement>> = {
   'needs-util-linux': linux("util-linux's `script`"),
   'needs-root': { isMet: process.geteuid?.() === 0, description: 'root' },
   'needs-mount': { isMet: canMount(), description: 'the right to mount a file system' },
+  'needs-temporal': { isMet: 'Temporal' in globalThis, description: 'a Node with Temporal' },
   'needs-chromium': {
     isMet: findChromium() !== undefined,
     description: 'Chromium, on the PATH or in CHROMIUM',

@@ -17,7 +17,7 @@ test.each(['win32', 'darwin'] as const)('finds a locale that no variable names o
   expect(hasStandardLocale({})).toBe(true);
 });
 
-test('Temporal formats in the replaced default locale', () => {
+test('Temporal formats in the replaced default locale', { tags: 'needs-temporal' }, () => {
   onTestFinished(replaceDefaultLocale(() => 'de'));
   expect(Temporal.PlainDate.from('2026-03-01').toLocaleString()).toBe('1.3.2026');
 });

@@ -1,4 +1,5 @@
 import { warningsIn } from '@lisping/core';
+import { day } from '@lisping/core/formats';
 import { expect, test } from 'vitest';
 import { watchLocalTimeOfTasks } from './local-time.ts';
 
@@ -22,7 +23,6 @@ test.each([
   () => date.toLocaleDateString('sv'),
   () => new Intl.DateTimeFormat('en').format(date),
   () => Intl.DateTimeFormat('en').formatToParts(date),
-  () => Temporal.Instant.fromEpochMilliseconds(0).toLocaleString('sv'),
 ])('%s is a stop', (task) => {
   expect(severitiesOf(task)).toEqual(['stop']);
 });
@@ -35,7 +35,7 @@ test.each([
   () => new Intl.DateTimeFormat('en', { timeZone: 'UTC' }).format(date),
   () => new Intl.DateTimeFormat().resolvedOptions().locale,
   () => ofCallerInLima.format(date),
-  () => Temporal.Instant.fromEpochMilliseconds(0).toLocaleString('sv', { timeZone: 'UTC' }),
+  () => day(date, { zone: 'America/Lima' }),
 ])('%s passes', (task) => {
   expect(severitiesOf(task)).toEqual([]);
 });
@@ -50,4 +50,10 @@ test("restores the caller's globals, even if the task throws", () => {
   const before = snapshot();
   expect(() => watcher.during(() => new Date(Number.NaN).toISOString())).toThrow(RangeError);
   expect(snapshot()).toEqual(before);
+});
+
+test('Temporal is a stop unless it gets a zone', { tags: 'needs-temporal' }, () => {
+  const instant = Temporal.Instant.fromEpochMilliseconds(0);
+  expect(severitiesOf(() => instant.toLocaleString('sv'))).toEqual(['stop']);
+  expect(severitiesOf(() => instant.toLocaleString('sv', { timeZone: 'UTC' }))).toEqual([]);
 });

@@ -2,12 +2,16 @@ import { expect, test } from 'vitest';
 import { validateRow } from '../rows/row.ts';
 import { jsonError } from './json-error.ts';
 
-test('the hint for a Temporal value is not to spread it, which would give an empty object', () => {
-  expect(jsonError({ on: Temporal.PlainDate.from('2026-03-01') })).toMatchObject({
-    message: 'Invalid value: JSON cannot represent a PlainDate at on',
-    hint: 'Convert it with `value.toString()`.',
-  });
-});
+test(
+  'the hint for a Temporal value is not to spread it, which would give an empty object',
+  { tags: 'needs-temporal' },
+  () => {
+    expect(jsonError({ on: Temporal.PlainDate.from('2026-03-01') })).toMatchObject({
+      message: 'Invalid value: JSON cannot represent a PlainDate at on',
+      hint: 'Convert it with `value.toString()`.',
+    });
+  },
+);
 
 test('raw JSON is no plain value, in a job or in a row', () => {
   const value = { id: JSON.rawJSON('1.50') };
