@@ -216,7 +216,7 @@ const ROWS: readonly Row[] = [
     {
       code: 'LISPING_E_COUNTER',
       cause: "The job exceeded Hadoop's counter limit",
-      hint: 'Use fewer counter names. Emit high-cardinality counts as output instead.',
+      hint: 'Use fewer counter names. Emit high-cardinality counts as output instead. If the program uses many time zones, pass --ship-node.',
     },
   ],
   [
