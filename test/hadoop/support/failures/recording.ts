@@ -40,6 +40,8 @@ const FIELDS = [
   'nodeHttpAddress',
   'containerId',
 ];
+/** The events that a recording keeps. */
+const NOTABLE_EVENT = /^\s*\{"type":"\w+(ATTEMPT_STARTED|FINISHED|FAILED|KILLED|ERROR)"/;
 /** The fields of a history event that a recording keeps. */
 const EVENT_FIELDS = new Set([
   'taskid',
@@ -151,7 +153,7 @@ async function readHistory(cluster: HadoopCluster, application: string): Promise
     .slice(2);
   await hdfs.close();
   return lines
-    .filter((line) => line.trim() !== '')
+    .filter((line) => NOTABLE_EVENT.test(line))
     .map((line) => trimEvent(JSON.parse(line) as HistoryEvent));
 }
 

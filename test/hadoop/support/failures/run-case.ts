@@ -73,7 +73,8 @@ export function expectOutcome(failureCase: FailureCase, actual: CaseResult): voi
     case 'foreign':
       expect(actual.output).not.toBeNull();
   }
-  expect(actual.staging).toEqual([]);
+  // A client that has lost its job leaves the history file, from which a resumed run takes counters.
+  expect(actual.staging).toHaveLength(output === 'uncommitted' ? 1 : 0);
 }
 
 async function collectResult(
