@@ -10,4 +10,4 @@ export { buildHostBundle, buildJobBundle } from './portable-bundle.ts';
 export type { PortableBundle, PortableBundleOptions } from './portable-bundle.ts';
 export { stateOf, type Probe } from './probes.ts';
 export { sha256Of } from './sha256.ts';
-export { findProject } from './tsconfig.ts';
+export { findProject, readReferences } from './tsconfig.ts';

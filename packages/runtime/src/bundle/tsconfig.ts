@@ -93,16 +93,28 @@ function findOwner(source: string, root: string, cache?: Cache): TsConfigResult 
   for (const file of files) {
     const project = readProject(file, cache);
     if (createFilesMatcher(project)(source) !== undefined) return project;
-    for (const { path } of project.config.references ?? []) {
-      const referenced = resolve(
-        dirname(file),
-        path,
-        path.endsWith('.json') ? '' : 'tsconfig.json',
-      );
-      if (existsSync(referenced)) files.add(referenced);
-    }
+    for (const referenced of listReferences(project)) files.add(referenced);
   }
   return undefined;
+}
+
+/**
+ * Returns the projects that a project references, directly or not. Each follows those that it needs.
+ *
+ * @throws `LISPING_E_JOB_COMPILE` if an extended file is missing.
+ */
+export function readReferences(project: TsConfigResult, visited = new Set([project.path])): TsConfigResult[] {
+  return listReferences(project).flatMap((file) => {
+    if (visited.has(file)) return [];
+    const referenced = readProject(file);
+    return [...readReferences(referenced, visited.add(file)), referenced];
+  });
+}
+
+function listReferences({ path: file, config }: TsConfigResult): string[] {
+  return (config.references ?? [])
+    .map(({ path }) => resolve(dirname(file), path, path.endsWith('.json') ? '' : 'tsconfig.json'))
+    .filter((path) => existsSync(path));
 }
 
 /** Selects the options that change what esbuild makes of `source`. */

@@ -11,12 +11,11 @@ import {
 } from '@lisping/runtime/bundle';
 import { compile, type Compilation, type CompileOptions, type Compiler } from './compiler.ts';
 import type { CompilerConfig } from './config.ts';
-import type { Diagnostic } from './diagnostics.ts';
-import { fingerprintSources, listDeclarations, listMissing, type Sources } from './sources.ts';
+import { isMalformedJson } from './diagnostics.ts';
+import { fingerprintSources, listMissing, type Sources } from './sources.ts';
 
-interface Entry extends Sources {
+interface Entry extends Compilation, Sources {
   readonly fingerprint: string;
-  readonly diagnostics: readonly Diagnostic[];
 }
 
 /** Returns the result of an earlier compilation of the same sources, or else runs the compiler. */
@@ -27,23 +26,21 @@ export async function compileUnlessUnchanged(
 ): Promise<Compilation> {
   const directory = nullOnError(() => privateDirectory('types'));
   if (directory === null) return await compile(compiler, config, options);
-  const declarations = config.json.include.flatMap(listDeclarations);
-  const file = join(
-    directory,
-    `${sha256Of(JSON.stringify([compiler, config, declarations]))}.json`,
-  );
+  const file = join(directory, `${sha256Of(JSON.stringify([compiler, config]))}.json`);
   const cached = nullOnError(() => readCurrent(file));
   if (cached !== null) return cached;
 
   const startedAt = Date.now();
   const compilation = await compile(compiler, config, options);
-  const { crash, diagnostics, hasCheckedTypes, files } = compilation;
-  if (crash !== null || !hasCheckedTypes || files.length === 0) return compilation;
+  const { crash, diagnostics, files } = compilation;
+  // The key has the options of a tsconfig.json, and not its text, so it would miss a corrected comma.
+  if (crash !== null || files.length === 0 || diagnostics.some(isMalformedJson)) return compilation;
   const sources = { files, missing: listMissing(diagnostics, config) };
   const fingerprint = fingerprintSources(sources, startedAt);
   if (fingerprint === null) return compilation;
   nullOnError(() => {
-    writeEntry(file, JSON.stringify({ ...sources, fingerprint, diagnostics } satisfies Entry));
+    const entry: Entry = { ...compilation, ...sources, fingerprint };
+    writeEntry(file, JSON.stringify(entry));
     evict(directory);
   });
   return compilation;
@@ -54,5 +51,5 @@ function readCurrent(file: string): Compilation | null {
   const entry = JSON.parse(readFileSync(file, 'utf8')) as Entry; // written above
   if (fingerprintSources(entry, Infinity) !== entry.fingerprint) return null;
   nullOnError(() => utimesSync(file, new Date(), new Date())); // for `evict`
-  return { crash: null, diagnostics: entry.diagnostics, hasCheckedTypes: true, files: entry.files };
+  return entry;
 }

@@ -1,14 +1,15 @@
 // Checks the types of a job file: as the property `types` of `check`, and before any other command
 // runs the program. See docs/internals/adr/0129-types-before-a-run.md.
-import { bundleJob, findJobFile, type RunningCopy } from '@lisping/runtime/bundle';
+import { bundleJob, findJobFile, findProject, type RunningCopy } from '@lisping/runtime/bundle';
 import { displayPath } from '@lisping/runtime/bundle/evaluate';
-import { errorMessage, LispingError, plural } from '@lisping/core';
+import { LispingError, plural } from '@lisping/core';
 import type { Finding } from '../properties/invariance.ts';
 import type { PropertyResult } from '../result.ts';
 import { compileUnlessUnchanged } from './cache.ts';
 import { findCompilers, type Compilation, type CompileOptions, type Compiler } from './compiler.ts';
-import { resolveConfig, type CompilerConfig, type Scope } from './config.ts';
+import { resolveConfig, type Scope, type Subject } from './config.ts';
 import { userErrors, type Diagnostic } from './diagnostics.ts';
+import { compileProgram } from './program.ts';
 
 interface TypesOptions extends CompileOptions {
   readonly running: RunningCopy;
@@ -64,21 +65,28 @@ function isTypeScript(job: string): boolean {
   return /\.[cm]?tsx?$/.test(job);
 }
 
-/** Returns the finding of the first compiler that accepts the options and the syntax. */
 async function examine(job: string, scope: Scope, options: TypesOptions): Promise<Finding> {
-  let config: CompilerConfig;
+  const { running } = options;
   try {
-    config = resolveConfig(job, options.running, scope);
+    return await examineProject({ job, project: findProject(job), running, scope }, options);
   } catch (error) {
-    return notChecked(`tsconfig.json cannot be read: ${errorMessage(error)}`, 'Correct it');
+    if (!(error instanceof LispingError) || error.code !== 'LISPING_E_JOB_COMPILE') throw error;
+    return notChecked(`tsconfig.json cannot be read: ${error.message}`, 'Correct it');
   }
+}
+
+/** Returns the finding of the first compiler that accepts the options and the syntax. */
+async function examineProject(subject: Subject, options: TypesOptions): Promise<Finding> {
+  const { job, scope } = subject;
   let finding = notChecked(
     'TypeScript is not installed',
     'Run `npm install --save-dev typescript`',
   );
   for (const compiler of findCompilers(job)) {
-    const compilation = await compileUnlessUnchanged(compiler, config, options);
-    finding = toFinding(compilation, compiler, scope);
+    const compilation = await compileProgram(subject, (variant) =>
+      compileUnlessUnchanged(compiler, resolveConfig(subject, variant), options),
+    );
+    finding = toFinding(compilation, compiler, subject);
     // A project's compiler may be too old for Lisping's declarations, which must not prevent a run.
     if (scope === 'check' || compilation.hasCheckedTypes || compilation.crash !== null) break;
   }
@@ -86,9 +94,9 @@ async function examine(job: string, scope: Scope, options: TypesOptions): Promis
 }
 
 function toFinding(
-  { crash, diagnostics, hasCheckedTypes }: Compilation,
+  { crash, diagnostics, hasCheckedTypes, hasProjectOptions }: Compilation,
   { version }: Compiler,
-  scope: Scope,
+  { project, scope }: Subject,
 ): Finding {
   const [first, ...others] = userErrors(diagnostics, scope);
   if (first !== undefined) return failure(first, others);
@@ -110,7 +118,8 @@ function toFinding(
       'Correct tsconfig.json or update TypeScript',
     );
   }
-  return { status: 'passed', message: `TypeScript ${version} finds no error` };
+  const note = project === undefined || hasProjectOptions ? '' : ' with the default options, since it rejects those of tsconfig.json';
+  return { status: 'passed', message: `TypeScript ${version} finds no error${note}` };
 }
 
 function notChecked(reason: string, remedy: string): Finding {

@@ -1,7 +1,8 @@
 // Finds and runs the TypeScript compiler. It runs as a process, since TypeScript 7 has no stable
 // API, and so that it can be stopped.
+import { realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, normalize } from 'node:path';
 import { nullOnError } from '@lisping/runtime/bundle';
 import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import { SENTINEL, writeConfig, type CompilerConfig } from './config.ts';
@@ -10,6 +11,8 @@ import { parseDiagnostics, parseListedFiles, type Diagnostic } from './diagnosti
 export interface Compiler {
   /** The executable, and the arguments that precede the compiler's options. */
   readonly command: readonly [string, ...string[]];
+  /** Options that only this compiler has. */
+  readonly flags?: readonly string[];
   readonly version: string;
 }
 
@@ -28,6 +31,8 @@ export interface Compilation {
   readonly hasCheckedTypes: boolean;
   /** The files that the compiler has read. */
   readonly files: readonly string[];
+  /** False if it has used the default options. */
+  readonly hasProjectOptions: boolean;
 }
 
 /**
@@ -44,6 +49,8 @@ interface CompilerManifest {
 const PACKAGE_NAMES = ['@typescript/native', 'typescript'];
 const PLATFORM_PACKAGE = `@typescript/typescript-${process.platform}-${process.arch}`;
 
+/** The error that the sentinel must have: a type is not assignable. */
+const SENTINEL_CODE = 2322;
 const TIMEOUT_MS = 600_000;
 const OUTPUT_BYTES_MAX = 64 * 2 ** 20;
 
@@ -60,7 +67,7 @@ function resolveCompiler(name: string, importer: string): Compiler[] {
   if (path === null) return [];
   const { bin, version, optionalDependencies = {} } = require(path) as CompilerManifest;
   const native = PLATFORM_PACKAGE in optionalDependencies ? findNativeExecutable(path) : null;
-  if (native !== null) return [{ command: [native, '--singleThreaded'], version }];
+  if (native !== null) return [{ command: [native], flags: ['--singleThreaded'], version }];
   const script = nullOnError(() => bin.tsc ?? bin.tsc6);
   return script ? [{ command: [process.execPath, join(dirname(path), script)], version }] : [];
 }
@@ -78,31 +85,40 @@ function findNativeExecutable(manifest: string): string | null {
 }
 
 export async function compile(
-  { command: [executable, ...leading] }: Compiler,
+  { command: [executable, ...leading], flags = [] }: Compiler,
   config: CompilerConfig,
   { timeoutMs: timeout = TIMEOUT_MS, signal }: CompileOptions,
 ): Promise<Compilation> {
   // Imported on demand, because a run with a cached result starts no process.
   const { execFile } = await import('node:child_process');
   return await withJobDirectory((directory) => {
-    const cwd = directory();
+    // The compiler prints paths relative to the real directory.
+    const cwd = realpathSync(directory());
     const project = writeConfig(config, cwd);
-    const args = [...leading, '--project', project, '--pretty', 'false', '--listFiles'];
+    const mode = config.references.length === 0 ? '--project' : '--build';
+    const args = [...leading, mode, project, '--pretty', 'false', '--listFiles', ...flags];
     // With one thread and fewer garbage collections, the native compiler needs half the CPU time.
     const env = { GOGC: '400', ...process.env };
     const settings = { cwd, env, timeout, signal, maxBuffer: OUTPUT_BYTES_MAX };
     return new Promise<Compilation>((resolve) => {
       execFile(executable, args, settings, (error, printed) => {
         const all = parseDiagnostics(printed, cwd);
-        const diagnostics = all.filter(({ at }) => basename(at?.file ?? '') !== SENTINEL);
+        const diagnostics = all.filter((each) => !isInSentinel(each));
         // The compiler also exits with a code other than 0 if it has found errors.
         const hasFinished = error === null || (typeof error.code === 'number' && all.length > 0);
         const crash = hasFinished
           ? null
           : { message: error.message, signal: error.signal ?? undefined };
-        const files = parseListedFiles(printed).filter((file) => basename(file) !== SENTINEL);
-        resolve({ crash, diagnostics, hasCheckedTypes: diagnostics.length < all.length, files });
+        const listed = new Set(parseListedFiles(printed).map((file) => normalize(file)));
+        const files = [...listed].filter((file) => !file.startsWith(cwd));
+        const hasCheckedTypes = all.some((each) => isInSentinel(each) && each.code === SENTINEL_CODE);
+        const hasProjectOptions = config.json.extends !== undefined;
+        resolve({ crash, diagnostics, hasCheckedTypes, files, hasProjectOptions });
       });
     });
   });
+}
+
+function isInSentinel({ at }: Diagnostic): boolean {
+  return basename(at?.file ?? '') === SENTINEL;
 }

@@ -1,11 +1,13 @@
-// Writes the tsconfig.json with which the compiler checks one job file.
-import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+// Writes the tsconfig.json with which the compiler checks one job file. Nothing may be written into
+// the user's project, so the file lies in a temporary directory, and its paths are absolute.
+import { existsSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
-import { findProject, nullOnError, type RunningCopy } from '@lisping/runtime/bundle';
+import { nullOnError, readReferences, type RunningCopy } from '@lisping/runtime/bundle';
 import { assert } from '@lisping/core';
 import { withTemporaryErrors } from '@lisping/storage/io';
-import type { TsConfigJson, TsConfigResult } from 'get-tsconfig';
+import { createFilesMatcher, createPathsMatcher, type TsConfigResult } from 'get-tsconfig';
+import { ancestorsOf, listSources } from './sources.ts';
 
 /**
  * The part of a package.json that leads from an entry point, such as `./job`, to its declarations.
@@ -14,20 +16,15 @@ interface Manifest {
   readonly exports: Readonly<Record<string, { readonly types: string }>>;
 }
 
-/**
- * The options for a project without a tsconfig.json. They are chosen to accept what the bundler
- * accepts.
- */
+/** The default options. They are chosen to accept what the bundler accepts. */
 const DEFAULTS = {
   strict: true,
   target: 'esnext',
-  // Node's declarations lack some of its globals, such as `WebAssembly`.
-  lib: ['esnext', 'dom'],
   moduleDetection: 'force',
   module: 'preserve',
   moduleResolution: 'bundler',
   resolveJsonModule: true,
-  allowJs: true,
+  jsx: 'preserve',
 };
 
 /**
@@ -55,6 +52,20 @@ const OVERRIDES = {
   noUnusedParameters: false,
 };
 
+/** A referenced project is used through its declarations, which go beside the temporary file. */
+const REFERENCED = {
+  noEmit: false,
+  noEmitOnError: false,
+  composite: true,
+  incremental: true,
+  declaration: true,
+  emitDeclarationOnly: true,
+  outDir: 'out',
+  tsBuildInfoFile: 'out/tsconfig.tsbuildinfo',
+};
+
+const DECLARATION_FILE = /\.d\.[cm]?ts$/;
+
 /**
  * What the types are checked for. `check` applies all of the project's options. A `run`, which is
  * any command that runs the program, applies `strict`, and accepts a type that is only missing.
@@ -68,79 +79,118 @@ export type Scope = 'check' | 'run';
  */
 export const SENTINEL = 'lisping-sentinel.ts';
 
-/** How the compiler checks a job file. */
+/** A job file, and what it is checked for. */
+export interface Subject {
+  readonly job: string;
+  /** The project's configuration, merged with those that it extends. */
+  readonly project: TsConfigResult | undefined;
+  readonly running: RunningCopy;
+  readonly scope: Scope;
+}
+
+/** One way to compile a job file. */
+export interface Variant {
+  readonly options: 'default' | 'project';
+  /**
+   * What is compiled besides the job file's imports: nothing, the project's `.d.ts` files, or all
+   * of its files and the projects that it references.
+   */
+  readonly extent: 'imports' | 'declarations' | 'project';
+}
+
+/** How the compiler checks a job file, or builds a project that the job's project references. */
 export interface CompilerConfig {
   /** The contents of the tsconfig.json to write. */
   readonly json: {
+    readonly extends: string | undefined;
     readonly compilerOptions: { readonly paths: Readonly<Record<string, readonly string[]>> };
-    readonly include: readonly string[];
   };
-  /** The project's configuration, merged with those that it extends. */
-  readonly project: TsConfigResult | null;
-  /** The nearest node_modules. */
-  readonly modules: string | undefined;
+  /** In the order of their build. Each is given all that precede it as its references. */
+  readonly references: readonly CompilerConfig[];
+  /** The entries of the project's `types`. */
+  readonly types: readonly string[];
+  /** The project's node_modules directories, from the outermost to the nearest. */
+  readonly modules: readonly string[];
+  /** What else the result depends on: the project's options, and the files that it may include. */
+  readonly inputs: readonly [TsConfigResult | undefined, readonly string[]];
 }
 
-export function resolveConfig(job: string, running: RunningCopy, scope: Scope): CompilerConfig {
-  const project = findProject(job) ?? null;
+export function resolveConfig(subject: Subject, variant: Variant): CompilerConfig {
+  const { job, project } = subject;
+  const referenced = project && variant.extent === 'project' ? readReferences(project) : [];
+  const references = referenced.map((each) => resolveProject({ ...subject, project: each }, variant));
+  return { ...resolveProject(subject, variant, job), references };
+}
+
+/** `entry` is absent for a referenced project. */
+function resolveProject(subject: Subject, { options, extent }: Variant, entry?: string): CompilerConfig {
+  const { job, project, running, scope } = subject;
   const home = dirname(project?.path ?? job);
-  const own = project?.config.compilerOptions ?? {};
-  const modules = ancestorsOf(home)
-    .map((each) => join(each, 'node_modules'))
-    .filter((each) => existsSync(each));
-  const typeRoots =
-    own.typeRoots?.map((root) => resolve(home, root)) ??
-    modules.map((each) => join(each, '@types'));
-  const isInstalled = (name: string): boolean =>
-    [...typeRoots, ...modules].some((root) => existsSync(join(root, name.split('/')[0] ?? name)));
-  const { types } = own;
-  const extendsProject = project !== null && scope === 'check';
+  const absolute = (path: string): string => resolve(home, path);
+  const { compilerOptions: own = {}, exclude, files, include } = project?.config ?? {};
+  const patterns = (include ?? (project && !files ? ['**/*'] : [])).map(absolute);
+  const listed = files?.map(absolute) ?? [];
+  const sources = extent === 'imports' ? [] : [...listed, ...patterns].flatMap(listSources);
+  const extendsProject = project !== undefined && options === 'project';
+  const { customConditions, experimentalDecorators, lib, types } = own;
   const compilerOptions = {
-    ...(!extendsProject && { ...DEFAULTS, ...(project && selectMeaningfulOptions(own)) }),
+    ...(!extendsProject && { ...DEFAULTS, customConditions, experimentalDecorators }),
+    // A run has the latest built-ins. Node's declarations lack some globals, such as `WebAssembly`.
+    ...((scope === 'run' || !extendsProject) && { strict: true, lib: ['esnext', ...(lib ?? ['dom'])] }),
     // A caught error has no type, and those of a JavaScript file would be the compiler's guesses.
-    ...(scope === 'run' && { useUnknownInCatchVariables: false, allowJs: own.allowJs ?? false }),
+    ...(scope === 'run' && { useUnknownInCatchVariables: false }),
+    allowJs: own.allowJs ?? own.checkJs ?? (scope === 'check' && !extendsProject),
     ...OVERRIDES,
-    rootDir: ancestorsOf(job).at(-1),
+    ...(entry === undefined && REFERENCED),
     ...(own.isolatedDeclarations && { isolatedDeclarations: false }),
-    // With `typeRoots`, the compiler no longer looks in node_modules for an entry such as
-    // `vitest/globals`.
-    typeRoots: types === undefined ? typeRoots : [...typeRoots, ...modules],
-    // The compiler would check nothing if one of them were missing.
-    types: types?.filter(isInstalled),
-    paths: {
-      // TypeScript 7 has no `baseUrl`, but this alias means the same.
-      ...(!extendsProject &&
-        own.baseUrl !== undefined && { '*': [resolve(home, own.baseUrl, '*')] }),
-      ...pathsOf(project),
-      ...declarationsOf(running),
-    },
+    rootDir: ancestorsOf(job).at(-1),
+    typeRoots: own.typeRoots?.map(absolute),
+    types: types?.filter((name) => name === '*'),
+    baseUrl: null,
+    paths: { ...(project && resolveAliases(project)), ...declarationsOf(running) },
   };
+  const isWhole = extent === 'project';
   const json = {
     extends: extendsProject ? project.path : undefined,
     compilerOptions,
-    files: [job, SENTINEL, findNodeDeclarations(job, running)],
-    include: declarationPatterns(project),
-    exclude: project?.config.exclude?.map((pattern) => resolve(home, pattern)),
+    files: [
+      ...(entry === undefined ? [] : [entry]),
+      SENTINEL,
+      findNodeDeclarations(job, running),
+      ...(isWhole ? listed : selectDeclarations(sources, project)),
+    ],
+    include: isWhole ? patterns : [],
+    exclude: exclude?.map(absolute) ?? [],
   };
-  return { json, project, modules: modules[0] };
+  return {
+    json,
+    references: [],
+    types: (types ?? []).map((name) => (name.startsWith('.') ? absolute(name) : name)),
+    modules: ancestorsOf(home)
+      .map((each) => join(each, 'node_modules'))
+      .filter((each) => existsSync(each))
+      .toReversed(),
+    inputs: [project, isWhole ? sources : []],
+  };
+}
+
+/** Selects the `.d.ts` files that the project includes, since no import may reach their globals. */
+function selectDeclarations(sources: readonly string[], project?: TsConfigResult): string[] {
+  const declarations = sources.filter((file) => DECLARATION_FILE.test(file));
+  if (project === undefined || declarations.length === 0) return [];
+  return declarations.filter(createFilesMatcher(project));
 }
 
 /**
- * Selects the project's options that decide what its types mean. The others set a style, or
- * describe a runtime and a module system that the bundle does not use, so they reveal no mistake in
- * a run.
+ * Returns the project's aliases with absolute targets. They cannot be inherited, because Lisping's
+ * own `paths` would replace them. TypeScript 7 has no `baseUrl`, but the alias `*` means the same.
  */
-function selectMeaningfulOptions(own: TsConfigJson.CompilerOptions): TsConfigJson.CompilerOptions {
-  const { customConditions, experimentalDecorators = false, jsx, lib } = own;
-  const { exactOptionalPropertyTypes = false } = own;
-  return {
-    ...(lib && { lib: ['esnext', ...lib] }),
-    experimentalDecorators,
-    // With it, `'name' in row` proves that the property is not undefined.
-    exactOptionalPropertyTypes,
-    ...(customConditions && { customConditions }),
-    ...(jsx && { jsx: 'preserve' }),
-  };
+function resolveAliases(project: TsConfigResult): Record<string, string[]> {
+  const { paths = {}, baseUrl } = project.config.compilerOptions ?? {};
+  const aliases = [...Object.keys(paths), ...(baseUrl === undefined ? [] : ['*'])];
+  // The bundler reports the aliases that are invalid.
+  const match = nullOnError(() => createPathsMatcher(project));
+  return match === null ? {} : Object.fromEntries(aliases.map((alias) => [alias, match(alias)]));
 }
 
 /** Returns the path of Node's declarations: those of the job's project, or else Lisping's own. */
@@ -150,31 +200,34 @@ function findNodeDeclarations(job: string, running: RunningCopy): string {
   return nullOnError(() => findFrom(job)) ?? findFrom(running.lisping);
 }
 
-/** Writes the file into `directory`, and returns its path. */
-export function writeConfig({ json, modules }: CompilerConfig, directory: string): string {
-  // The compiler looks for the packages of `types` beside the configuration.
-  if (modules !== undefined) symlinkSync(modules, join(directory, 'node_modules'), 'junction');
-  const path = join(directory, 'tsconfig.json');
-  withTemporaryErrors(path, () => {
-    writeFileSync(path, JSON.stringify(json));
-    writeFileSync(join(directory, SENTINEL), 'export const sentinel: never = 0;');
+/** Writes the file and those of its references below `directory`, and returns its path. */
+export function writeConfig(config: CompilerConfig, directory: string): string {
+  const references: { path: string }[] = [];
+  for (const each of config.references)
+    references.push({ path: writeProject(each, directory, references, 'export {};') });
+  return writeProject(config, directory, references, 'export const sentinel: never = 0;');
+}
+
+function writeProject(
+  { json, modules, types }: CompilerConfig,
+  directory: string,
+  references: readonly { path: string }[],
+  sentinel: string,
+): string {
+  return withTemporaryErrors(directory, () => {
+    // The compiler looks for the packages of `types` in the directories above the configuration.
+    let home = mkdtempSync(join(directory, 'p'));
+    for (const each of modules) {
+      symlinkSync(each, join(home, 'node_modules'), 'junction');
+      home = mkdtempSync(join(home, 'p'));
+    }
+    // If a package of `types` is missing, the compiler checks nothing. With a directive, it goes on.
+    const directives = types.map((name) => `/// <reference types="${name}" />\n`).join('');
+    writeFileSync(join(home, SENTINEL), directives + sentinel);
+    const path = join(home, 'tsconfig.json');
+    writeFileSync(path, JSON.stringify({ ...json, references }));
+    return path;
   });
-  return path;
-}
-
-/** Returns a path and all directories above it. */
-export function ancestorsOf(path: string): string[] {
-  return dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))];
-}
-
-/** Returns the project's aliases with absolute targets. */
-function pathsOf(project: TsConfigResult | null): Record<string, string[]> {
-  if (project === null) return {};
-  const { paths = {}, baseUrl = '.' } = project.config.compilerOptions ?? {};
-  const absolute = (target: string): string => resolve(dirname(project.path), baseUrl, target);
-  return Object.fromEntries(
-    Object.entries(paths).map(([alias, targets]) => [alias, targets.map(absolute)]),
-  );
 }
 
 /**
@@ -190,20 +243,4 @@ function declarationsOf(running: RunningCopy): Record<string, string[]> {
     return join(dirname(manifest), entryPoint.types);
   };
   return Object.fromEntries(Object.keys(running).map((name) => [name, [declarationOf(name)]]));
-}
-
-/**
- * Narrows the project's `files` and `include` to `.d.ts` files, which may declare globals that no
- * import reaches.
- */
-function declarationPatterns(project: TsConfigResult | null): string[] {
-  if (project === null) return [];
-  const { files = [], include = files.length === 0 ? ['**/*'] : [] } = project.config;
-  return [...files, ...include].flatMap((pattern) => {
-    const path = resolve(dirname(project.path), pattern);
-    if (path.endsWith('.d.ts')) return [path];
-    if (/\*(\.ts)?$/.test(path))
-      return [path.replace(/(\.ts)?$/, path.endsWith('**') ? '/*.d.ts' : '.d.ts')];
-    return /\.\w+$/.test(path) ? [] : [join(path, '**/*.d.ts')];
-  });
 }

@@ -13,6 +13,8 @@ export interface Diagnostic {
 const DIAGNOSTIC = /^(?:(.+)\((\d+),(\d+)\): )?error TS(\d+): (.*(?:\n .*)*)/gm;
 
 const UNRESOLVED_IMPORT: ReadonlySet<number> = new Set([2307, 2732, 2792, 2882, 7016]);
+/** An import that the bundler resolves lacks its extension, or its project was not built. */
+const REFUSED_IMPORT: ReadonlySet<number> = new Set([2834, 2835, 6305]);
 /**
  * The codes that only say that a type is missing: `this` has none, or a value is `unknown`.
  * The codes from 7000 to 7999 are those of an implicit `any`.
@@ -47,6 +49,16 @@ export function parseListedFiles(printed: string): string[] {
 /** Returns the specifier of the import for which the compiler has found no declarations, if any. */
 export function unresolvedImport({ code, message }: Diagnostic): string | undefined {
   return UNRESOLVED_IMPORT.has(code) ? /'(.+?)'/.exec(message)?.[1] : undefined;
+}
+
+/** Returns true if the import at the diagnostic's place has no types. */
+export function isUntypedImport({ code }: Diagnostic): boolean {
+  return UNRESOLVED_IMPORT.has(code) || REFUSED_IMPORT.has(code);
+}
+
+/** The codes below 2000 are those of the parser. */
+export function isMalformedJson({ at, code }: Diagnostic): boolean {
+  return at !== undefined && at.file.endsWith('.json') && code < 2000;
 }
 
 /** Returns the errors in the user's own files that count in this scope. */

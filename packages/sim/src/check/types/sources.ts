@@ -1,9 +1,9 @@
 // Tells whether the compiler would read the same sources as in an earlier run. The bundle's hash
 // cannot tell that, since a bundle has neither declarations nor the modules of `import type`.
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { nullOnError, sha256Of } from '@lisping/runtime/bundle';
-import { ancestorsOf, type CompilerConfig } from './config.ts';
+import type { CompilerConfig } from './config.ts';
 import { unresolvedImport, type Diagnostic } from './diagnostics.ts';
 
 /** The entries of a directory that decide how the imports below it resolve. */
@@ -45,9 +45,11 @@ export function fingerprintSources({ files, missing }: Sources, startedAt: numbe
     RESOLUTION_ENTRIES.map((name) => join(directory, name)),
   );
   // A new util.ts takes the place of util.js, util.d.ts or util/index.ts.
-  const replaceable = files
-    .filter((file) => !LIBRARY_FILE.test(file))
-    .flatMap((file) => [file, dirname(file)]);
+  const own = files.filter((file) => !LIBRARY_FILE.test(file));
+  const replaceable = [
+    ...own.filter((file) => EXTENSION.exec(file)?.[0] !== '.ts'),
+    ...new Set(own.map(dirname)),
+  ];
   const stems = [...replaceable, ...missing, ...missing.map((path) => join(path, 'index'))];
   const candidates = [...new Set(stems)].flatMap((path) =>
     EXTENSIONS.map((extension) => path.replace(EXTENSION, '') + extension),
@@ -70,15 +72,16 @@ export function fingerprintSources({ files, missing }: Sources, startedAt: numbe
 /** Lists the paths at which the compiler has found no declarations for an import. */
 export function listMissing(
   diagnostics: readonly Diagnostic[],
-  { json }: CompilerConfig,
+  config: CompilerConfig,
 ): string[] {
+  const aliases = [config, ...config.references].map(({ json }) => json.compilerOptions.paths);
   return diagnostics.flatMap((diagnostic) => {
     const specifier = unresolvedImport(diagnostic);
     if (specifier === undefined || diagnostic.at === undefined) return [];
     const directory = dirname(diagnostic.at.file);
     if (specifier.startsWith('.') || isAbsolute(specifier)) return [resolve(directory, specifier)];
     const installed = ancestorsOf(directory).map((each) => join(each, 'node_modules', specifier));
-    return [...installed, ...expandAliases(specifier, json.compilerOptions.paths)];
+    return [...installed, ...aliases.flatMap((paths) => expandAliases(specifier, paths))];
   });
 }
 
@@ -99,16 +102,19 @@ function mayBeAfter(fileTime: number, time: number): boolean {
   return Math.floor(fileTime) + (fileTime % 1000 === 0 ? COARSE_TIME_MS : 0) > time;
 }
 
-/**
- * Lists the declaration files that a pattern of `include` may match, such as `/app/types/*.d.ts`.
- */
-export function listDeclarations(pattern: string): string[] {
-  const root = ancestorsOf(pattern).find((path) => !/[*?]/.test(path));
-  if (root === undefined || !existsSync(root)) return [];
-  return root === pattern ? [root] : listDeclarationsBelow(root);
+/** Returns a path and all directories above it. */
+export function ancestorsOf(path: string): string[] {
+  return dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))];
 }
 
-function listDeclarationsBelow(directory: string, visited = new Set<string>()): string[] {
+/** Lists the source files that a pattern of `include` may match, such as `/app/src/*.ts`. */
+export function listSources(pattern: string): string[] {
+  const root = ancestorsOf(pattern).find((path) => !/[*?]/.test(path));
+  if (root === undefined || !existsSync(root)) return [];
+  return statSync(root).isFile() ? [root] : listSourcesBelow(root);
+}
+
+function listSourcesBelow(directory: string, visited = new Set<string>()): string[] {
   try {
     const target = realpathSync.native(directory);
     if (visited.has(target)) return [];
@@ -116,9 +122,10 @@ function listDeclarationsBelow(directory: string, visited = new Set<string>()): 
     return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
       // The compiler's wildcards skip these too.
       if (entry.name === 'node_modules' || entry.name.startsWith('.')) return [];
-      const path = join(directory, entry.name);
-      if (entry.name.endsWith('.d.ts')) return [path];
-      return entry.isFile() ? [] : listDeclarationsBelow(path, visited);
+      // Unlike `join`, this does not normalize, which would take most of the time in a large project.
+      const path = directory + sep + entry.name;
+      const below = entry.isFile() ? [] : listSourcesBelow(path, visited);
+      return EXTENSION.test(entry.name) && !entry.isDirectory() ? [path] : below;
     });
   } catch {
     return []; // the compiler cannot read the directory either

@@ -102,7 +102,8 @@ beforeAll(async () => {
   writeFileSync(join(directory, 'data.json'), '{ "ids": [1] }');
   writeFileSync(job, SNIPPETS.map((_, index) => `import './${index}.ts';`).join('\n'));
   const [compiler] = findCompilers(job);
-  const { diagnostics } = await compile(compiler!, resolveConfig(job, running, 'run'), {});
+  const config = resolveConfig({ job, project: undefined, running, scope: 'run' }, { options: 'default', extent: 'imports' });
+  const { diagnostics } = await compile(compiler!, config, {});
   errors = userErrors(diagnostics, 'run');
 });
 afterAll(() => rmSync(directory, { recursive: true }));
