@@ -99,11 +99,14 @@ function findOwner(source: string, root: string, cache?: Cache): TsConfigResult 
 }
 
 /**
- * Returns the projects that a project references, directly or not. Each follows those that it needs.
+ * Returns the projects that a project references, directly or not, in the order of their build.
  *
  * @throws `LISPING_E_JOB_COMPILE` if an extended file is missing.
  */
-export function readReferences(project: TsConfigResult, visited = new Set([project.path])): TsConfigResult[] {
+export function readReferences(
+  project: TsConfigResult,
+  visited = new Set([project.path]),
+): TsConfigResult[] {
   return listReferences(project).flatMap((file) => {
     if (visited.has(file)) return [];
     const referenced = readProject(file);

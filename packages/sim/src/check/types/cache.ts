@@ -33,7 +33,7 @@ export async function compileUnlessUnchanged(
   const startedAt = Date.now();
   const compilation = await compile(compiler, config, options);
   const { crash, diagnostics, files } = compilation;
-  // The key has the options of a tsconfig.json, and not its text, so it would miss a corrected comma.
+  // The key has the options of a tsconfig.json, not its text, so it would miss a corrected comma.
   if (crash !== null || files.length === 0 || diagnostics.some(isMalformedJson)) return compilation;
   const sources = { files, missing: listMissing(diagnostics, config) };
   const fingerprint = fingerprintSources(sources, startedAt);

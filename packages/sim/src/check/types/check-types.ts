@@ -118,7 +118,10 @@ function toFinding(
       'Correct tsconfig.json or update TypeScript',
     );
   }
-  const note = project === undefined || hasProjectOptions ? '' : ' with the default options, since it rejects those of tsconfig.json';
+  const note =
+    project === undefined || hasProjectOptions
+      ? ''
+      : ' with the default options, since it cannot check the project of tsconfig.json';
   return { status: 'passed', message: `TypeScript ${version} finds no error${note}` };
 }
 

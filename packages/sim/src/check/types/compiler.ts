@@ -7,6 +7,7 @@ import { nullOnError } from '@lisping/runtime/bundle';
 import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import { SENTINEL, writeConfig, type CompilerConfig } from './config.ts';
 import { parseDiagnostics, parseListedFiles, type Diagnostic } from './diagnostics.ts';
+import { mayDeclareGlobals } from './sources.ts';
 
 export interface Compiler {
   /** The executable, and the arguments that precede the compiler's options. */
@@ -84,9 +85,39 @@ function findNativeExecutable(manifest: string): string | null {
   });
 }
 
+/**
+ * Runs the compiler. It would check every file of a project, which can take a minute. So it first
+ * only lists them, and is then given those that can change the program's types without an import.
+ */
 export async function compile(
+  compiler: Compiler,
+  config: CompilerConfig,
+  options: CompileOptions,
+): Promise<Compilation> {
+  const { json, roots, references } = config;
+  if (roots === null) return await execute(compiler, config, ['--project'], options);
+  const listing = await execute(
+    compiler,
+    { ...config, references: [] },
+    ['--listFilesOnly', '--project'],
+    options,
+  );
+  if (listing.crash !== null) return listing;
+  const files = [...roots, ...listing.files.filter(mayDeclareGlobals)];
+  const narrowed = { ...config, json: { ...json, files, include: [] } };
+  const result = await execute(
+    compiler,
+    narrowed,
+    [references.length === 0 ? '--project' : '--build'],
+    options,
+  );
+  return { ...result, files: [...new Set([...listing.files, ...result.files])] };
+}
+
+async function execute(
   { command: [executable, ...leading], flags = [] }: Compiler,
   config: CompilerConfig,
+  mode: readonly string[],
   { timeoutMs: timeout = TIMEOUT_MS, signal }: CompileOptions,
 ): Promise<Compilation> {
   // Imported on demand, because a run with a cached result starts no process.
@@ -95,8 +126,7 @@ export async function compile(
     // The compiler prints paths relative to the real directory.
     const cwd = realpathSync(directory());
     const project = writeConfig(config, cwd);
-    const mode = config.references.length === 0 ? '--project' : '--build';
-    const args = [...leading, mode, project, '--pretty', 'false', '--listFiles', ...flags];
+    const args = [...leading, ...mode, project, '--pretty', 'false', '--listFiles', ...flags];
     // With one thread and fewer garbage collections, the native compiler needs half the CPU time.
     const env = { GOGC: '400', ...process.env };
     const settings = { cwd, env, timeout, signal, maxBuffer: OUTPUT_BYTES_MAX };
@@ -111,7 +141,9 @@ export async function compile(
           : { message: error.message, signal: error.signal ?? undefined };
         const listed = new Set(parseListedFiles(printed).map((file) => normalize(file)));
         const files = [...listed].filter((file) => !file.startsWith(cwd));
-        const hasCheckedTypes = all.some((each) => isInSentinel(each) && each.code === SENTINEL_CODE);
+        const hasCheckedTypes = all.some(
+          (each) => isInSentinel(each) && each.code === SENTINEL_CODE,
+        );
         const hasProjectOptions = config.json.extends !== undefined;
         resolve({ crash, diagnostics, hasCheckedTypes, files, hasProjectOptions });
       });

@@ -103,8 +103,15 @@ export interface CompilerConfig {
   /** The contents of the tsconfig.json to write. */
   readonly json: {
     readonly extends: string | undefined;
-    readonly compilerOptions: { readonly paths: Readonly<Record<string, readonly string[]>> };
+    readonly files: readonly string[];
+    readonly include: readonly string[];
+    readonly compilerOptions: {
+      readonly paths: Readonly<Record<string, readonly string[]>>;
+      readonly typeRoots: readonly string[] | undefined;
+    };
   };
+  /** If `json` has the whole project, the files that must be compiled in any case. */
+  readonly roots: readonly string[] | null;
   /** In the order of their build. Each is given all that precede it as its references. */
   readonly references: readonly CompilerConfig[];
   /** The entries of the project's `types`. */
@@ -118,12 +125,18 @@ export interface CompilerConfig {
 export function resolveConfig(subject: Subject, variant: Variant): CompilerConfig {
   const { job, project } = subject;
   const referenced = project && variant.extent === 'project' ? readReferences(project) : [];
-  const references = referenced.map((each) => resolveProject({ ...subject, project: each }, variant));
+  const references = referenced.map((each) =>
+    resolveProject({ ...subject, project: each }, variant),
+  );
   return { ...resolveProject(subject, variant, job), references };
 }
 
 /** `entry` is absent for a referenced project. */
-function resolveProject(subject: Subject, { options, extent }: Variant, entry?: string): CompilerConfig {
+function resolveProject(
+  subject: Subject,
+  { options, extent }: Variant,
+  entry?: string,
+): CompilerConfig {
   const { job, project, running, scope } = subject;
   const home = dirname(project?.path ?? job);
   const absolute = (path: string): string => resolve(home, path);
@@ -136,7 +149,10 @@ function resolveProject(subject: Subject, { options, extent }: Variant, entry?: 
   const compilerOptions = {
     ...(!extendsProject && { ...DEFAULTS, customConditions, experimentalDecorators }),
     // A run has the latest built-ins. Node's declarations lack some globals, such as `WebAssembly`.
-    ...((scope === 'run' || !extendsProject) && { strict: true, lib: ['esnext', ...(lib ?? ['dom'])] }),
+    ...((scope === 'run' || !extendsProject) && {
+      strict: true,
+      lib: ['esnext', ...(lib ?? ['dom'])],
+    }),
     // A caught error has no type, and those of a JavaScript file would be the compiler's guesses.
     ...(scope === 'run' && { useUnknownInCatchVariables: false }),
     allowJs: own.allowJs ?? own.checkJs ?? (scope === 'check' && !extendsProject),
@@ -150,20 +166,21 @@ function resolveProject(subject: Subject, { options, extent }: Variant, entry?: 
     paths: { ...(project && resolveAliases(project)), ...declarationsOf(running) },
   };
   const isWhole = extent === 'project';
+  const roots = [
+    ...(entry === undefined ? [] : [entry]),
+    SENTINEL,
+    findNodeDeclarations(job, running),
+  ];
   const json = {
     extends: extendsProject ? project.path : undefined,
     compilerOptions,
-    files: [
-      ...(entry === undefined ? [] : [entry]),
-      SENTINEL,
-      findNodeDeclarations(job, running),
-      ...(isWhole ? listed : selectDeclarations(sources, project)),
-    ],
+    files: [...roots, ...(isWhole ? listed : selectDeclarations(sources, project))],
     include: isWhole ? patterns : [],
     exclude: exclude?.map(absolute) ?? [],
   };
   return {
     json,
+    roots: isWhole ? roots : null,
     references: [],
     types: (types ?? []).map((name) => (name.startsWith('.') ? absolute(name) : name)),
     modules: ancestorsOf(home)
@@ -221,7 +238,7 @@ function writeProject(
       symlinkSync(each, join(home, 'node_modules'), 'junction');
       home = mkdtempSync(join(home, 'p'));
     }
-    // If a package of `types` is missing, the compiler checks nothing. With a directive, it goes on.
+    // A missing package stops the compiler if it is in `types`, but not if it is in a directive.
     const directives = types.map((name) => `/// <reference types="${name}" />\n`).join('');
     writeFileSync(join(home, SENTINEL), directives + sentinel);
     const path = join(home, 'tsconfig.json');

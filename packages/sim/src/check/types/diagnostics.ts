@@ -22,6 +22,8 @@ const REFUSED_IMPORT: ReadonlySet<number> = new Set([2834, 2835, 6305]);
 const MISSING_TYPE: ReadonlySet<number> = new Set([2571, 2683, 2698, 18046]);
 /** A `@ts-expect-error` without an error. The project's own options may give one on that line. */
 const UNUSED_DIRECTIVE = 2578;
+/** An import is outside `include`. That is only an error with `composite`, which Lisping sets. */
+const NOT_INCLUDED = 6307;
 
 /** `directory` is the one in which the compiler ran. */
 export function parseDiagnostics(printed: string, directory: string): Diagnostic[] {
@@ -64,7 +66,8 @@ export function isMalformedJson({ at, code }: Diagnostic): boolean {
 /** Returns the errors in the user's own files that count in this scope. */
 export function userErrors(diagnostics: readonly Diagnostic[], scope: Scope): Diagnostic[] {
   const own = diagnostics.filter(
-    ({ at }) => at && !/[\\/]node_modules[\\/]|\.d\.[cm]?ts$|\.json$/.test(at.file),
+    ({ at, code }) =>
+      at && code !== NOT_INCLUDED && !/[\\/]node_modules[\\/]|\.d\.[cm]?ts$|\.json$/.test(at.file),
   );
   // The bundler reports a module that does not exist, so such an import only lacks declarations.
   const errors = own.filter(({ code }) => !UNRESOLVED_IMPORT.has(code));

@@ -1,7 +1,6 @@
-// Decides which compilations a verdict needs. The compiler checks every file that it is given, so a
-// whole project can take a minute. The job file is therefore compiled first with only its imports
-// and the project's `.d.ts` files. If that shows an error, the whole project must confirm it. For
-// example, the name `Cents` is unknown at first, but another file has it in a `declare global`.
+// Decides which compilations a verdict needs. To save time, the job file is compiled first with
+// only its imports and the project's `.d.ts` files. If that shows an error, the whole project must
+// confirm it. For example, `Cents` is unknown at first, but another file declares it as a global.
 import type { Compilation } from './compiler.ts';
 import type { Subject, Variant } from './config.ts';
 import { isUntypedImport, userErrors, type Diagnostic } from './diagnostics.ts';
@@ -15,7 +14,8 @@ export async function compileProgram(subject: Subject, compile: Compile): Promis
   const first = await compileFirst(subject, compile);
   const suspected = userErrors(first.diagnostics, scope);
   // An import of a referenced project may need that project's aliases.
-  const needsReferences = project.config.references?.length && first.diagnostics.some(isUntypedImport);
+  const needsReferences =
+    project.config.references?.length && first.diagnostics.some(isUntypedImport);
   if (!first.hasCheckedTypes || (suspected.length === 0 && !needsReferences)) return first;
 
   const whole = await compile({ options: 'project', extent: 'project' });
@@ -47,7 +47,9 @@ export async function compileProgram(subject: Subject, compile: Compile): Promis
 
 /** Leaves out the project's options, and then its `.d.ts` files, if the compiler stops at them. */
 async function compileFirst({ scope }: Subject, compile: Compile): Promise<Compilation> {
-  for (const options of scope === 'check' ? (['project', 'default'] as const) : (['default'] as const)) {
+  for (const options of scope === 'check'
+    ? (['project', 'default'] as const)
+    : (['default'] as const)) {
     const compilation = await compile({ options, extent: 'declarations' });
     if (compilation.hasCheckedTypes || compilation.crash !== null) return compilation;
   }

@@ -1,6 +1,6 @@
 // Tells whether the compiler would read the same sources as in an earlier run. The bundle's hash
 // cannot tell that, since a bundle has neither declarations nor the modules of `import type`.
-import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { nullOnError, sha256Of } from '@lisping/runtime/bundle';
 import type { CompilerConfig } from './config.ts';
@@ -23,6 +23,8 @@ const EXTENSIONS = [
 const EXTENSION = /(\.d)?\.[cm]?[jt]sx?$/;
 /** A file of an installed or a built package, beside which no new source appears. */
 const LIBRARY_FILE = /[\\/]node_modules[\\/]|[\\/]dist[\\/].*\.d\.ts$/;
+const GLOBAL_DECLARATION = /declare\s+(global|module)\b|namespace\s|<reference\s/;
+const MODULE_SYNTAX = /^(import|export)\b/m;
 /** The resolution of a file system whose times have no fractions of a second. */
 const COARSE_TIME_MS = 2000;
 
@@ -69,13 +71,14 @@ export function fingerprintSources({ files, missing }: Sources, startedAt: numbe
   });
 }
 
-/** Lists the paths at which the compiler has found no declarations for an import. */
-export function listMissing(
-  diagnostics: readonly Diagnostic[],
-  config: CompilerConfig,
-): string[] {
+/** Lists the paths at which the compiler may later find declarations for an import or `types`. */
+export function listMissing(diagnostics: readonly Diagnostic[], config: CompilerConfig): string[] {
   const aliases = [config, ...config.references].map(({ json }) => json.compilerOptions.paths);
-  return diagnostics.flatMap((diagnostic) => {
+  const { typeRoots = [] } = config.json.compilerOptions;
+  const types = config.types.flatMap((name) =>
+    isAbsolute(name) ? [name] : typeRoots.map((root) => join(root, name)),
+  );
+  const imports = diagnostics.flatMap((diagnostic) => {
     const specifier = unresolvedImport(diagnostic);
     if (specifier === undefined || diagnostic.at === undefined) return [];
     const directory = dirname(diagnostic.at.file);
@@ -83,6 +86,7 @@ export function listMissing(
     const installed = ancestorsOf(directory).map((each) => join(each, 'node_modules', specifier));
     return [...installed, ...aliases.flatMap((paths) => expandAliases(specifier, paths))];
   });
+  return [...types, ...imports];
 }
 
 /** Returns the targets of the aliases, such as `@/*`, that match a specifier. */
@@ -122,7 +126,7 @@ function listSourcesBelow(directory: string, visited = new Set<string>()): strin
     return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
       // The compiler's wildcards skip these too.
       if (entry.name === 'node_modules' || entry.name.startsWith('.')) return [];
-      // Unlike `join`, this does not normalize, which would take most of the time in a large project.
+      // `join` would normalize each path, which is slow in a large project.
       const path = directory + sep + entry.name;
       const below = entry.isFile() ? [] : listSourcesBelow(path, visited);
       return EXTENSION.test(entry.name) && !entry.isDirectory() ? [path] : below;
@@ -130,4 +134,10 @@ function listSourcesBelow(directory: string, visited = new Set<string>()): strin
   } catch {
     return []; // the compiler cannot read the directory either
   }
+}
+
+/** Returns false for a module that cannot change the types of a file that does not import it. */
+export function mayDeclareGlobals(file: string): boolean {
+  const text = EXTENSION.test(file) ? nullOnError(() => readFileSync(file, 'latin1')) : null;
+  return text !== null && (GLOBAL_DECLARATION.test(text) || !MODULE_SYNTAX.test(text));
 }

@@ -28,6 +28,8 @@ const RIGHT = [
   "import lodash from 'lodash'; import data from './data.json'; lodash.map(data.ids, (id) => id); data[line];",
   "Buffer.from(process.env.N ?? ''); require('x'); __dirname; import.meta.dirname; new URL(line); WebAssembly.Module;",
   '// @ts-expect-error only with the options of the project\nline.split(",")[1].trim();',
+  // The built-ins of Node 26.
+  "using stack = new DisposableStack(); Object.groupBy([Temporal.PlainDate.from('2026-03-01')], ({ year }) => year);",
   // Rows without a schema.
   'events.filter((e) => e.n > 1 && e.user.name).map((e) => ({ ...e, n: e.n + 1 }));',
   "events.map((e) => ({ k: e.k, n: e.n })).groupBy('k').aggregate((a) => ({ n: a.sum('n') }));",
@@ -102,7 +104,10 @@ beforeAll(async () => {
   writeFileSync(join(directory, 'data.json'), '{ "ids": [1] }');
   writeFileSync(job, SNIPPETS.map((_, index) => `import './${index}.ts';`).join('\n'));
   const [compiler] = findCompilers(job);
-  const config = resolveConfig({ job, project: undefined, running, scope: 'run' }, { options: 'default', extent: 'imports' });
+  const config = resolveConfig(
+    { job, project: undefined, running, scope: 'run' },
+    { options: 'default', extent: 'imports' },
+  );
   const { diagnostics } = await compile(compiler!, config, {});
   errors = userErrors(diagnostics, 'run');
 });
