@@ -87,7 +87,7 @@ function started(script: readonly string[], killExitCode = 0, changes: Changes =
     input: changes.input ?? { paths: ['/in'], splitBytes: null },
     fileSystem: 'hdfs://localhost:8020',
     historyOf: () => ({
-      tryReadEnding: async () => changes.ending ?? null,
+      readEnding: async () => changes.ending ?? null,
       readCounters: async () => changes.ending?.counters ?? null,
     }),
     onSubmitted: () => void events.push('named'),

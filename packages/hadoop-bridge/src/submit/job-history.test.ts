@@ -48,17 +48,17 @@ test.each([
   ['a binary file', { 1: 'Avro-Binary\n{}\n\u0002\u0000' }, null],
   ['no counters', { 1: historyFile([jobFinished([])]) }, 'SUCCEEDED'],
   ['a master that only found the commit', { 2: historyFile([jobEnded('SUCCEEDED')]) }, 'SUCCEEDED'],
-  ['an internal error', { 1: historyFile([jobEnded('ERROR')]) }, 'FAILED'],
+  ['a master that YARN may replace', { 1: historyFile([jobEnded('ERROR')]) }, null],
 ])('a job with %s has no counters', async (_, files, finalStatus) => {
   const { history } = await historyWith(files);
   expect(await history.readCounters()).toBeNull();
   expect((await history.readEnding())?.finalStatus ?? null).toBe(finalStatus);
 });
 
-test('asks again for the counters after an error', async () => {
+test('asks again for the counters after an error of the NameNode', async () => {
   const { cluster, history } = await historyWith({ 1: FINISHED });
   let requests = 0;
-  cluster.intercept = () => (++requests === 1 ? [403] : undefined);
+  cluster.intercept = () => (++requests === 1 ? [503] : undefined);
   expect(await history.readCounters()).toEqual(COUNTERS);
 });
 

@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { compareStrings, isLispingError } from '@lisping/core';
+import { compareStrings } from '@lisping/core';
 import { exists, type FileStatus, type Hdfs } from '@lisping/storage/hdfs';
 import * as v from 'valibot';
 import type { ContainerRef } from '../yarn/container-log.ts';
@@ -78,27 +78,19 @@ export class JobHistory {
       return { state: 'FINISHED', finalStatus: 'SUCCEEDED', diagnostics: '', counters: known };
     }
     if (!v.is(JOB_ENDED, event)) return null;
-    const finalStatus = event.jobStatus === 'ERROR' ? 'FAILED' : event.jobStatus;
     const diagnostics = event.diagnostics?.string ?? '';
-    return { state: 'FINISHED', finalStatus, diagnostics, counters: null };
+    return { state: 'FINISHED', finalStatus: event.jobStatus, diagnostics, counters: null };
   }
 
-  /** Returns the counters of a job that has succeeded, or null if retries do not find any. */
+  /**
+   * Returns the counters of a job that has succeeded, or null if it has left none. Retries first,
+   * since an observer NameNode may not know the closed file yet.
+   */
   async readCounters(): Promise<readonly HadoopCounter[] | null> {
     for (let attempt = 1; ; attempt++) {
-      const counters = (await this.tryReadEnding())?.counters ?? null;
+      const counters = (await this.readEnding())?.counters ?? null;
       if (counters !== null || attempt === COUNTERS_ATTEMPTS) return counters;
       await sleep(RETRY_MS);
-    }
-  }
-
-  /** Like `readEnding`, but also returns null if HDFS fails. */
-  async tryReadEnding(): Promise<Ending | null> {
-    try {
-      return await this.readEnding();
-    } catch (error) {
-      if (!isLispingError(error)) throw error;
-      return null;
     }
   }
 
@@ -175,9 +167,12 @@ const JOB_FINISHED = v.object({
     groups: v.array(v.object({ name: v.string(), counts: v.array(COUNTER) })),
   }),
 });
-/** The state is SUCCEEDED if a second master has only found that the first one had committed. */
+/**
+ * The state is SUCCEEDED if a second master has only found that the first one had committed. ERROR
+ * is no end: a master that loses its ResourceManager records it, and YARN may start another.
+ */
 const JOB_ENDED = v.object({
-  jobStatus: v.picklist(['SUCCEEDED', 'FAILED', 'KILLED', 'ERROR']),
+  jobStatus: v.picklist(['SUCCEEDED', 'FAILED', 'KILLED']),
   diagnostics: v.nullish(v.object({ string: v.string() })),
 });
 const ATTEMPT_STARTED = v.object({

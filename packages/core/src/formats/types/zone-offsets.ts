@@ -47,7 +47,7 @@ export function listOffsetChanges(zone: string): OffsetChange[] | undefined {
   let offset = lookUp(START_OF_1800);
   for (let start = START_OF_1800; start < START_OF_2050; start += SPAN_MS) {
     const next = lookUp(start + SPAN_MS);
-    if (next !== offset) changes.push(searchChange(lookUp, start));
+    if (next !== offset) changes.push(searchChange(lookUp, start, offset, next));
     offset = next;
   }
   return changes;
@@ -81,10 +81,12 @@ function createLookUp(timeZone: string): OffsetAt | undefined {
   } catch {
     return undefined;
   }
+  const parsed = new Map<string, number | undefined>();
   return (instant) => {
     // A corrupt file may have any time, and `Intl` throws outside the range of a Date.
     const printed = format(Math.min(Math.max(instant, START_OF_1800), START_OF_10001));
-    const offset = parseOffset(printed.slice(printed.indexOf('GMT'))); // as in `0 GMT-05:00`
+    const text = printed.slice(printed.indexOf('GMT')); // as in `0 GMT-05:00`
+    const offset = parsed.getOrInsertComputed(text, parseOffset);
     if (offset === undefined) throw new Error(`the offset in "${printed}" is not understood`);
     return offset;
   };
@@ -98,22 +100,34 @@ function cachedBySpan(lookUp: OffsetAt): OffsetAt {
     let offsets = spans.get(span);
     if (offsets === undefined) {
       if (spans.size === CACHED_SPANS_MAX) spans.clear();
-      offsets = searchChange(lookUp, span * SPAN_MS);
+      // A span shares each of its ends with a neighbor.
+      offsets = searchChange(
+        lookUp,
+        span * SPAN_MS,
+        spans.get(span - 1)?.after,
+        spans.get(span + 1)?.before,
+      );
       spans.set(span, offsets);
     }
     return instant < offsets.change ? offsets.before : offsets.after;
   };
 }
 
-/** Finds the instant at which the offset changes in the three days from `start`, by bisection. */
-export function searchChange(lookUp: OffsetAt, start: number): OffsetChange {
+/**
+ * Finds the second at which the offset changes in the three days from `start`, by bisection.
+ * `before` and `after` are the offsets at their ends.
+ */
+export function searchChange(
+  lookUp: OffsetAt,
+  start: number,
+  before: number = lookUp(start),
+  after: number = lookUp(start + SPAN_MS),
+): OffsetChange {
   let low = start;
   let high = start + SPAN_MS;
-  const before = lookUp(low);
-  const after = lookUp(high);
   if (before === after) return { before, change: high, after };
-  while (high - low > 1) {
-    const middle = Math.floor((low + high) / 2);
+  while (high - low > 1000) {
+    const middle = 1000 * Math.floor((low + high) / 2000);
     if (lookUp(middle) === before) low = middle;
     else high = middle;
   }
