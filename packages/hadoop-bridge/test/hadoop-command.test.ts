@@ -15,7 +15,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { CommandInput } from '../src/submit/cli/command-inputs.ts';
-import { submitThroughCommand, type CommandJob } from '../src/submit/cli/hadoop-command.ts';
+import {
+  killIfRunning,
+  submitThroughCommand,
+  type CommandJob,
+} from '../src/submit/cli/hadoop-command.ts';
 import type { Ending } from '../src/submit/job-history.ts';
 import type { StreamingInput, StreamingJob } from '../src/submit/streaming-job.ts';
 
@@ -204,6 +208,17 @@ test('the history file overrides the exit code', async () => {
   const counters = [{ group: 'g', name: 'n', total: 1 }];
   expect(await run(5, { finalStatus: 'SUCCEEDED', counters })).toEqual(counters);
   await expect(run(0, { finalStatus: 'FAILED', counters: null })).rejects.toThrow('failed: Task');
+});
+
+// What Hadoop 2.10 prints without a history server. With an unreachable one, it would fail.
+test.each([
+  'echo "Could not kill the job job_1_0001, as it has already succeeded."',
+  'echo "Caused by: org.apache.hadoop.yarn.exceptions.ApplicationNotFoundException" >&2',
+])('a job that has ended needs no kill, and no history server: %s', async (answer) => {
+  const command = join(directory, 'hadoop');
+  const script = `#!/bin/bash\n[[ "$*" = *'mapreduce.jobhistory.address= '* ]] && ${answer}\nexit 1`;
+  writeFileSync(command, script, { mode: 0o755 });
+  await expect(killIfRunning(command, 'application_1_0001', {})).resolves.toBeUndefined();
 });
 
 test('reports a job that another user has killed', async () => {
