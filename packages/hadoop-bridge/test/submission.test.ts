@@ -15,7 +15,6 @@ import type { Submission } from '../src/submit/submission.ts';
 import { jobEnded } from './support/history-file.ts';
 import { pathOnCluster } from './support/staged-job.ts';
 import { StubCluster, type StubApplication } from './support/stub-cluster.ts';
-import type { StubReply } from './support/stub-server.ts';
 import { temporaryDirectory } from './support/temporary-directory.ts';
 
 const INPUT = { '/in/1': 'the hello the\n', '/in/2': 'a the' };

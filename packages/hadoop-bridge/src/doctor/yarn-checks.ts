@@ -101,8 +101,8 @@ export async function checkRoom(
 }
 
 /**
- * Checks that the history server answers, and warns if it does not. Lisping asks it only for the log
- * of a failed task that YARN has already aggregated.
+ * Checks that the history server answers, and warns if it does not. Lisping asks it only for the
+ * log of a failed task that YARN has already aggregated.
  */
 export async function checkHistoryServer(historyServer: Service): Promise<Finding> {
   const { url } = historyServer;

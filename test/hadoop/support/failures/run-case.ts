@@ -73,7 +73,7 @@ export function expectOutcome(failureCase: FailureCase, actual: CaseResult): voi
     case 'foreign':
       expect(actual.output).not.toBeNull();
   }
-  // A client that has lost its job leaves the history file, from which a resumed run takes counters.
+  // A client that has lost its job leaves the history file for a resumed run.
   expect(actual.staging).toHaveLength(output === 'uncommitted' ? 1 : 0);
 }
 

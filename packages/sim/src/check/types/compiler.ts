@@ -7,7 +7,7 @@ import { nullOnError } from '@lisping/runtime/bundle';
 import { withJobDirectory } from '@lisping/runtime/bundle/evaluate';
 import { SENTINEL, writeConfig, type CompilerConfig } from './config.ts';
 import { parseDiagnostics, parseListedFiles, type Diagnostic } from './diagnostics.ts';
-import { mayDeclareGlobals } from './sources.ts';
+import { mayDeclareGlobals } from './project-files.ts';
 
 export interface Compiler {
   /** The executable, and the arguments that precede the compiler's options. */

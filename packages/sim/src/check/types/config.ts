@@ -7,7 +7,7 @@ import { nullOnError, readReferences, type RunningCopy } from '@lisping/runtime/
 import { assert } from '@lisping/core';
 import { withTemporaryErrors } from '@lisping/storage/io';
 import { createFilesMatcher, createPathsMatcher, type TsConfigResult } from 'get-tsconfig';
-import { ancestorsOf, listSources } from './sources.ts';
+import { ancestorsOf, listSources } from './project-files.ts';
 
 /**
  * The part of a package.json that leads from an entry point, such as `./job`, to its declarations.

@@ -1,10 +1,11 @@
 // Tells whether the compiler would read the same sources as in an earlier run. The bundle's hash
 // cannot tell that, since a bundle has neither declarations nor the modules of `import type`.
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { nullOnError, sha256Of } from '@lisping/runtime/bundle';
 import type { CompilerConfig } from './config.ts';
 import { unresolvedImport, type Diagnostic } from './diagnostics.ts';
+import { ancestorsOf, EXTENSION } from './project-files.ts';
 
 /** The entries of a directory that decide how the imports below it resolve. */
 const RESOLUTION_ENTRIES = ['package.json', 'node_modules', 'node_modules/@types'];
@@ -20,11 +21,8 @@ const EXTENSIONS = [
   '.mjs',
   '.cjs',
 ];
-const EXTENSION = /(\.d)?\.[cm]?[jt]sx?$/;
 /** A file of an installed or a built package, beside which no new source appears. */
 const LIBRARY_FILE = /[\\/]node_modules[\\/]|[\\/]dist[\\/].*\.d\.ts$/;
-const GLOBAL_DECLARATION = /declare\s+(global|module)\b|namespace\s|<reference\s/;
-const MODULE_SYNTAX = /^(import|export)\b/m;
 /** The resolution of a file system whose times have no fractions of a second. */
 const COARSE_TIME_MS = 2000;
 
@@ -104,40 +102,4 @@ function expandAliases(
 
 function mayBeAfter(fileTime: number, time: number): boolean {
   return Math.floor(fileTime) + (fileTime % 1000 === 0 ? COARSE_TIME_MS : 0) > time;
-}
-
-/** Returns a path and all directories above it. */
-export function ancestorsOf(path: string): string[] {
-  return dirname(path) === path ? [path] : [path, ...ancestorsOf(dirname(path))];
-}
-
-/** Lists the source files that a pattern of `include` may match, such as `/app/src/*.ts`. */
-export function listSources(pattern: string): string[] {
-  const root = ancestorsOf(pattern).find((path) => !/[*?]/.test(path));
-  if (root === undefined || !existsSync(root)) return [];
-  return statSync(root).isFile() ? [root] : listSourcesBelow(root);
-}
-
-function listSourcesBelow(directory: string, visited = new Set<string>()): string[] {
-  try {
-    const target = realpathSync.native(directory);
-    if (visited.has(target)) return [];
-    visited.add(target);
-    return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
-      // The compiler's wildcards skip these too.
-      if (entry.name === 'node_modules' || entry.name.startsWith('.')) return [];
-      // `join` would normalize each path, which is slow in a large project.
-      const path = directory + sep + entry.name;
-      const below = entry.isFile() ? [] : listSourcesBelow(path, visited);
-      return EXTENSION.test(entry.name) && !entry.isDirectory() ? [path] : below;
-    });
-  } catch {
-    return []; // the compiler cannot read the directory either
-  }
-}
-
-/** Returns false for a module that cannot change the types of a file that does not import it. */
-export function mayDeclareGlobals(file: string): boolean {
-  const text = EXTENSION.test(file) ? nullOnError(() => readFileSync(file, 'latin1')) : null;
-  return text !== null && (GLOBAL_DECLARATION.test(text) || !MODULE_SYNTAX.test(text));
 }
