@@ -43,6 +43,7 @@ export function followPrimary(
 ): void {
   state.epoch = epoch;
   state.address.recordResponse(primary);
+  state.outputs.reopenJobs();
   for (const run of state.runs) {
     if (run.phase.kind === 'shuffling' || run.phase.kind === 'reducing') {
       run.phase.shuffle.restartLog();

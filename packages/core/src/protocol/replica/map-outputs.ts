@@ -107,6 +107,14 @@ export class LocalMapOutputs {
     return entries.map((entry) => entry.output.attempt);
   }
 
+  /**
+   * Forgets which jobs have ended, when a new primary takes over. A superseded primary reports the
+   * end of every job that it does not know, including one that was submitted to its successor.
+   */
+  reopenJobs(): void {
+    for (const jobOutputs of this.jobs.values()) jobOutputs.ended = false;
+  }
+
   /** Lists all outputs for a snapshot, whether acknowledged or not. */
   summaries(): MapOutputSummary[] {
     const summaries: MapOutputSummary[] = [];

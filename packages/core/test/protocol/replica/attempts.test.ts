@@ -54,6 +54,15 @@ describe('an assignment', () => {
     expect(driver.assign(MAP)).toEqual([]);
   });
 
+  // A restarted replica has met a superseded primary, which never knew the job.
+  test('is run if only an earlier primary has said that its job has ended', () => {
+    const driver = new ReplicaDriver();
+    driver.respond({ endedJobs: [jobId('a')] });
+    driver.send({ kind: 'epoch-notice', epoch: epoch(EPOCH + 1) });
+    driver.acceptPage();
+    expect(driver.assign('map-0/4.0')).toEqual(['run-map map-0/4.0']);
+  });
+
   test.each([
     [MAP, { job: jobId('b') }],
     [MAP, { split: null }],
