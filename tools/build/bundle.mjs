@@ -20,8 +20,10 @@ const MODULES = {
   help: join(DIST, 'help.js'),
   index: join(DIST, 'index.js'),
   job: join(DIST, 'job.js'),
+  register: join(DIST, 'register.js'),
   sim: join(DIST, 'sim.js'),
   testing: join(DIST, 'testing.js'),
+  vite: join(DIST, 'vite.js'),
 };
 /** The modules that are started as threads. Each ends with one top-level `await`. */
 const THREADS = {

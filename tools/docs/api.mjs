@@ -19,7 +19,7 @@ const { Interface, Parameter, TypeAlias } = ReflectionKind;
 const CLI = fileURLToPath(new URL('../../packages/cli/', import.meta.url));
 
 /** A name that several entry points export is documented under the first. */
-const ENTRY_POINTS = ['job', 'index', 'testing', 'vitest', 'sim'];
+const ENTRY_POINTS = ['job', 'index', 'testing', 'vitest', 'vite', 'sim'];
 
 /** Their methods have a page of their own. */
 const ON_DATASETS_PAGE = new Set(DATASET_TYPES.map(({ name }) => name));

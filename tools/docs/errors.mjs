@@ -42,18 +42,24 @@ function formatWarningEntry({ severity, summary, hint }) {
 
 /** Formats a code, and below it the variants that share the code. */
 function formatWarning([code, entry]) {
-  const variants = Object.values(VARIANTS).filter((variant) => variant.code === code);
-  return `\n### ${code}\n\n${[entry, ...variants].map(formatWarningEntry).join('\n\n')}\n`;
+  const variants = Object.entries(VARIANTS).filter(([, variant]) => variant.code === code);
+  const entries =
+    variants.length === 0
+      ? [formatWarningEntry(entry)]
+      : [[`${code}.default`, entry], ...variants].map(
+          ([name, each]) => `\`${name.slice(code.length)}\` ${formatWarningEntry(each)}`,
+        );
+  return `\n### ${code}\n\n${entries.join('\n\n')}\n`;
 }
 
 export const errorsPage = `${INTRODUCTION}${[...EXIT_CODES].map(formatSection).join('')}
 ## Warnings
 
-Each warning has one of three severities. A code that covers several problems lists each with its own severity.
+Each warning has one of three severities. A code that covers several problems lists each as a _variant_, with its own severity.
 
 - A _note_ leaves the output right, and never fails a run.
 - A _doubt_ says that the output may be wrong. With \`--strict\`, it fails the run with \`LISPING_E_STRICT\`.
 - A _stop_ says that data would be lost, or that the output would be wrong. It fails the run with \`LISPING_E_STOPPED\`, before anything is committed.
 
-\`--allow CODE\` accepts a doubt or a stop. With \`--json\`, \`warnings\` lists each as a [\`Warning\`](lisping.md#warning).
+\`--allow CODE\` accepts a doubt or a stop in all its variants, and \`--allow CODE.VARIANT\` in only one. With \`--json\`, \`warnings\` lists each as a [\`Warning\`](lisping.md#warning).
 ${Object.entries(WARNINGS).map(formatWarning).join('')}`;

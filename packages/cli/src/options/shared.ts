@@ -90,11 +90,11 @@ export const SETTINGS = {
       'an array of warning codes',
       "['LISPING_W_EMPTY_OUTPUT']",
     ),
-    ...repeated(ANY_TEXT, 'CODE[:INPUT]'),
+    ...repeated(ANY_TEXT, 'CODE[.VARIANT][:INPUT]'),
     toValue: (codes: Allowance[]) => codes,
     group: 'PROGRAM',
     summary:
-      'Accept the warning with this code, so that it does not stop a run, or fail --strict or a test. With :INPUT, lift a stop for that input only',
+      'Accept the warning with this code, so that it does not stop a run, or fail --strict or a test. With .VARIANT, accept only that variant of the code. With :INPUT, lift a stop for that input only',
   },
 } satisfies TableFor<SettingOptions>;
 

@@ -1,9 +1,12 @@
 // Configures `npm test`.
+import { guards } from 'lisping/vite';
 import { configDefaults, defineConfig } from 'vitest/config';
 
 const SOURCES = '*.{ts,mts,cts,js,mjs,cjs}';
 
 export default defineConfig({
+  // A program that a test imports gets the same guards as in `lisping run`.
+  plugins: [guards()],
   test: {
     // The commands and the clusters run jobs in UTC, so the tests do too.
     env: { TZ: 'UTC' },

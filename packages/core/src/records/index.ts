@@ -295,15 +295,18 @@ export {
   type WarningCode,
   type WarningKind,
   type WarningSeverity,
+  createWarning,
   isAboutNodeBuild,
   isAboutProperty,
   isAboutWholeRun,
+  LINE_WARNINGS,
+  listAllowable,
   WARNINGS,
 } from './errors/warnings.ts';
 export { validRecordsOf } from './input/valid-records.ts';
 export {
   type Allowance,
-  allowedCode,
+  withoutInput,
   enforceWarnings,
   isAllowed,
   stopError,
@@ -311,7 +314,6 @@ export {
   type WarningPolicy,
 } from './errors/warning-policy.ts';
 export {
-  createWarning,
   emptyOutputWarning,
   type NodeBuild,
   nodeBuildWarnings,

@@ -2,13 +2,13 @@
 // file is compiled by its nearest tsconfig.json. All other settings are fixed, so that a job
 // behaves the same on every host.
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, resolve, sep } from 'node:path';
+import { dirname, relative, resolve, sep } from 'node:path';
 import { isLispingError, LispingError, shellCommand } from '@lisping/core';
 import type { BuildFailure, BuildOptions, OnResolveResult, Plugin } from 'esbuild';
 import { cachedBuild, type BuiltModule } from './build-cache.ts';
 import { reportDecorators } from './decorator-metadata.ts';
 import { encodingTablesPlugin } from './encoding-tables.ts';
-import { addGuards } from './guards/index.ts';
+import type { GuardedBundle } from './guards/index.ts';
 import {
   PORTABLE_PATHS,
   fallbackImportMeta,
@@ -130,7 +130,13 @@ async function runEsbuild(
       map: outputFiles.find(({ path }) => path === `${script.path}.map`)?.text,
     });
     const home = dirname(script.path);
-    const { code, map } = isOwnCode ? named : await addGuards(named, home);
+    const guarded: GuardedBundle = isOwnCode
+      ? named
+      : (await import('./guards/index.ts')).guardBundle(named, home);
+    const { code, map, typeFiles = [] } = guarded;
+    // The cache must notice a change to a file that is imported only for its types.
+    for (const file of typeFiles)
+      metafile.inputs[relative(directory, file).replaceAll(sep, '/')] ??= { bytes: 0, imports: [] };
     const reporting = reportDecorators(code, metafile, directory);
     const texts = map === undefined ? [reporting] : [map, reporting];
     return { outputFiles: texts.map((text) => ({ text })), metafile };

@@ -1,7 +1,7 @@
 // Edits the code that esbuild has generated, and keeps its source map valid. Removed text becomes
 // spaces, so only inserted text moves anything, and only within its line.
 import { decode, encode } from '@jridgewell/sourcemap-codec';
-import type { AnyNode } from 'acorn';
+import type { AnyNode, Options } from 'acorn';
 
 /**
  * Inserts `text`, which has no line break, at the offset `start`, and removes the code from there
@@ -25,11 +25,18 @@ export interface GeneratedCode {
 const INLINE_MAP = /(\/\/# sourceMappingURL=data:application\/json;base64,)(\S+)\n$/;
 export const LINE_BREAK: RegExp = /\r\n|[\n\r\u2028\u2029]/g;
 
+export const PARSER_OPTIONS: Options = {
+  ecmaVersion: 'latest',
+  sourceType: 'module',
+  preserveParens: true,
+  ranges: true,
+};
+
 /** Returns undefined for a syntax error. */
 export async function parseModule(code: string): Promise<AnyNode | undefined> {
   const { parse } = await import('acorn');
   try {
-    return parse(code, { ecmaVersion: 'latest', sourceType: 'module', preserveParens: true });
+    return parse(code, PARSER_OPTIONS);
   } catch {
     return undefined; // The code stays. If the syntax is really invalid, the evaluation reports it.
   }

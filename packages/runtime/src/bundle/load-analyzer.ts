@@ -8,7 +8,7 @@ import {
   type CompiledProgram,
   type SourceAnalyzer,
 } from '@lisping/core';
-import { compileExport } from '@lisping/runtime/host';
+import { compileExport, installGuards } from '@lisping/runtime/host';
 import { CALLER_LOCATOR } from './evaluate/source-locator.ts';
 
 /** The settings of a run that determine the passes of its program. */
@@ -37,6 +37,7 @@ export async function compileInThread(
   program: unknown,
   options: PlanningOptions,
 ): Promise<CompiledProgram> {
+  installGuards();
   const analyzer = await loadAnalyzer(program);
   const compiled = compileExport(program, options.parameters, {
     analyzer,

@@ -9,7 +9,8 @@ import {
   suggestName,
   WARNINGS,
   type Allowance,
-  allowedCode,
+  listAllowable,
+  withoutInput,
 } from '@lisping/core';
 import {
   jobEnvironment,
@@ -148,7 +149,7 @@ export function resolveSettings(options: SettingOptions | Partial<RunSettings> =
     const message = `The parameter "${reserved}" uses the reserved prefix "${RESERVED_PREFIX}"`;
     throw new LispingError('LISPING_E_USAGE', message, { hint: 'Choose another name.' });
   }
-  for (const allowance of settings.allow) assertWarningCode(allowedCode(allowance));
+  for (const allowance of settings.allow) assertWarningCode(withoutInput(allowance));
   const loading = ('loading' in options ? options.loading : undefined) ?? newEvaluationConditions();
   const files = Object.fromEntries(
     Object.entries(settings.files).map(([name, path]) => [name, toLocation(path)]),
@@ -157,10 +158,10 @@ export function resolveSettings(options: SettingOptions | Partial<RunSettings> =
 }
 
 function assertWarningCode(code: string): void {
-  if (Object.hasOwn(WARNINGS, code)) return;
+  if (listAllowable().includes(code)) return;
   const message = `Cannot allow "${code}", which is not the code of a warning`;
   throw new LispingError('LISPING_E_USAGE', message, {
-    hint: suggestName(code, Object.keys(WARNINGS)),
+    hint: suggestName(code, code.includes('.') ? listAllowable() : Object.keys(WARNINGS)),
   });
 }
 

@@ -96,5 +96,13 @@ export { ZONE_DATA, zoneRulesWarnings } from './zone-rules.ts';
 export { LEFT_BEHIND_HOOK, PLACEHOLDER_DIRECTORY, REQUIRE_HOOK } from './unbundled.ts';
 export { watchLeftovers } from './leftovers.ts';
 export { isSyncingImports, syncImports } from './sync-imports.ts';
-export { WATCHED_NAME } from './guards/properties.ts';
-export { GUARD_HOOK, GUARD_PREFIX, type OperatorSite, type ReadSite } from './guards/site.ts';
+export { installGuards } from './guards/hook.ts';
+export { findTypo, WATCHED_NAME } from './guards/properties.ts';
+export {
+  type DefinedNames,
+  findHook,
+  GUARD_HOOK,
+  GUARD_PREFIX,
+  type OperatorSite,
+  type ReadSite,
+} from './guards/site.ts';

@@ -1,7 +1,7 @@
 // Adds what the watchers of a host have noticed to a task's counters, and fails the task if that is
 // a stop. The driver would see the stop only after the whole pass.
 import {
-  allowedCode,
+  withoutInput,
   CounterSet,
   enforceWarnings,
   instructionsIn,
@@ -38,5 +38,5 @@ export function enforceTaskStops(
   const { allowedStops } = instructionsIn(parameters);
   if (allowedStops === undefined) return;
   // The task has already failed at a stop about an input for which that stop is not allowed.
-  enforceWarnings(warningsIn(counters), { strict: false, allow: allowedStops.map(allowedCode) });
+  enforceWarnings(warningsIn(counters), { strict: false, allow: allowedStops.map(withoutInput) });
 }

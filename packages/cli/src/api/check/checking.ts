@@ -1,5 +1,6 @@
 // Implements `check()` and `lisping check`.
 import { basename } from 'node:path';
+import { createWarning, type Warning } from '@lisping/core';
 import { CALLER_LOCATOR } from '@lisping/runtime/bundle/evaluate';
 import { compileInThread } from '@lisping/runtime/bundle/load-analyzer';
 import {
@@ -15,6 +16,7 @@ import {
 import { checkTypes } from '@lisping/sim/check/types';
 import { rejectWarnings } from '@lisping/core';
 import { testInputsOf, withSettings, type WithSettings } from '@lisping/runtime/driver';
+import { findHook } from '@lisping/runtime/host';
 import { processWarnings } from '@lisping/runtime/local';
 import { RUNNING_COPY } from '../../running-copy.ts';
 import { toJobPath, type Program } from '../job-path.ts';
@@ -43,7 +45,7 @@ export async function checkJob(
     startedAt: Date.now(), // after the compiler, which is outside the time limit
     inputs: testInputsOf(options.input),
     limit: timeLimit === undefined ? DEFAULT_LIMIT : { seconds: timeLimit },
-    warnings: processWarnings(job, options.settings),
+    warnings: [...processWarnings(job, options.settings), ...guardWarnings(job)],
   };
   const isInThread = typeof job !== 'string';
   const result = await withFileSystems(options, (fileSystems) =>
@@ -72,6 +74,12 @@ export async function checkJob(
   if (options.settings.strict && result.verdict === 'passed')
     rejectWarnings(result.warnings, options.settings.allow);
   return { ...result, properties };
+}
+
+/** A job file gets its guards from the bundler, and an imported program from a plugin or a hook. */
+function guardWarnings(job: Program | string): Warning[] {
+  if (typeof job === 'string' || findHook().modules.length > 0) return [];
+  return [createWarning('LISPING_W_NO_GUARDS', 'This program was imported without its guards')];
 }
 
 /** Returns null if there is no TypeScript file to check. */

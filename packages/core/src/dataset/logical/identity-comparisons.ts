@@ -66,10 +66,10 @@ function checkNode(
 function checkComparison(
   method: string,
   type: ComparedType,
-  { path, operator, other, isStrict }: Comparison,
+  { path, operator, other, isStrict, allowed }: Comparison,
 ): Warning[] {
   // The analyzer reports `!==` as `===` too.
-  if (operator !== '===') return [];
+  if (operator !== '===' || allowed.includes('LISPING_W_DECIMAL_EQUALITY')) return [];
   const name = TYPE_NAMES[type];
   const warn = (problem: string, hint?: string): Warning[] => {
     const message = `${method}() compares the ${name} "${path.at(-1)}" with ${problem}`;

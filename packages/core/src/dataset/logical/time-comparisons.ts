@@ -53,8 +53,9 @@ function withoutAlternatives(comparisons: readonly Comparison[]): Comparison[] {
 function checkComparison(
   method: string,
   typeOf: (path: Place) => TimeType | undefined,
-  { path, operator, other }: Comparison,
+  { path, operator, other, allowed }: Comparison,
 ): Warning[] {
+  if (allowed.includes('LISPING_W_TIME_SPELLING')) return [];
   const type = typeOf(path);
   if (type === undefined || other.kind === 'number') return [];
   const warn = (operand: string, remedy?: string): Warning[] => {

@@ -57,6 +57,8 @@ export interface Comparison {
   readonly other: ComparedText | ComparedPart | ComparedNewObject | ComparedNumber;
   /** True for `===` and `!==`, which convert neither operand. */
   readonly isStrict: boolean;
+  /** The codes of the warnings that a comment allows on its line. */
+  readonly allowed: readonly string[];
 }
 
 interface ComparedPart {

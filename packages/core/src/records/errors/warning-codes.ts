@@ -227,6 +227,11 @@ export const WARNINGS = {
     summary: 'Hadoop left no counters of a pass, so lost records and warnings would go unnoticed',
     hint: "Lisping reads the counters from the job's history file, in its staging directory. If this happens again, check that the nodes do not mark `mapreduce.jobhistory.jhist.format` or `mapreduce.task.files.preserve.filepattern` as final.",
   },
+  LISPING_W_NO_GUARDS: {
+    severity: 'note',
+    summary: 'An imported program has no guards, so `lisping run` may stop what its check passes',
+    hint: "Add `guards()` from 'lisping/vite' to the `plugins` of vitest.config.ts, or start Node with `--import lisping/register`.",
+  },
   LISPING_W_NULL_AS_ZERO: {
     severity: 'stop',
     isCertain: true,

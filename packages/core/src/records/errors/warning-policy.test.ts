@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createWarning } from '../task/job-warnings.ts';
+import { createWarning } from './warnings.ts';
 import type { LispingError } from './lisping-error.ts';
 import { VARIANTS, WARNINGS } from './warning-codes.ts';
 import { enforceWarnings, rejectWarnings } from './warning-policy.ts';

@@ -1,10 +1,13 @@
 // Decides which warnings fail a run, and builds their error (ADR 128).
 import { shellQuote } from '../strings.ts';
 import { describePass, LispingError } from './lisping-error.ts';
-import type { Warning, WarningCode, WarningSeverity } from './warnings.ts';
+import { nameVariant, type Warning, type WarningCode, type WarningSeverity } from './warnings.ts';
 
-/** A value of the option `allow`: the code of a warning, or `CODE:INPUT` for one input only. */
-export type Allowance = WarningCode | `${WarningCode}:${string}`;
+/**
+ * A value of the option `allow`: the code of a warning, or `CODE.VARIANT` for one of its variants.
+ * Either may end with `:INPUT`, for one input only.
+ */
+export type Allowance = WarningCode | `${WarningCode}${'.' | ':'}${string}`;
 
 /** The options of a run that decide which of its warnings fail it. */
 export interface WarningPolicy {
@@ -13,20 +16,22 @@ export interface WarningPolicy {
   readonly allow: readonly string[];
 }
 
-/** Returns true if `allow` accepts a warning, by its code alone or for its input. */
-export function isAllowed(
-  warning: Pick<Warning, 'code' | 'input'>,
-  allow: readonly string[],
-): boolean {
-  return allow.includes(warning.code) || allow.includes(narrowestAllowance(warning));
+type Allowable = Pick<Warning, 'code' | 'variant' | 'input'>;
+
+/** Returns true if `allow` has the code or the variant of a warning, alone or with its input. */
+export function isAllowed(warning: Allowable, allow: readonly string[]): boolean {
+  if (allow.length === 0) return false;
+  return [warning.code, nameVariant(warning)].some(
+    (name) => allow.includes(name) || allow.includes(withInput(name, warning)),
+  );
 }
 
-function narrowestAllowance({ code, input = '' }: Pick<Warning, 'code' | 'input'>): Allowance {
-  return input === '' ? code : `${code}:${input}`;
+function withInput(name: string, { input = '' }: Allowable): string {
+  return input === '' ? name : `${name}:${input}`;
 }
 
-/** Returns the code in a value of `allow`, without its input. */
-export function allowedCode(allowance: string): string {
+/** Returns a value of `allow` without its input. */
+export function withoutInput(allowance: string): string {
   return allowance.replace(/:.*/s, '');
 }
 
@@ -77,7 +82,9 @@ function toError(
       `${message} (${code}${pass ? ` in pass ${describePass(pass)}` : ''}${count > 1 ? `, ${count} times` : ''})`,
   );
   const hints = new Set(warnings.map(({ hint }) => hint));
-  const flags = new Set(warnings.map((each) => `--allow ${shellQuote(narrowestAllowance(each))}`));
+  const flags = new Set(
+    warnings.map((each) => `--allow ${shellQuote(withInput(nameVariant(each), each))}`),
+  );
   return new LispingError(errorCode, messages.join('; '), {
     hint: `${[...hints].join(' ')} If this is expected, pass \`${[...flags].join(' ')}\`.`,
   });

@@ -22,6 +22,52 @@ export function isWarningKind(name: string): name is WarningKind {
   return Object.hasOwn(WARNINGS, name) || isVariant(name);
 }
 
+/** The warnings about what one line computes, which a `lisping-allow` comment can excuse. */
+export const LINE_WARNINGS: readonly WarningCode[] = [
+  'LISPING_W_DECIMAL_EQUALITY',
+  'LISPING_W_MISSING_COLUMN',
+  'LISPING_W_NULL_AS_ZERO',
+  'LISPING_W_OPERAND_TYPES',
+  'LISPING_W_TIME_SPELLING',
+];
+
+/** The other kinds of LISPING_W_MISSING_COLUMN are about the data. */
+const LINE_VARIANTS = /\.(fallback|row|typo)$/;
+
+/** Returns a warning that occurred once. Without a hint, the kind's default applies. */
+export function createWarning(kind: WarningKind, message: string, hint?: string): Warning {
+  const { code, severity, hint: usualHint, isCertain } = warningEntry(kind);
+  const isOfLine =
+    code === 'LISPING_W_MISSING_COLUMN' ? LINE_VARIANTS.test(kind) : LINE_WARNINGS.includes(code);
+  const excuse = isOfLine
+    ? ` If the line is right, write \`// lisping-allow ${code}\` above it.`
+    : '';
+  return {
+    code,
+    ...(isVariant(kind) && { variant: kind.slice(code.length + 1) }),
+    severity,
+    message,
+    hint: (hint ?? usualHint) + excuse,
+    count: 1,
+    ...(isCertain && { isCertain }),
+  };
+}
+
+/** The name of the variant that a code with variants has itself. */
+const DEFAULT_VARIANT = 'default';
+
+/** Returns the name with which `allow` accepts a warning, and no other variant of its code. */
+export function nameVariant({ code, variant }: Pick<Warning, 'code' | 'variant'>): string {
+  const hasVariants = Object.values(VARIANTS).some((each) => each.code === code);
+  return hasVariants ? `${code}.${variant ?? DEFAULT_VARIANT}` : code;
+}
+
+/** Returns the names that `allow` knows: all codes and all variants. */
+export function listAllowable(): string[] {
+  const defaults = Object.values(VARIANTS).map(({ code }) => `${code}.${DEFAULT_VARIANT}`);
+  return [...new Set([...Object.keys(WARNINGS), ...Object.keys(VARIANTS), ...defaults])];
+}
+
 interface WarningEntry extends Pick<Warning, 'code' | 'severity' | 'hint' | 'isCertain'> {
   readonly summary: string;
 }
@@ -66,6 +112,8 @@ export function isAboutProperty(code: WarningCode): boolean {
 export interface Warning {
   /** Stable across versions, so programs should match on it instead of on `message`. */
   readonly code: WarningCode;
+  /** Tells apart the problems that share a code. `allow` accepts one as `CODE.VARIANT`. */
+  readonly variant?: string | undefined;
   /** Whether the warning fails a run. The result of a run has a `stop` only if it was allowed. */
   readonly severity: WarningSeverity;
   /** Describes the first occurrence, with its location. */

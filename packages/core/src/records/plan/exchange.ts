@@ -4,6 +4,7 @@
 // `lisping.`, a prefix that the user's must not have.
 import { isMisspelling } from '../errors/nearest.ts';
 import {
+  createWarning,
   isAboutWholeRun,
   isWarningKind,
   warningEntry,
@@ -489,20 +490,12 @@ export function warningsIn(counters: Counters): Warning[] {
   return Object.entries(counters).flatMap(([name, total]): Warning[] => {
     const kind = warningKindOf(name);
     if (kind === null) return [];
-    const { code, severity, summary, hint: usualHint, isCertain } = warningEntry(kind);
-    const sample = name.slice(WARNING_PREFIX.length + kind.length + 1);
-    const [message, hint = usualHint] = parseSample(sample);
+    const { code, summary } = warningEntry(kind);
+    const [message, hint] = parseSample(name.slice(WARNING_PREFIX.length + kind.length + 1));
     // Each task repeats a warning about the whole run, and the number of tasks means nothing to the
     // user.
     const count = isAboutWholeRun(code) ? 1 : total;
-    const warning = {
-      code,
-      severity,
-      message: message ?? summary,
-      hint,
-      count,
-      ...(isCertain && { isCertain }),
-    };
+    const warning = { ...createWarning(kind, message ?? summary, hint), count };
     return [message === undefined ? { ...warning, isSummary: true } : warning];
   });
 }

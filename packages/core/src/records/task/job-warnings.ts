@@ -1,6 +1,6 @@
 // The warnings about a finished job as a whole, which are the same on every host.
 import { didYouMean, isMisspelling } from '../errors/nearest.ts';
-import { warningEntry, type Warning, type WarningKind } from '../errors/warnings.ts';
+import { createWarning, type Warning } from '../errors/warnings.ts';
 import {
   defaultsIn,
   statisticsOf,
@@ -58,13 +58,6 @@ function findMisspelledParameter(
     return createWarning('LISPING_W_UNUSED_OPTION.misspelled', message, hint);
   }
   return undefined;
-}
-
-/** Creates a warning that occurred once. */
-export function createWarning(kind: WarningKind, message: string, hint?: string): Warning {
-  const { code, severity, hint: usualHint, isCertain } = warningEntry(kind);
-  const warning = { code, severity, message, hint: hint ?? usualHint, count: 1 };
-  return isCertain ? { ...warning, isCertain } : warning;
 }
 
 /** As on Hadoop, empty output is not an error, but it is usually a mistake. */

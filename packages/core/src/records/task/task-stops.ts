@@ -1,11 +1,11 @@
 // Fails a task at its first warning that is a stop. The driver would also find the stop in the
 // task's counters, but only after the whole pass.
 import { isAllowed, stopError } from '../errors/warning-policy.ts';
+import { createWarning } from '../errors/warnings.ts';
 import { instructionsIn } from '../plan/exchange.ts';
 import type { TaskConfig } from './config.ts';
 import type { OnWarning } from './counters.ts';
 import type { FailureTracker } from './failure-tracker.ts';
-import { createWarning } from './job-warnings.ts';
 
 /** Returns the listener for a task's warnings, or undefined if its run publishes nothing. */
 export function failOnStops(

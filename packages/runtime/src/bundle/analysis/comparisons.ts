@@ -5,11 +5,11 @@
 //
 // The search omits any doubtful case, since the guards in ../guards judge the values themselves. It
 // exists because it stops a run before the first task, and because a program that is passed as an
-// object has no guards. Do not add patterns to it.
+// object may have no guards. Do not add patterns to it.
 import { types } from 'node:util';
 import { isDecimal, type Comparison } from '@lisping/core';
 import type { Node } from 'estree';
-import { impliesNull, isInTest, visitWithGuards, type Guard } from './guards.ts';
+import { impliesNull, isInTest, visitWithConditions, type Condition } from './conditions.ts';
 import {
   createConstantOf,
   exampleOf,
@@ -18,7 +18,7 @@ import {
   type ReadParameter,
 } from './known-values.ts';
 import { RowParts, type Path } from './row-parts.ts';
-import { childrenOf, parseFunction, type Script } from './script.ts';
+import { allowedAt, childrenOf, parseFunction, type Script } from './script.ts';
 import { nameOf } from './syntax.ts';
 
 type Operator = Comparison['operator'];
@@ -49,7 +49,8 @@ interface Candidate {
 /** `path` is present if `part` is a part of the function's row, and `otherPath` if `other` is. */
 interface FoundComparison
   extends Candidate, Readonly<Record<'path' | 'otherPath', Path | undefined>> {
-  readonly guards: readonly Guard[];
+  readonly conditions: readonly Condition[];
+  readonly allowed: readonly string[];
 }
 
 /**
@@ -85,11 +86,11 @@ export function comparisonsIn(
     return typeof value === 'string' ? { kind: 'text', text: value, call } : undefined;
   };
   return comparisons.flatMap((found): Comparison | [] => {
-    const { path, operator, guards } = found;
+    const { path, operator, conditions, allowed } = found;
     if (path === undefined || !isWanted(path)) return [];
     const other = describeOther(found, path);
-    if (other === undefined || !scan.canRun(guards)) return [];
-    return { path, operator, other, isStrict: isStrictEquality(found.node) };
+    if (other === undefined || !scan.canRun(conditions)) return [];
+    return { path, operator, other, isStrict: isStrictEquality(found.node), allowed };
   });
 }
 
@@ -99,7 +100,7 @@ function isStrictEquality(node: Node): boolean {
 
 /**
  * Returns true if a comparison with 0 may be meant to find only the sum of no values, which is the
- * number 0. That is so if it guards another use of the sum, as in
+ * number 0. That is so if it decides another use of the sum, as in
  * `sum === 0 ? '' : sum.toFixed(2)`, or if the function also compares the sum with 0n.
  */
 function narrowsSum(
@@ -110,7 +111,7 @@ function narrowsSum(
   const isSum = (each: { readonly path: Path | undefined }): boolean =>
     JSON.stringify(each.path) === JSON.stringify(path);
   return (
-    uses.filter(isSum).some(({ isGuardedBy }) => isGuardedBy(comparison)) ||
+    uses.filter(isSum).some(({ dependsOn }) => dependsOn(comparison)) ||
     comparisons.filter(isSum).some(({ other }) => constantOf(other) === 0n)
   );
 }
@@ -121,7 +122,8 @@ function narrowsSum(
  */
 export function testsDecimalIdentity(f: object, at: number, depth: number = HELPER_DEPTH): boolean {
   const { comparisons, callees, constantOf } = scanFunction(f, at);
-  const isInOwnText = comparisons.some(({ part, path, operator, other }) => {
+  const isInOwnText = comparisons.some(({ part, path, operator, other, allowed }) => {
+    if (allowed.includes('LISPING_W_DECIMAL_EQUALITY')) return false;
     if (operator !== '===') return false; // `!==` is reported as `===` too
     // A local value may be tested against a constant on purpose, as in `(tip ?? ZERO) === ZERO`.
     const isData =
@@ -142,13 +144,13 @@ interface Scan {
   /** A comparison that runs only if an operand is null is left out, since it is right. */
   readonly comparisons: FoundComparison[];
   /** Each use of a part of the row, which tells whether a test decides if it runs. */
-  readonly uses: { readonly path: Path; readonly isGuardedBy: (test: Node) => boolean }[];
+  readonly uses: { readonly path: Path; readonly dependsOn: (test: Node) => boolean }[];
   /** For each test that may compare values, the paths of the parts that it uses, as JSON. */
   readonly valueTests: Set<string>[];
   /** The names by which it calls other functions. */
   readonly callees: Node[];
   readonly constantOf: ConstantOf;
-  readonly canRun: (guards: readonly Guard[]) => boolean;
+  readonly canRun: (conditions: readonly Condition[]) => boolean;
 }
 
 function scanFunction(f: object, rowAt: number, parameter?: ReadParameter): Scan {
@@ -176,9 +178,9 @@ function scanFunction(f: object, rowAt: number, parameter?: ReadParameter): Scan
     valueTests: [],
     callees: [],
     constantOf,
-    canRun: (guards) => settingsAllow(guards, parsed, rowAt, constantOf),
+    canRun: (conditions) => settingsAllow(conditions, parsed, rowAt, constantOf),
   };
-  visitWithGuards(parsed.node.body, (node, guards) => {
+  visitWithConditions(parsed.node.body, (node, conditions) => {
     const initial =
       node.type === 'VariableDeclarator' && node.init ? parts.pathOf(node.init) : undefined;
     if (node.type === 'VariableDeclarator' && initial !== undefined) parts.bind(node.id, initial);
@@ -187,14 +189,15 @@ function scanFunction(f: object, rowAt: number, parameter?: ReadParameter): Scan
     if (mayCompareValues(node, parts))
       scan.valueTests.push(new Set(childrenOf(node).flatMap((child) => listParts(child, parts))));
     const path = parts.pathOf(node);
-    const isGuardedBy = (test: Node): boolean =>
-      guards.some((guard) => isInTest(guard, test, parsed.script));
-    if (path !== undefined) scan.uses.push({ path, isGuardedBy });
-    if (hasNullOperand(node, guards, parts, parsed.script)) return;
+    const dependsOn = (test: Node): boolean =>
+      conditions.some((condition) => isInTest(condition, test, parsed.script));
+    if (path !== undefined) scan.uses.push({ path, dependsOn });
+    if (hasNullOperand(node, conditions, parts, parsed.script)) return;
     for (const each of candidatesAt(node))
       scan.comparisons.push({
         ...each,
-        guards,
+        conditions,
+        allowed: allowedAt(parsed.script, node),
         path: parts.pathOf(each.part),
         otherPath: parts.pathOf(withoutFallback(each.other)),
       });
@@ -205,7 +208,7 @@ function scanFunction(f: object, rowAt: number, parameter?: ReadParameter): Scan
 /** Returns true for a comparison that runs only if one of its operands is null. */
 function hasNullOperand(
   node: Node,
-  guards: readonly Guard[],
+  conditions: readonly Condition[],
   parts: RowParts,
   script: Script,
 ): boolean {
@@ -213,7 +216,7 @@ function hasNullOperand(
   const operands = childrenOf(node).flatMap((side) => parts.pathOf(side)?.join('\0') ?? []);
   const isOperand = (each: Node): boolean =>
     operands.some((operand) => operand === parts.pathOf(each)?.join('\0'));
-  return guards.some((guard) => impliesNull(guard, isOperand, script));
+  return conditions.some((condition) => impliesNull(condition, isOperand, script));
 }
 
 /**

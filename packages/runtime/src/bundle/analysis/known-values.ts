@@ -7,7 +7,7 @@ import { EXAMPLE_RESULT } from '@lisping/core';
 import { findCaptured, inspectFunction, type InspectedFunction } from '@lisping/runtime/host';
 import type { Node, SimpleCallExpression } from 'estree';
 import { fixedValueOf } from './bindings.ts';
-import type { Guard } from './guards.ts';
+import type { Condition } from './conditions.ts';
 import { RowParts } from './row-parts.ts';
 import { childrenOf, type Script, type SourceFunction } from './script.ts';
 import { nameOf } from './syntax.ts';
@@ -84,12 +84,12 @@ export function exampleOf(node: Node, constantOf: ConstantOf): { value?: unknown
 }
 
 /**
- * Returns true if the run's settings are known to let the code under `guards` run. In
+ * Returns true if the run's settings are known to let the code under `conditions` run. In
  * `day === 'all' || row.day === day`, the second comparison never runs if `day` is 'all'. A test of
  * the row may go either way, so it counts as passed.
  */
 export function settingsAllow(
-  guards: readonly Guard[],
+  conditions: readonly Condition[],
   { node, script }: SourceFunction,
   rowAt: number,
   constantOf: ConstantOf,
@@ -101,7 +101,7 @@ export function settingsAllow(
     listNames(test).some(
       (name) => script.variables.has(name) && !isInContext(name) && constantOf(name) === undefined,
     );
-  const passes = ({ test, isTrue }: Guard): boolean => {
+  const passes = ({ test, isTrue }: Condition): boolean => {
     if (test.type === 'UnaryExpression' && test.operator === '!')
       return passes({ test: test.argument, isTrue: !isTrue });
     // If `a && b` is true, or `a || b` is false, the same holds for both sides.
@@ -110,7 +110,7 @@ export function settingsAllow(
     const outcome = evaluateTest(test, constantOf);
     return outcome === undefined ? usesRow(test) : outcome === isTrue;
   };
-  return guards.every(passes);
+  return conditions.every(passes);
 }
 
 /** Returns undefined unless the test is a known value, or compares two for strict equality. */

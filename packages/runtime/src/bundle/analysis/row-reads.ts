@@ -8,7 +8,13 @@ import type { RowReads } from '@lisping/core';
 import type { Node } from 'estree';
 import { isOpaque } from './bindings.ts';
 import { RowParts } from './row-parts.ts';
-import { childrenOf, parseFunction, type Script, type SourceFunction } from './script.ts';
+import {
+  allowedAt,
+  childrenOf,
+  parseFunction,
+  type Script,
+  type SourceFunction,
+} from './script.ts';
 
 /** The answer for a function that may do anything with its row. */
 export const UNKNOWN_READS: RowReads = { paths: [], uncertain: [[]], withFallback: [] };
@@ -43,7 +49,8 @@ function findReads({ node: { params, body }, script }: SourceFunction, at: numbe
       return;
     }
     const path = parts.pathOf(node);
-    if (path !== undefined) paths.push(path);
+    if (path !== undefined && !allowedAt(script, node).includes('LISPING_W_MISSING_COLUMN'))
+      paths.push(path);
     if (path !== undefined && isHandedOn) uncertain.push(path);
     for (const target of changedOrProbedBy(node)) {
       const owner = parts.pathOf(target)?.slice(0, -1);

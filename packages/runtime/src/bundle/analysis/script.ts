@@ -3,9 +3,11 @@ import { GUARD_PREFIX } from '@lisping/runtime/host';
 import { parse } from 'acorn';
 import { analyze, type Scope, type ScopeManager, type Variable } from 'eslint-scope';
 import type { Function as FunctionNode, Node, Program } from 'estree';
-import { removeGuard } from '../guards/kinds.ts';
+import { ALLOW_MARK, removeGuard } from '../guards/kinds.ts';
 
 export interface Script {
+  /** The codes that a `lisping-allow` comment excuses, by the offset of each expression. */
+  readonly allowed: ReadonlyMap<number | undefined, readonly string[]>;
   readonly scopes: ScopeManager;
   /** The variable of each identifier. A global variable has no entry. */
   readonly variables: ReadonlyMap<object, Variable>;
@@ -24,6 +26,27 @@ export function parseScript(source: string, isModule: boolean): Script | undefin
   const program = parseProgram(source, isModule);
   if (program === undefined) return undefined;
   if (source.includes(GUARD_PREFIX)) removeGuards(program);
+  const { scopes, variables } = resolveVariables(program, isModule);
+  const functions = scopes.scopes.map(({ block }): Node => block).filter(isFunction);
+  const functionsByEnd = Map.groupBy(functions, (node) => node.range?.[1]);
+  const allowed = new Map(
+    source.matchAll(MARKS).map((match) => [match.index + match[0].length, match[1]!.split(' ')]),
+  );
+  return { scopes, variables, functionsByEnd, allowed };
+}
+
+/** The marks before an expression. Those of the expressions that start with it are the same. */
+const MARKS = new RegExp(String.raw`(?:/\*${ALLOW_MARK} ([\w ]+)\*/\s*)+`, 'g');
+
+/** Returns the codes that a comment allows on the line of an expression. */
+export function allowedAt({ allowed }: Script, { range }: Node): readonly string[] {
+  return allowed.get(range?.[0]) ?? [];
+}
+
+export function resolveVariables(
+  program: Program,
+  isModule: boolean,
+): Pick<Script, 'scopes' | 'variables'> {
   // By default, eslint-scope does not resolve identifiers in a scope with `eval` or at the top of a
   // classic script, since other code may change those variables. These options make it resolve them
   // anyway. In return, `bindings.ts` checks for `eval`, and `locator.ts` for global variables.
@@ -40,9 +63,7 @@ export function parseScript(source: string, isModule: boolean): Script | undefin
   for (const { identifier, resolved } of scopes.scopes.flatMap((scope) => scope.references)) {
     if (resolved !== null) variables.set(identifier, resolved);
   }
-  const functions = scopes.scopes.map(({ block }): Node => block).filter(isFunction);
-  const functionsByEnd = Map.groupBy(functions, (node) => node.range?.[1]);
-  return { scopes, variables, functionsByEnd };
+  return { scopes, variables };
 }
 
 function parseProgram(source: string, isModule: boolean): Program | undefined {

@@ -3,103 +3,91 @@
 // result, and then lets host/guards judge the operands:
 //
 //   row.price < 10      __lisping_lt_3_18(row.price, 10)
-import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
-import { resolve } from 'node:path';
-import { decodeSourceName, GUARD_HOOK, GUARD_PREFIX, isLibraryFile } from '@lisping/runtime/host';
-import {
-  applyEdits,
-  LINE_BREAK,
-  parseModule,
-  type Edit,
-  type GeneratedCode,
-} from '../code-edits.ts';
+//
+// A job file gets its guards when it is bundled. A program that a test or a script imports gets
+// them module by module, from `lisping/vite` or `lisping/register`.
+import { relative, resolve } from 'node:path';
+import { encode, type SourceMapSegment } from '@jridgewell/sourcemap-codec';
+import { decodeSourceName, GUARD_HOOK, isLibraryFile } from '@lisping/runtime/host';
+import { applyEdits, LINE_BREAK, type GeneratedCode } from '../code-edits.ts';
 import { isVirtualModule } from '../input-names.ts';
-import { HOOK, nameGuard, writeGuard } from './kinds.ts';
-import { findOperators } from './operators.ts';
-import { findReads } from './reads.ts';
-import { Tree } from './tree.ts';
+import { REQUIRE_BANNER } from '../require-plugin.ts';
+import { HOOK } from './kinds.ts';
+import { createLocator } from './locator.ts';
+import { planGuards } from './plan.ts';
 
-/** `directory` is that of the job file, to which the sources in the map are relative. */
-export async function addGuards(
-  generated: GeneratedCode,
-  directory: string,
-): Promise<GeneratedCode> {
-  const { code, map } = generated;
-  const program = await parseModule(code);
-  if (program === undefined || map === undefined) return generated;
-  const tree = new Tree(code, program);
-  const locate = createLocator(code, map, directory);
-  const own = tree.nodes.filter(({ start }) => locate(start) !== undefined);
-  // Of two expressions that start at one offset, the outer comes first.
-  const guarded = [...findOperators(tree, own), ...findReads(tree, own)].sort(
-    (a, b) => a.node.start - b.node.start || b.node.end - a.node.end,
-  );
-  if (guarded.length === 0) return generated;
+/** Until a host installs its functions, as when a test calls a helper, the guards do nothing. */
+const HOOK_DEFINITION = `${HOOK}=globalThis["${GUARD_HOOK}"]??={guards:{listener:null},modules:[]}`;
 
-  const names = new Set<string>();
-  const edits: Edit[] = [];
-  // Without a host, as when a debugger imports the bundle, the guards do nothing.
-  const definitions = [`${HOOK}=globalThis["${GUARD_HOOK}"]??{guards:{listener:null}}`];
-  for (const { node, kind, site, edits: inner } of guarded) {
-    const { file = '', line = 0, column = 0 } = locate(node.start) ?? {};
-    const property = 'name' in site ? site.name : undefined;
-    let position = `${line}_${column}`;
-    while (names.has(nameGuard(kind, position, property))) position += '_';
-    const name = nameGuard(kind, position, property);
-    const siteName = `${GUARD_PREFIX}site${names.size}`;
-    names.add(name);
-    definitions.push(
-      `${siteName}=${JSON.stringify({ place: `${file}:${line}`, ...site })}`,
-      writeGuard(kind, name, siteName, property),
-    );
-    const opening = { start: node.start, end: node.start, text: ` ${name}(`, takesMapping: true };
-    edits.push(opening, ...inner, { start: node.end, end: node.end, text: ')' });
-  }
-  const edited = applyEdits(generated, edits);
-  // The first line is esbuild's banner, which has no source positions.
-  return { ...edited, code: `const ${definitions.join()};${edited.code}` };
-}
+/** A test's expected rows and messages must not count as names that its program defines. */
+const TEST_FILE = /\.(test|spec)\.\w+$/;
 
-interface Place {
-  readonly file: string;
-  readonly line: number;
-  readonly column: number;
+export interface GuardedBundle extends GeneratedCode {
+  /** The files whose types the guards depend on. The bundle may lack some of them. */
+  readonly typeFiles?: readonly string[];
 }
 
 /**
- * Returns a function that finds an offset of the bundle in the user's own files, if it is there.
+ * `directory` is that of the job file, to which the sources in the map are relative.
+ *
+ * @throws `LISPING_E_JOB_COMPILE` for an invalid `lisping-allow` comment.
  */
-function createLocator(
-  code: string,
-  json: string,
-  directory: string,
-): (offset: number) => Place | undefined {
-  const payload = JSON.parse(json) as SourceMapPayload; // esbuild wrote it
-  const map = new SourceMap(payload);
-  const own = new Set(
-    payload.sources
-      .map(String)
-      .filter(
-        (source) =>
-          !isVirtualModule(source) &&
-          !isLibraryFile(resolve(directory, decodeSourceName(source)), directory),
-      ),
+export function guardBundle(generated: GeneratedCode, directory: string): GuardedBundle {
+  const { code, map } = generated;
+  if (map === undefined) return generated;
+  const locator = createLocator(code, map, (source) => {
+    const name = decodeSourceName(source);
+    const path = resolve(directory, name);
+    return isVirtualModule(source) || isLibraryFile(path, directory) ? undefined : { name, path };
+  });
+  const { edits = [], definitions = [], typeFiles = [] } = planGuards(code, locator) ?? {};
+  if (edits.length === 0) return { ...generated, typeFiles };
+  const edited = applyEdits(generated, edits);
+  // The first line is esbuild's banner, which has no source positions.
+  const declaration = `const ${[HOOK_DEFINITION, ...definitions].join()};`;
+  return { ...edited, code: declaration + edited.code, typeFiles };
+}
+
+/**
+ * Guards one ES module of the user, and moves no line. `generated.map` leads from its JavaScript to
+ * the file `path`, unless their positions are the same. The result's map leads to `generated.code`.
+ * Returns null for a package, and for a bundle, which has its guards.
+ *
+ * @throws `LISPING_E_JOB_COMPILE` for an invalid `lisping-allow` comment.
+ */
+export function guardModule({ code, map }: GeneratedCode, path: string): GeneratedCode | null {
+  if (isLibraryFile(path, process.cwd()) || code.includes(REQUIRE_BANNER)) return null;
+  const identity = createIdentityMap(code, path);
+  const file = { name: relative(process.cwd(), path), path };
+  const plan = planGuards(
+    code,
+    createLocator(code, map ?? identity, () => file),
   );
-  const lineStarts = [
-    0,
-    ...Array.from(code.matchAll(LINE_BREAK), (match) => match.index + match[0].length),
-  ];
-  return (offset) => {
-    let line = 0;
-    for (let step = 2 ** 24; step >= 1; step /= 2)
-      if ((lineStarts[line + step] ?? Infinity) <= offset) line += step;
-    const entry: Partial<SourceMapping> = map.findEntry(line, offset - lineStarts[line]!);
-    const { originalSource = '', originalLine = 0, originalColumn = 0, generatedLine } = entry;
-    if (!own.has(originalSource) || generatedLine !== line) return undefined;
-    return {
-      file: decodeSourceName(originalSource),
-      line: originalLine + 1,
-      column: originalColumn + 1,
-    };
-  };
+  if (plan === null) return null;
+  const defined = TEST_FILE.test(path) ? { keys: [], strings: [], columns: [] } : plan.defined;
+  const names = `[${plan.names.join()}]`;
+  // The guards are defined in a text, so that a coverage report does not list them.
+  const script = `globalThis=>{const ${[HOOK_DEFINITION, ...plan.definitions].join()};${HOOK}.modules.push(${JSON.stringify(defined)});return ${names}}`;
+  const literal = JSON.stringify(script).replaceAll(
+    LINE_BREAK,
+    (each) => `\\u${each.charCodeAt(0).toString(16)}`,
+  );
+  const text = `const ${names}=globalThis.process.getBuiltinModule("vm").runInThisContext(${literal})(globalThis);`;
+  const start = /^#!.*\n/.exec(code)?.[0].length ?? 0;
+  return applyEdits({ code, map: identity }, [{ start, end: start, text }, ...plan.edits]);
+}
+
+/** Returns a source map that leads from each word and each sign of `code` to itself. */
+function createIdentityMap(code: string, path: string): string {
+  const lines = code
+    .split(LINE_BREAK)
+    .map((text, line) =>
+      Array.from(text.matchAll(/[\w$]+|\S/g), ({ index }): SourceMapSegment => [
+        index,
+        0,
+        line,
+        index,
+      ]),
+    );
+  return JSON.stringify({ version: 3, sources: [path], names: [], mappings: encode(lines) });
 }

@@ -38,6 +38,12 @@ export type Kind =
 /** The variable that holds the functions of host/guards/hook.ts. */
 export const HOOK: string = `${GUARD_PREFIX}hook`;
 
+/**
+ * Starts a comment before each expression of a line that a `lisping-allow` comment excuses. The
+ * codes follow. The mark is part of a function's text, where the analysis of functions finds it.
+ */
+export const ALLOW_MARK: string = `${GUARD_PREFIX}allow`;
+
 const NAME = new RegExp(String.raw`^${GUARD_PREFIX}([a-zA-Z]+)_[\d_]+(?:\$(.+))?$`);
 
 /** The name depends only on the place, so a function has the same text in every bundle. */
@@ -45,9 +51,12 @@ export function nameGuard(kind: Kind, position: string, property?: string): stri
   return `${GUARD_PREFIX}${kind}_${position}${property === undefined ? '' : `$${property}`}`;
 }
 
-/** Every spelling of a time that Lisping writes has a dash at index 4. */
+/**
+ * Two texts need no judge if neither is a time, which has a dash at index 4. Nor do two of one length
+ * that agree in the character that tells their spelling: that dash, or the one after the day.
+ */
 const ARE_PLAIN_TEXTS =
-  'typeof a==="string"&&typeof b==="string"&&(a.length<7||b.length<7||a.charCodeAt(4)!==45&&b.charCodeAt(4)!==45)';
+  'typeof a==="string"&&typeof b==="string"&&(a.length===b.length?a.length>10?a.charCodeAt(10)===b.charCodeAt(10):a.length<7||a.charCodeAt(4)===b.charCodeAt(4):a.length<7||b.length<7||a.charCodeAt(4)!==45&&b.charCodeAt(4)!==45)';
 
 /** Returns the declaration of a guard. `site` is the variable that describes its place. */
 export function writeGuard(kind: Kind, name: string, site: string, property = ''): string {

@@ -1,18 +1,12 @@
 // Finds the operators that need a guard. One whose operands can only be harmless gets none.
 import type { AnyNode, BinaryExpression, CallExpression } from 'acorn';
+import type { Variable } from 'eslint-scope';
 import type { OperatorSite } from '@lisping/runtime/host';
 import type { Edit } from '../code-edits.ts';
-import {
-  expectsNaN,
-  failsBeside,
-  findNullVariables,
-  hasSecondTest,
-  isSelected,
-  isZeroHarmless,
-  testsForNull,
-} from './intent.ts';
+import { expectsNaN, findDecidingNulls, isReplaced, isZeroHarmless } from './excuses.ts';
 import { BINARY, type Kind } from './kinds.ts';
 import { isNullish, nameOf, unwrap, type Tree } from './tree.ts';
+import { ValueTests } from './value-tests.ts';
 
 /** An expression that becomes a call of a guard. */
 export interface Guarded<Site> {
@@ -23,25 +17,31 @@ export interface Guarded<Site> {
   readonly edits: readonly Edit[];
 }
 
-/** The longest chain of variables that `isNumber` follows. */
-const VARIABLES_MAX = 3;
-
 type GuardedOperator = Guarded<OperatorSite>;
+
+/** A module, and what is known of its expressions. */
+interface Module {
+  readonly tree: Tree;
+  readonly valueTests: ValueTests;
+  /** The result of `findDecidingNulls`, by the chain. */
+  readonly decidingNulls: Map<AnyNode, Set<string>>;
+  /** Whether an expression or a variable is always a number. */
+  readonly numbers: Map<AnyNode | Variable, boolean>;
+}
 
 /** `nodes` are those of the user's own files. */
 export function findOperators(tree: Tree, nodes: readonly AnyNode[]): GuardedOperator[] {
-  const isNullVariable = findNullVariables(tree, nodes);
-  const expectsNull = (operand: AnyNode): boolean =>
-    isNullVariable(operand) || testsForNull(tree, operand);
+  const valueTests = new ValueTests(tree, nodes);
+  const module: Module = { tree, valueTests, decidingNulls: new Map(), numbers: new Map() };
   return nodes.flatMap((node): GuardedOperator | [] => {
-    if (node.type === 'BinaryExpression') return guardBinary(tree, node, expectsNull) ?? [];
-    if (node.type === 'CallExpression') return guardSearch(tree, node) ?? [];
+    if (node.type === 'BinaryExpression') return guardBinary(module, node) ?? [];
+    if (node.type === 'CallExpression') return guardSearch(module, node) ?? [];
     if (
       node.type === 'UnaryExpression' &&
       node.operator === '+' &&
-      !isNumber(tree, node.argument)
+      !isNumber(module, node.argument)
     ) {
-      const site = { operator: '+', expectsNaN: expectsNaN(tree, node, node.argument) };
+      const site = { operator: '+', expectsNaN: expectsNaN(tree, node) };
       return {
         node,
         kind: 'plus',
@@ -52,25 +52,19 @@ export function findOperators(tree: Tree, nodes: readonly AnyNode[]): GuardedOpe
     if (
       node.type !== 'AssignmentExpression' ||
       !/^[-*/]=$/.test(node.operator) ||
-      isNumber(tree, node.right)
+      isNumber(module, node.right)
     )
       return [];
     // `total -= null` skips the null, as a sum does.
-    const site = {
-      operator: node.operator,
-      mayBeNull: [node.operator === '-=' || expectsNull(node.right)],
-    };
+    const site = { operator: node.operator, mayBeNull: [node.operator === '-='] };
     return { node: node.right, kind: 'operand', site, edits: [] };
   });
 }
 
-function guardBinary(
-  tree: Tree,
-  node: BinaryExpression,
-  expectsNull: (operand: AnyNode) => boolean,
-): GuardedOperator | undefined {
+function guardBinary(module: Module, node: BinaryExpression): GuardedOperator | undefined {
+  const { tree, valueTests, decidingNulls } = module;
   const { operator, left, right } = node;
-  if (!hasGuard(operator) || (isNumber(tree, left) && isNumber(tree, right))) return undefined;
+  if (!hasGuard(operator) || (isNumber(module, left) && isNumber(module, right))) return undefined;
   const start = tree.code.indexOf(operator, left.end);
   const guarded = {
     node,
@@ -78,27 +72,27 @@ function guardBinary(
     edits: [{ start, end: start + operator.length, text: ',' }],
   };
   if (/^[=!]/.test(operator)) {
-    if (isPlain(left) || isPlain(right) || hasSecondTest(tree, node, [left, right]))
+    if (isPlain(left) || isPlain(right) || valueTests.hasSecondTest(node, left, right))
       return undefined;
     return { ...guarded, site: { operator } };
   }
-  const isOrdering = /^[<>]/.test(operator);
-  const isExcused = (operand: AnyNode, other: AnyNode, at: number): boolean =>
-    isOrdering
-      ? isSelected(tree, node, other, operand) || failsBeside(tree, node, operand)
-      : isZeroHarmless(tree, node, at);
-  const mayBeNull = [
-    expectsNull(left) || isExcused(left, right, 0),
-    expectsNull(right) || isExcused(right, left, 1),
-  ];
-  return {
-    ...guarded,
-    site: { operator, mayBeNull, expectsNaN: !isOrdering && expectsNaN(tree, node, left) },
-  };
+  if (!/^[<>]/.test(operator)) {
+    const mayBeNull = [0, 1].map((at) => isZeroHarmless(tree, node, at));
+    return { ...guarded, site: { operator, mayBeNull, expectsNaN: expectsNaN(tree, node) } };
+  }
+  const chain = valueTests.chainOf(node);
+  const deciding = decidingNulls.getOrInsertComputed(chain, () => findDecidingNulls(tree, chain));
+  const mayBeNull = (operand: AnyNode, other: AnyNode): boolean =>
+    deciding.has(tree.keyOf(operand)) || isReplaced(tree, chain, operand, other);
+  const site = { operator, mayBeNull: [mayBeNull(left, right), mayBeNull(right, left)] };
+  return { ...guarded, site };
 }
 
 /** Guards `list.includes(value)` and `list.indexOf(value)`. */
-function guardSearch(tree: Tree, node: CallExpression): GuardedOperator | undefined {
+function guardSearch(
+  { tree, valueTests }: Module,
+  node: CallExpression,
+): GuardedOperator | undefined {
   const {
     callee,
     arguments: [value, ...others],
@@ -109,7 +103,7 @@ function guardSearch(tree: Tree, node: CallExpression): GuardedOperator | undefi
   if ((kind !== 'includes' && kind !== 'indexOf') || value === undefined || others.length > 0)
     return undefined;
   if (value.type === 'SpreadElement' || isPlain(value) || mayShortCircuit(node)) return undefined;
-  if (hasSecondTest(tree, node, [callee.object, value])) return undefined;
+  if (valueTests.hasSecondTest(node, callee.object, value)) return undefined;
   const edits = [
     { start: callee.object.end, end: tree.code.indexOf('(', callee.end) + 1, text: ',' },
     { start: node.end - 1, end: node.end, text: '' },
@@ -129,35 +123,48 @@ function hasGuard(operator: string): operator is keyof typeof BINARY {
 
 /**
  * Returns true for an expression whose value is a number or a bigint, whatever its operands, and
- * for a local variable that gets only such values. Most of a tight loop then needs no guard.
+ * for a variable that gets only such values. Most of a tight loop then needs no guard.
  */
-function isNumber(tree: Tree, expression: AnyNode, assumed: readonly string[] = []): boolean {
+function isNumber(module: Module, expression: AnyNode): boolean {
   const node = unwrap(expression);
   if (node.type === 'Literal') return typeof node.value === 'number';
   if (node.type === 'UnaryExpression') return /^[-+~]$/.test(node.operator);
   if (node.type === 'MemberExpression') return nameOf(node) === 'length';
   if (node.type === 'BinaryExpression') {
-    if (node.operator === '+')
-      return isNumber(tree, node.left, assumed) && isNumber(tree, node.right, assumed);
-    return /^([-*/%&|^]|\*\*|<<|>>>?)$/.test(node.operator);
+    if (node.operator !== '+') return /^([-*/%&|^]|\*\*|<<|>>>?)$/.test(node.operator);
+    return module.numbers.getOrInsertComputed(
+      node,
+      () => isNumber(module, node.right) && isNumber(module, node.left),
+    );
   }
   if (node.type !== 'Identifier') return node.type === 'UpdateExpression';
-  const { name } = node;
-  if (name === 'Infinity' || assumed.includes(name)) return true;
-  if (assumed.length === VARIABLES_MAX) return false;
-  const isNamed = (target: AnyNode): boolean =>
-    target.type === 'Identifier' && target.name === name;
-  const neighbors = tree.listNeighbors(node);
-  const declared = neighbors.flatMap((each) =>
-    each.type === 'VariableDeclarator' && isNamed(each.id) ? [each.init] : [],
-  );
-  const assigned = neighbors.flatMap((each) =>
-    each.type === 'AssignmentExpression' && isNamed(each.left) ? [each.right] : [],
-  );
-  return (
-    declared.length > 0 &&
-    [...declared, ...assigned].every((value) => value && isNumber(tree, value, [...assumed, name]))
-  );
+  const variable = module.tree.variables.get(node);
+  return variable === undefined ? node.name === 'Infinity' : holdsNumbers(module, variable);
+}
+
+function holdsNumbers(module: Module, variable: Variable): boolean {
+  const { tree, numbers } = module;
+  const known = numbers.get(variable);
+  if (known !== undefined) return known;
+  numbers.set(variable, false); // ends a cycle
+  const isItself = (node: AnyNode): boolean => tree.variables.get(node) === variable;
+  const isNumeric = (value: AnyNode): boolean =>
+    value.type === 'BinaryExpression' && value.operator === '+' && isItself(value.left)
+      ? isNumber(module, value.right)
+      : isNumber(module, value);
+  const writesNumber = (identifier: AnyNode): boolean => {
+    const write = tree.parentOf(identifier);
+    if (write?.type === 'AssignmentExpression') return isNumeric(write.right);
+    if (write?.type === 'VariableDeclarator') return write.init != null && isNumeric(write.init);
+    return write?.type === 'UpdateExpression';
+  };
+  const writes = variable.references.filter((each) => each.isWrite());
+  const result =
+    variable.defs.length > 0 &&
+    variable.defs.every((each) => each.type === 'Variable' && each.node.init != null) &&
+    writes.every(({ identifier }) => writesNumber(identifier as AnyNode)); // acorn's node
+  numbers.set(variable, result);
+  return result;
 }
 
 /** Returns true for an expression that is neither an object, nor a number or a time in any type. */

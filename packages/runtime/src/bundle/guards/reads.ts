@@ -1,8 +1,7 @@
 // Finds the reads of properties that may be misspelled: those whose name the program never defines.
 // With a schema, that is hardly any, since the schema names the columns.
 import type { AnyNode, AssignmentProperty, MemberExpression, Property } from 'acorn';
-import { isTypoOf } from '@lisping/core';
-import { WATCHED_NAME, type ReadSite } from '@lisping/runtime/host';
+import { findTypo, WATCHED_NAME, type DefinedNames, type ReadSite } from '@lisping/runtime/host';
 import { mayShortCircuit, type Guarded } from './operators.ts';
 import { nameOf, unwrap, type Tree } from './tree.ts';
 
@@ -22,16 +21,31 @@ interface Read extends Omit<Guarded<ReadSite>, 'site'> {
 }
 
 /** `nodes` are those of the user's own files. */
-export function findReads(tree: Tree, nodes: readonly AnyNode[]): Guarded<ReadSite>[] {
-  const keys = new Set(nodes.flatMap((node) => findKey(tree, node) ?? []));
-  // A key with a constant text is a column of a schema, or of `fromRows`. Others may be outputs.
+export function listDefinedNames(tree: Tree, nodes: readonly AnyNode[]): DefinedNames {
+  const keys = nodes.flatMap((node) => findKey(tree, node) ?? []);
+  const strings = nodes.flatMap((node) =>
+    isFreeString(tree, node) && WATCHED_NAME.test(node.value) ? node.value : [],
+  );
   const columns = nodes.flatMap((node) =>
     node.type === 'Property' && isFreeString(tree, node.value) ? (findKey(tree, node) ?? []) : [],
   );
-  // A name in a string may be that of `'name' in row`, or of a column without a schema.
-  const strings = new Set(nodes.flatMap((node) => (isFreeString(tree, node) ? [node.value] : [])));
+  return {
+    keys: [...new Set(keys)],
+    strings: [...new Set(strings)],
+    columns: [...new Set(columns)],
+  };
+}
+
+/** `findDeclared` selects the names that a type declares. */
+export function findReads(
+  tree: Tree,
+  nodes: readonly AnyNode[],
+  { keys, strings, columns }: DefinedNames,
+  findDeclared: (names: ReadonlySet<string>) => ReadonlySet<string>,
+): Guarded<ReadSite>[] {
+  const defined = new Set([...keys, ...strings]);
   const isNeverDefined = (name: string): boolean =>
-    WATCHED_NAME.test(name) && !keys.has(name) && !strings.has(name) && !BUILT_IN.test(name);
+    WATCHED_NAME.test(name) && !defined.has(name) && !BUILT_IN.test(name);
   const reads = nodes.flatMap((node): Read[] => {
     if (node.type === 'Property') return listUses(tree, node, isNeverDefined);
     if (node.type !== 'MemberExpression') return [];
@@ -40,16 +54,17 @@ export function findReads(tree: Tree, nodes: readonly AnyNode[]): Guarded<ReadSi
     const edits = [{ start: node.object.end, end: node.end, text: '' }];
     return [{ node, name, kind: node.optional ? 'peek' : 'read', edits }];
   });
-  const names = [...new Set(reads.map(({ name }) => name))];
-  const findTypo = (name: string, known: Iterable<string>): string | undefined =>
-    [...known].find((each) => /^[\w$]+$/.test(each) && isTypoOf(name, each));
-  const suspects = names.filter((name) => findTypo(name, [...keys, ...names]) !== undefined);
-  const watched = [...new Set([...suspects, ...names])].slice(0, NAMES_MAX);
+  const read = new Set(reads.map(({ name }) => name));
+  const names = read.size === 0 ? [] : [...read.difference(findDeclared(read))];
+  const known = [...keys, ...read];
+  const suspects = names.values().filter((name) => findTypo(name, known) !== undefined);
+  const watched = [...new Set([...suspects.take(NAMES_MAX), ...names])].slice(0, NAMES_MAX);
+  const similar = new Map(watched.map((name) => [name, findTypo(name, columns)]));
   return reads
-    .filter(({ name }) => watched.includes(name))
-    .map(({ name, ...read }) => ({
-      ...read,
-      site: { name, declared: findTypo(name, columns), foundBy: null },
+    .filter(({ name }) => similar.has(name))
+    .map(({ name, ...guarded }) => ({
+      ...guarded,
+      site: { name, declared: similar.get(name), foundBy: null },
     }))
     .filter(({ kind, site }) => kind !== 'variable' || site.declared !== undefined);
 }
@@ -70,8 +85,8 @@ function listUses(
   if (owner?.type === 'VariableDeclarator' && owner.init && owner.init.type !== 'Identifier')
     return [];
   return tree
-    .listNeighbors(property)
-    .filter((node) => node.type === 'Identifier' && node.name === value.name && isUse(tree, node))
+    .listReferences(value)
+    .filter((node) => isUse(tree, node))
     .map((node) => ({ node, name: key.name, kind: 'variable', edits: [] }));
 }
 
@@ -107,6 +122,11 @@ function findKey(tree: Tree, node: AnyNode): string | undefined {
   return key.type === 'Identifier' && !('computed' in node && node.computed) ? key.name : undefined;
 }
 
+function isOfGlobal(tree: Tree, node: AnyNode): boolean {
+  if (node.type === 'MemberExpression') return isOfGlobal(tree, node.object);
+  return node.type === 'Identifier' && !tree.variables.has(node);
+}
+
 function isFreeString(tree: Tree, node: AnyNode): node is AnyNode & { value: string } {
   return (
     node.type === 'Literal' &&
@@ -123,7 +143,7 @@ function isSilentRead(tree: Tree, node: MemberExpression): boolean {
   const { object } = node;
   if (object.type === 'Super' || (!node.optional && mayShortCircuit(object))) return false;
   // The properties of `Math` or `process.env` are no columns.
-  if (tree.textOf(object).replace(/\..*/s, '') in globalThis) return false;
+  if (isOfGlobal(tree, object)) return false;
   const parent = tree.parentOf(node);
   const is = (other: AnyNode): boolean => unwrap(other) === node;
   // oxlint-disable-next-line typescript/switch-exhaustiveness-check -- any other parent reads
@@ -148,10 +168,7 @@ function isSilentRead(tree: Tree, node: MemberExpression): boolean {
         parent.operator === '&&' ||
         ![parent.left, parent.right]
           .map(unwrap)
-          .every(
-            (side) =>
-              side.type === 'MemberExpression' && tree.textOf(side.object) === tree.textOf(object),
-          )
+          .every((side) => side.type === 'MemberExpression' && tree.isSame(side.object, object))
       );
     case 'ArrayPattern':
     case 'RestElement':

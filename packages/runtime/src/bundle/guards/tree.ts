@@ -1,17 +1,29 @@
-// The syntax tree of a bundle, with each node's parent and text.
+// The syntax tree of a module, with each node's parent and each identifier's variable.
 import type { AnyNode, MemberExpression } from 'acorn';
+import type { Variable } from 'eslint-scope';
 import { isNode } from '../code-edits.ts';
 
 export class Tree {
   readonly code: string;
   /** All nodes. A parent comes before its children. */
   readonly nodes: readonly AnyNode[];
+  /** The variable of each identifier. A global variable has no entry. */
+  readonly variables: ReadonlyMap<object, Variable>;
   readonly #parents = new Map<AnyNode, AnyNode>();
-  readonly #bodies = new Map<AnyNode, readonly AnyNode[]>();
+  readonly #ids = new Map<unknown, number>();
 
-  constructor(code: string, program: AnyNode) {
+  constructor(code: string, program: AnyNode, variables: ReadonlyMap<object, Variable>) {
     this.code = code;
-    this.nodes = this.#walk(program);
+    this.variables = variables;
+    // The walk does not recurse, since generated code can be deeply nested.
+    const nodes = [program];
+    for (const node of nodes) {
+      for (const child of Object.values(node).flat().filter(isNode)) {
+        this.#parents.set(child, node);
+        nodes.push(child);
+      }
+    }
+    this.nodes = nodes;
   }
 
   /** Returns the nearest ancestor that is more than a pair of parentheses. */
@@ -20,41 +32,30 @@ export class Tree {
     return parent !== undefined && isWrapper(parent) ? this.parentOf(parent) : parent;
   }
 
-  /** Returns a text that is equal for `a.b`, `a?.b` and `(a.b)`. */
-  textOf(node: AnyNode): string {
-    const { start, end } = unwrap(node);
-    return this.code.slice(start, end).replaceAll('?.', '.');
+  /** Returns the identifiers that read or assign the variable of an identifier. */
+  listReferences(identifier: AnyNode): AnyNode[] {
+    const references = this.variables.get(identifier)?.references ?? [];
+    return references.map((each) => each.identifier as AnyNode); // acorn has made the node
   }
 
-  /** Returns the nodes of the innermost function around a node, or else of its statement. */
-  listNeighbors(node: AnyNode): readonly AnyNode[] {
-    let scope = node;
-    for (
-      let parent = this.#parents.get(scope);
-      parent !== undefined;
-      parent = this.#parents.get(scope)
-    ) {
-      if (isFunction(scope) || parent.type === 'Program') break;
-      scope = parent;
-    }
-    return this.#bodies.getOrInsertComputed(scope, () => this.#walk(scope));
+  /**
+   * Returns a key that is equal for two spellings of one value, such as `a.b` and `(a?.b)`, or `1`
+   * and `'1'`. A variable counts by its declaration, so no name can change a verdict.
+   */
+  keyOf(expression: AnyNode): string {
+    const node = unwrap(expression);
+    if (node.type === 'Literal') return JSON.stringify(String(node.value));
+    if (node.type === 'ThisExpression') return 'this';
+    if (node.type === 'MemberExpression')
+      return `${this.keyOf(node.object)}[${JSON.stringify(nameOf(node)) ?? this.keyOf(node.property)}]`;
+    if (node.type === 'CallExpression')
+      return `${this.keyOf(node.callee)}(${node.arguments.map((each) => this.keyOf(each)).join()})`;
+    const identity = node.type === 'Identifier' ? (this.variables.get(node) ?? node.name) : node;
+    return String(this.#ids.getOrInsert(identity, this.#ids.size));
   }
 
-  /** Returns a node and all that are inside it. */
-  listInside(outer: AnyNode): AnyNode[] {
-    return this.listNeighbors(outer).filter((node) => contains(outer, node));
-  }
-
-  /** It does not recurse, since generated code can be deeply nested. */
-  #walk(root: AnyNode): AnyNode[] {
-    const nodes = [root];
-    for (const node of nodes) {
-      for (const child of Object.values(node).flat().filter(isNode)) {
-        this.#parents.set(child, node);
-        nodes.push(child);
-      }
-    }
-    return nodes;
+  isSame(a: AnyNode, b: AnyNode): boolean {
+    return this.keyOf(a) === this.keyOf(b);
   }
 }
 
@@ -86,8 +87,4 @@ function isWrapper(
   node: AnyNode,
 ): node is Extract<AnyNode, { type: 'ParenthesizedExpression' | 'ChainExpression' }> {
   return node.type === 'ParenthesizedExpression' || node.type === 'ChainExpression';
-}
-
-export function isFunction({ type }: AnyNode): boolean {
-  return type.startsWith('Function') || type === 'ArrowFunctionExpression';
 }

@@ -21,7 +21,10 @@ export async function renamedFieldWarnings(
     for (const [at, { origin }] of plan.inputs.entries()) {
       const input = origin?.input;
       if (input === undefined || warnings.has(input)) continue;
-      if (isAllowed({ code: 'LISPING_W_MISSING_COLUMN', input }, settings.allow)) continue;
+      if (
+        isAllowed({ code: 'LISPING_W_MISSING_COLUMN', variant: 'renamed', input }, settings.allow)
+      )
+        continue;
       const files = plan.files.filter((file) => file.input === at);
       const warning = judge(files, await program.findSimilarFields({ pass: plan.index, files }));
       if (warning !== undefined) warnings.set(input, { ...warning, input });

@@ -1,6 +1,7 @@
 // Builds the summary of a run from the results of its passes: their counters, warnings and joins.
 import {
   createWarning,
+  isAllowed,
   emptyOutputWarning,
   isAboutWholeRun,
   lacksKeyType,
@@ -248,9 +249,10 @@ function inPass(warning: Warning, { pass }: PassPlan): Warning {
  * stop is about, but the tasks of any other input would have failed at it.
  */
 function withAllowedInput(warning: Warning, plan: PassPlan, { settings }: PlanRequest): Warning {
+  const forOneInput = settings.allow.filter((each) => each.includes(':'));
   const input = plan.inputs
     .map(({ origin }) => origin?.input)
-    .find((name) => settings.allow.includes(`${warning.code}:${name}`));
+    .find((name) => isAllowed({ ...warning, input: name }, forOneInput));
   return warning.severity === 'stop' && input !== undefined ? { ...warning, input } : warning;
 }
 

@@ -1,11 +1,11 @@
-// Gives the guards in a job's bundle the functions that they call. bundle/guards writes the guards.
+// Gives the guards in a program the functions that they call. bundle/guards writes the guards.
 import { guards } from '@lisping/core';
 import { judgeAbsent, judgeComputed, judgeOrdered, judgeUnequal } from './operands.ts';
 import { watchRead } from './properties.ts';
-import { GUARD_HOOK } from './site.ts';
+import { findHook } from './site.ts';
 
-/** Call it before a bundle is evaluated. */
+/** Call it before a task runs. The program may already have been evaluated. */
 export function installGuards(): void {
-  const hook = { guards, judgeAbsent, judgeComputed, judgeOrdered, judgeUnequal, watchRead };
-  Reflect.set(globalThis, GUARD_HOOK, hook);
+  const judges = { judgeAbsent, judgeComputed, judgeOrdered, judgeUnequal, watchRead };
+  Object.assign(findHook(), { guards, ...judges });
 }

@@ -20,7 +20,9 @@ const AS_NUMBER_HINT =
 
 /** Judges two values that `===` or `==` has found to be different. */
 export function judgeUnequal(site: OperatorSite, a: unknown, b: unknown): void {
-  if (typeof a === 'string' && typeof b === 'string') return judgeTimes(site, '===', a, b);
+  // A month, or a day in another order, may be just the text that the program is looking for.
+  if (typeof a === 'string' && typeof b === 'string')
+    return isTime(a) && isTime(b) ? judgeTimes(site, '===', a, b) : undefined;
   if (typeof a !== 'object' || typeof b !== 'object') return judgeTypes(site, a, b);
   const areDecimals = a instanceof Decimal && b instanceof Decimal;
   if (!areDecimals && !(a instanceof Date && b instanceof Date)) return;
@@ -123,11 +125,12 @@ function judgeTimes(
 
 function report(
   kind: WarningKind,
-  { place, operator }: OperatorSite,
+  { place, operator, allowed }: OperatorSite,
   operands: readonly unknown[],
   problem: string,
   hint?: string,
 ): void {
+  if (allowed?.includes(kind) === true) return;
   guards.listener?.warn(kind, () => {
     const message = `${place} applies ${operator} to ${operands.map(describeOperand).join(' and ')}, ${problem}`;
     return hint === undefined ? { message } : { message, hint };

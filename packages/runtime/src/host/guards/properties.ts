@@ -9,7 +9,7 @@ import {
   unfoundCounterOf,
   type GuardListener,
 } from '@lisping/core';
-import type { ReadSite } from './site.ts';
+import { findHook, type ReadSite } from './site.ts';
 
 /** A name that fits into a counter. A shorter one is too often one letter away from another. */
 export const WATCHED_NAME: RegExp = /^[A-Za-z_$][\w$]{3,39}$/;
@@ -33,8 +33,21 @@ export function watchRead(site: ReadSite, object: unknown, value: unknown): void
   if (++site.misses.count > MISSES_MAX || !isPlainObject(object)) return;
   const keys = Object.getOwnPropertyNames(object);
   if (keys.includes(name)) return watchRead(site, object, null);
-  const key = keys.find((each) => /^[\w$]+$/.test(each) && isTypoOf(name, each)) ?? declared;
+  const { modules } = findHook();
+  if (modules.some((each) => each.keys.includes(name) || each.strings.includes(name))) return;
+  const key =
+    findTypo(name, keys) ??
+    declared ??
+    findTypo(
+      name,
+      modules.flatMap(({ columns }) => columns),
+    );
   if (key !== undefined) reportOnce(listener, unfoundCounterOf({ name, key, place }));
+}
+
+/** Returns the first of the `known` names for which `name` may be a typo. */
+export function findTypo(name: string, known: readonly string[]): string | undefined {
+  return known.find((each) => isTypoOf(name, each) && /^[\w$]+$/.test(each));
 }
 
 function reportOnce(listener: GuardListener, counter: string): void {

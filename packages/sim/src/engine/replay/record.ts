@@ -11,8 +11,8 @@ import {
   type FileBase,
   type PackedBase,
   type TableColumn,
-  WARNINGS,
-  allowedCode,
+  listAllowable,
+  withoutInput,
   type Allowance,
 } from '@lisping/core';
 import type { IdentifyingSettings } from '@lisping/runtime/driver';
@@ -155,7 +155,7 @@ const Packed = v.object({
   latency: v.optional(v.string()),
   ...SETTINGS,
   allow: v.exactOptional(
-    v.array(v.custom<Allowance>((each) => Object.hasOwn(WARNINGS, allowedCode(String(each))))),
+    v.array(v.custom<Allowance>((each) => listAllowable().includes(withoutInput(String(each))))),
   ),
   files: v.optional(v.record(v.string(), File)),
   loading: v.exactOptional(v.object({ time: NonNegative, seed: v.string() })),

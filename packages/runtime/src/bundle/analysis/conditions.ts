@@ -3,35 +3,35 @@
 //   if (a === null || b === null) return a === b;
 //   return a.compare(b) === 0;
 //
-// the test of the `if` guards both `return` statements: the first runs only if the test is true,
+// the test of the `if` is a condition of both `return` statements: the first runs only if the test is true,
 // and the second only if it is false. So one of the operands of `a === b` is certainly null.
 import type { Node } from 'estree';
 import { fixedValueOf } from './bindings.ts';
 import { childrenOf, type Script } from './script.ts';
 
 /** A test, and the outcome that it must have had. */
-export interface Guard {
+export interface Condition {
   readonly test: Node;
   readonly isTrue: boolean;
 }
 
 const EXITS = new Set(['ReturnStatement', 'ThrowStatement', 'ContinueStatement', 'BreakStatement']);
 
-/** Calls `visit` for a node and all nodes inside it, each with the guards under which it runs. */
-export function visitWithGuards(
+/** Calls `visit` for a node and all nodes inside it, each with the conditions under which it runs. */
+export function visitWithConditions(
   node: Node,
-  visit: (node: Node, guards: readonly Guard[]) => void,
-  guards: readonly Guard[] = [],
+  visit: (node: Node, conditions: readonly Condition[]) => void,
+  conditions: readonly Condition[] = [],
 ): void {
-  visit(node, guards);
-  let inBlock = guards;
+  visit(node, conditions);
+  let inBlock = conditions;
   for (const child of childrenOf(node)) {
-    visitWithGuards(child, visit, [...inBlock, ...guardsOfBranch(node, child)]);
-    if (node.type === 'BlockStatement') inBlock = [...inBlock, ...guardsAfter(child)];
+    visitWithConditions(child, visit, [...inBlock, ...conditionsOfBranch(node, child)]);
+    if (node.type === 'BlockStatement') inBlock = [...inBlock, ...conditionsAfter(child)];
   }
 }
 
-function guardsOfBranch(parent: Node, child: Node): Guard[] {
+function conditionsOfBranch(parent: Node, child: Node): Condition[] {
   if (parent.type === 'IfStatement' || parent.type === 'ConditionalExpression')
     return child === parent.test
       ? []
@@ -40,17 +40,17 @@ function guardsOfBranch(parent: Node, child: Node): Guard[] {
   return child === parent.right ? [{ test: parent.left, isTrue: parent.operator === '&&' }] : [];
 }
 
-/** Returns the guard of the statements that follow an `if` whose first branch leaves the block. */
-function guardsAfter(statement: Node): Guard[] {
+/** Returns the condition of the statements that follow an `if` whose first branch leaves the block. */
+function conditionsAfter(statement: Node): Condition[] {
   if (statement.type !== 'IfStatement') return [];
   const { test, consequent } = statement;
   const last = consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent;
   return last !== undefined && EXITS.has(last.type) ? [{ test, isTrue: false }] : [];
 }
 
-/** Returns true if a guard shows that at least one of some operands is null. */
+/** Returns true if a condition shows that at least one of some operands is null. */
 export function impliesNull(
-  { test, isTrue }: Guard,
+  { test, isTrue }: Condition,
   isOperand: (node: Node) => boolean,
   script: Script,
 ): boolean {
@@ -78,8 +78,8 @@ function isNull(node: Node): boolean {
   return node.type === 'Literal' && node.raw === 'null';
 }
 
-/** Returns true if `node` is a part of a guard's test, directly or through a constant. */
-export function isInTest({ test }: Guard, node: Node, script: Script): boolean {
+/** Returns true if `node` is a part of a condition's test, directly or through a constant. */
+export function isInTest({ test }: Condition, node: Node, script: Script): boolean {
   const isIn = (outer: Node): boolean => outer === node || childrenOf(outer).some(isIn);
   const usesIt = (outer: Node): boolean => {
     const value = constantValueOf(outer, script);

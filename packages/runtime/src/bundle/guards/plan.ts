@@ -1,0 +1,81 @@
+// Decides which guards a piece of code gets, and writes their definitions and their calls.
+import { parse, type AnyNode } from 'acorn';
+import type { Program } from 'estree';
+import { GUARD_PREFIX, type DefinedNames } from '@lisping/runtime/host';
+import { resolveVariables } from '../analysis/script.ts';
+import { nullOnError } from '../cache-directory.ts';
+import { PARSER_OPTIONS, type Edit } from '../code-edits.ts';
+import { findDeclaredNames, readTypeScriptFiles } from './declared-names.ts';
+import { ALLOW_MARK, nameGuard, writeGuard } from './kinds.ts';
+import type { Locator } from './locator.ts';
+import { findOperators } from './operators.ts';
+import { findReads, listDefinedNames } from './reads.ts';
+import { Tree } from './tree.ts';
+
+/** The nodes at which the analysis of functions looks for a mark. */
+const MARKED = /^(Identifier|(Binary|Call|Member)Expression)$/;
+
+export interface GuardPlan {
+  /** Turn expressions into calls of guards, and mark the excused ones. */
+  readonly edits: readonly Edit[];
+  /** The names of the guards. */
+  readonly names: readonly string[];
+  /** The declarators of the guards and their sites. They use the variable `HOOK`. */
+  readonly definitions: readonly string[];
+  readonly defined: DefinedNames;
+  /** The files whose types the guards depend on. A bundle may lack some of them. */
+  readonly typeFiles: readonly string[];
+}
+
+/** An expression before which a guard or a mark is inserted. */
+interface Wrapped {
+  readonly node: AnyNode;
+  readonly opening: string;
+  readonly edits: readonly Edit[];
+}
+
+/** Returns null for a syntax error, which the evaluation of the code will report. */
+export function planGuards(code: string, { paths, locate }: Locator): GuardPlan | null {
+  const program = nullOnError(() => parse(code, PARSER_OPTIONS));
+  if (program === null) return null;
+  // The cast is safe, since acorn's types and ESTree's describe the same tree.
+  const tree = new Tree(code, program, resolveVariables(program as Program, true).variables);
+  const own = tree.nodes.filter(({ start }) => locate(start) !== undefined);
+  const defined = listDefinedNames(tree, own);
+  const typeFiles: string[] = [];
+  const reads = findReads(tree, own, defined, (names) => {
+    const texts = readTypeScriptFiles(paths);
+    typeFiles.push(...texts.keys());
+    return findDeclaredNames(texts.values(), names);
+  }).filter(({ node }) => !locate(node.start)?.allowed?.includes('LISPING_W_MISSING_COLUMN'));
+
+  const wrapped = own.flatMap((node): Wrapped | [] => {
+    const allowed = MARKED.test(node.type) ? locate(node.start)?.allowed : undefined;
+    if (allowed === undefined) return [];
+    return { node, opening: ` /*${ALLOW_MARK} ${allowed.join(' ')}*/`, edits: [] };
+  });
+  const names = new Set<string>();
+  const definitions: string[] = [];
+  for (const { node, kind, site, edits } of [...findOperators(tree, own), ...reads]) {
+    const { file = '', line = 0, column = 0, allowed } = locate(node.start) ?? {};
+    const property = 'name' in site ? site.name : undefined;
+    let position = `${line}_${column}`;
+    while (names.has(nameGuard(kind, position, property))) position += '_';
+    const name = nameGuard(kind, position, property);
+    const siteName = `${GUARD_PREFIX}site${names.size}`;
+    names.add(name);
+    definitions.push(
+      `${siteName}=${JSON.stringify({ place: `${file}:${line}`, allowed, ...site })}`,
+      writeGuard(kind, name, siteName, property),
+    );
+    const closing = { start: node.end, end: node.end, text: ')' };
+    wrapped.push({ node, opening: ` ${name}(`, edits: [...edits, closing] });
+  }
+  // Of two expressions that start at one offset, the outer comes first.
+  wrapped.sort((a, b) => a.node.start - b.node.start || b.node.end - a.node.end);
+  const edits = wrapped.flatMap(({ node: { start }, opening, edits: inner }) => [
+    { start, end: start, text: opening, takesMapping: true },
+    ...inner,
+  ]);
+  return { edits, names: [...names], definitions, defined, typeFiles };
+}

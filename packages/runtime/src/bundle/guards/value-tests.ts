@@ -1,0 +1,185 @@
+// Finds out whether an equality is only the first of two tests of its operands. Two Decimals are a
+// mistake in `a !== b`, but not in `a === b || a.compare(b) === 0`, where `===` is a shortcut.
+//
+// The second test must be in the same chain of `||` or `&&`, or in the code that the first test
+// selects for operands that differ. All tests are indexed once by their operands, so the time is
+// linear in the length of a function.
+import type { AnyNode, BinaryExpression, CallExpression } from 'acorn';
+import { Decimal } from '@lisping/core';
+import { countBelow } from './locator.ts';
+import { contains, isNullish, nameOf, unwrap, type Tree } from './tree.ts';
+
+/** The methods of a Decimal that tell its value. The others compute a new Decimal. */
+const VALUE_METHOD = /^(compare|to[A-Z])/;
+const EXIT = /^(Return|Continue|Break|Throw)Statement$/;
+/** The most arguments of a call that count as its operands. */
+const OPERANDS_MAX = 3;
+
+/**
+ * What an expression tells about two values: whether they are `equal`, only their `order` in one
+ * direction, or something `other`, as a difference or the result of a helper does.
+ */
+type Strength = 'equal' | 'order' | 'other';
+
+interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** The code that runs if the operands of an equality differ, and the result if they do not. */
+interface Branches {
+  readonly differing: Span;
+  readonly result?: AnyNode | null | undefined;
+}
+
+export class ValueTests {
+  readonly #tree: Tree;
+  /** The sorted offsets of the tests, by their strength and their operands. */
+  readonly #offsets = new Map<string, number[]>();
+  /** The outermost expression of each chain of `||` or `&&`, by each of its links. */
+  readonly #chains = new Map<AnyNode, AnyNode>();
+
+  constructor(tree: Tree, nodes: readonly AnyNode[]) {
+    this.#tree = tree;
+    for (const node of nodes) {
+      const parent = tree.parentOf(node);
+      if (parent?.type === 'LogicalExpression') this.#chains.set(node, this.chainOf(parent));
+      if (node.type === 'BinaryExpression') this.#addOperator(node);
+      if (node.type === 'CallExpression') this.#addCall(node);
+    }
+    for (const offsets of this.#offsets.values()) offsets.sort((a, b) => a - b);
+  }
+
+  /** Returns the whole chain of logical operators around an expression, or the expression. */
+  chainOf(node: AnyNode): AnyNode {
+    return this.#chains.get(node) ?? node;
+  }
+
+  /** `test` is an equality of `a` and `b`, or a search of the list `a` for `b`. */
+  hasSecondTest(test: AnyNode, a: AnyNode, b: AnyNode): boolean {
+    // `value === +value` and `timestamp(text) === text` ask for the type or the spelling.
+    if (this.#subjectOf(a) === this.#subjectOf(b) && !this.#tree.isSame(a, b)) return true;
+    const chain = this.chainOf(test);
+    const { differing, result } = this.#findBranches(test, chain);
+    const spans = [
+      { start: chain.start, end: test.start },
+      { start: test.end, end: chain.end },
+      differing,
+    ];
+    const count = (strength: Strength, operands = [a, b]): number =>
+      spans.reduce((sum, span) => sum + this.#count(strength, operands, span), 0);
+    // A comparator returns 0 for equal operands, and otherwise whatever it computes from both.
+    const isShortcut = result != null && /^(0|true|false)$/.test(this.#textOf(result));
+    // The sum of no Decimals is the number 0, which `total === 0 ? … : total.plus(…)` tells apart.
+    const sum = this.#textOf(b) === '0' ? a : this.#textOf(a) === '0' ? b : undefined;
+    return (
+      count('equal') > 0 ||
+      count('order') > 1 ||
+      (isShortcut && count('other') > 0) ||
+      (sum !== undefined && count('other', [sum]) > 0)
+    );
+  }
+
+  #findBranches(test: AnyNode, chain: AnyNode): Branches {
+    const none = { differing: { start: 0, end: 0 } };
+    const choice = this.#tree.parentOf(chain);
+    if (choice?.type !== 'IfStatement' && choice?.type !== 'ConditionalExpression') return none;
+    if (!contains(choice.test, chain)) return none;
+    const { consequent, alternate } = choice;
+    const block = this.#tree.parentOf(choice);
+    // After an early return, the rest of the block is the other branch.
+    const isExit = EXIT.test(lastStatementOf(consequent).type);
+    const rest = isExit && block !== undefined ? { start: consequent.end, end: block.end } : null;
+    if (test.type === 'BinaryExpression' && test.operator.startsWith('!'))
+      return { differing: consequent, result: alternate && resultOf(alternate) };
+    return { differing: rest ?? alternate ?? none.differing, result: resultOf(consequent) };
+  }
+
+  #addOperator(node: BinaryExpression): void {
+    const { operator, left, right } = node;
+    if (isNullish(left) || isNullish(right)) return;
+    if (/^[=!]=/.test(operator)) this.#add('equal', [left, right], node);
+    else if (/^[<>]=?$/.test(operator)) this.#add('order', [left, right], node);
+    else if (operator === '-') this.#add('other', [left, right], node);
+  }
+
+  #addCall(node: CallExpression): void {
+    const callee = unwrap(node.callee);
+    const receiver = callee.type === 'MemberExpression' ? [callee.object] : [];
+    if (receiver.length > 0) this.#add('other', receiver, node);
+    const operands = [...receiver, ...node.arguments].slice(0, OPERANDS_MAX);
+    const strength = this.#judgeResult(node);
+    for (const [at, one] of operands.entries())
+      for (const other of operands.slice(at + 1)) this.#add(strength, [one, other], node);
+  }
+
+  /** The use of a call's result decides what the call tells about its operands. */
+  #judgeResult(call: AnyNode): Strength {
+    const parent = this.#tree.parentOf(call);
+    if (parent === undefined) return 'other';
+    if (parent.type === 'BinaryExpression' && /^[<>]/.test(parent.operator)) return 'order';
+    const isCondition =
+      parent.type === 'LogicalExpression' ||
+      ('operator' in parent && /^(!|[=!]==?)$/.test(parent.operator)) ||
+      ('test' in parent && parent.test != null && contains(parent.test, call));
+    return isCondition ? 'equal' : 'other';
+  }
+
+  #add(strength: Strength, operands: readonly AnyNode[], { start }: AnyNode): void {
+    this.#offsets.getOrInsert(this.#keyOf(strength, operands), []).push(start);
+  }
+
+  #count(strength: Strength, operands: readonly AnyNode[], { start, end }: Span): number {
+    const offsets = this.#offsets.get(this.#keyOf(strength, operands)) ?? [];
+    return countBelow(offsets, end) - countBelow(offsets, start);
+  }
+
+  #keyOf(strength: Strength, operands: readonly AnyNode[]): string {
+    return [strength, ...operands.map((each) => this.#subjectOf(each)).sort()].join(' ');
+  }
+
+  /**
+   * Returns the key of the value that an expression converts: that of `a` for `+a`, `String(a)`,
+   * `a.getTime()`, and a constant with such a value.
+   */
+  #subjectOf(expression: AnyNode, followsVariable = true): string {
+    const node = unwrap(expression);
+    const inner = findConverted(node);
+    if (inner !== undefined) return this.#subjectOf(inner, followsVariable);
+    const variable = followsVariable ? this.#tree.variables.get(node) : undefined;
+    const declarator = variable?.defs[0]?.node as AnyNode | undefined; // acorn has made the node
+    const isAlias =
+      declarator?.type === 'VariableDeclarator' && declarator.id.type === 'Identifier';
+    const isConverted = isAlias && declarator.init && findConverted(unwrap(declarator.init));
+    return isConverted ? this.#subjectOf(isConverted, false) : this.#tree.keyOf(node);
+  }
+
+  #textOf(node: AnyNode): string {
+    const literal = unwrap(node);
+    return literal.type === 'Literal' ? (literal.raw ?? '') : '';
+  }
+}
+
+/** Returns the operand of a conversion, or undefined for another expression. */
+function findConverted(node: AnyNode): AnyNode | undefined {
+  if (node.type === 'UnaryExpression') return node.operator === '+' ? node.argument : undefined;
+  if (node.type !== 'CallExpression' && node.type !== 'NewExpression') return undefined;
+  const callee = unwrap(node.callee);
+  const method = (callee.type === 'MemberExpression' && nameOf(callee)) || '';
+  if (Object.hasOwn(Decimal.prototype, method) && !VALUE_METHOD.test(method)) return undefined;
+  const [first, second] = node.arguments;
+  if (callee.type === 'MemberExpression' && (first === undefined || first.type === 'Literal'))
+    return callee.object;
+  return second === undefined && method !== 'compare' ? first : undefined;
+}
+
+/** Returns the last statement of a block, or any other node as it is. */
+export function lastStatementOf(node: AnyNode): AnyNode {
+  return node.type === 'BlockStatement' ? (node.body.at(-1) ?? node) : node;
+}
+
+/** Returns the value of a branch: that of its `return`, or the branch itself. */
+export function resultOf(branch: AnyNode): AnyNode {
+  const last = lastStatementOf(branch);
+  return last.type === 'ReturnStatement' ? (last.argument ?? last) : last;
+}
