@@ -11,6 +11,10 @@ const WRONG: [code: string, expression: string][] = [
   ['DECIMAL_EQUALITY', 'a.price !== b.price'],
   ['DECIMAL_EQUALITY', 'a.price == b.price'],
   ['DECIMAL_EQUALITY', 'a.price !== b.price ? a.price.minus(b.price) : null'],
+  ['DECIMAL_EQUALITY', '{ const price = b.price; return a.price !== price; }'],
+  ['DECIMAL_EQUALITY', "a.price === b.price ? '=' : a.price.compare(b.price) > 0 ? '>' : '<'"],
+  ['DECIMAL_EQUALITY', 'a.price !== b.price ? a.price.toFixed(1) + b.price.toFixed(1) : null'],
+  ['DECIMAL_EQUALITY', 'a.price.round(2) === a.price'],
   ['DECIMAL_EQUALITY', 'a.price === 1.5'],
   ['DECIMAL_EQUALITY', 'a.on === b.on'],
   ['DECIMAL_EQUALITY', '[a.on].includes(b.on)'],
@@ -27,6 +31,9 @@ const WRONG: [code: string, expression: string][] = [
   ['OPERAND_TYPES', "['2', '1'].includes(a.id)"],
   ['NULL_AS_ZERO', 'a.gust < 10'],
   ['NULL_AS_ZERO', 'a.gust < b.gust ? a.gust : b.gust'],
+  ['NULL_AS_ZERO', 'a.gust < b.id ? `under ${b.id}` : null'],
+  ['NULL_AS_ZERO', '{ let least = null; return least < b.id; }'],
+  ['NULL_AS_ZERO', 'a.gust < 10 && isFinite(a.gust)'],
   ['NULL_AS_ZERO', 'b.gust - a.gust'],
   ['NULL_AS_ZERO', '{ let product = 2; product *= a.gust; return product; }'],
   ['NULL_AS_ZERO', '{ try { return a.gust / 2; } catch { return 0; } }'],
@@ -68,7 +75,17 @@ const RIGHT: [expression: string, value: unknown][] = [
   ['a.gust < 10 && a.gust !== null', false],
   ['b.gust > a.gust ? b.gust : a.gust', 12],
   ['{ let best = a; if (b.gust > best.gust) best = b; return best.id; }', 2],
-  ['{ let least = null; return least < b.id; }', true],
+  [
+    '{ let top = null; for (const row of [b]) if (row.gust > top) top = row.gust; return top; }',
+    12,
+  ],
+  ['{ let low = null; if (-b.id < low || low === null) low = -b.id; return low; }', -2],
+  ['[+a.at || 0, a.at === "2026-03", a.at.slice(0, 10) !== "03/01/2026"]', [0, false, true]],
+  ['{ const n = +a.at; return isNaN(n); }', true],
+  [
+    '{ const same = (x, y) => !x.compare(y); return same(a.price, b.price) || a.price === b.price; }',
+    true,
+  ],
   ['{ let total = 0; total += a.gust; total -= a.gust; return total; }', 0],
   [
     '[-a.id - -b.id * (a.id, 3), +(a.id) - +b.id, a.absent?.inner.other, a.absent?.includes(b.id)].map(String)',
@@ -164,6 +181,26 @@ export default ${rows}.flatMap((row) => [row]).map((row) => ({ value: pick(row) 
       expect(await findStop(read, rows)).toContain('Did you mean "status"?');
     },
   );
+
+  test('passes while a type declares it, even in a file that the bundle lacks', async () => {
+    const file = sandbox.file('typed.ts');
+    writeFileSync(
+      file,
+      `import { jsonLines, read } from 'lisping';
+import type { Event } from './event.js';
+const pick = (event: Event) => { const staus: string = event.staus ?? ''; return staus; };
+export default read('t', jsonLines<Event>()).flatMap((row) => [row]).map((row) => pick(row));`,
+    );
+    const runWith = (members: string) => {
+      writeFileSync(sandbox.file('event.ts'), `export interface Event { ${members} }`);
+      const paths = { input: sandbox.file('a.jsonl'), output: sandbox.file('out') };
+      return run(file, { ...paths, overwrite: true, types: false });
+    };
+    // The second build is stored in the cache.
+    for (const members of ['staus?: string', 'staus?: string', "key: 'staus' | 'other'"])
+      expect((await runWith(members)).warnings).toEqual([]);
+    await expect(runWith('/* staus: string */')).rejects.toThrow('reads the property "staus"');
+  });
 
   test('passes as one of two destructured spellings', async () => {
     const rows = "read('t', jsonLines({ schema: { status: 'string' } }))";

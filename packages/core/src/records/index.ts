@@ -301,6 +301,7 @@ export {
   isAboutWholeRun,
   LINE_WARNINGS,
   listAllowable,
+  nameVariant,
   WARNINGS,
 } from './errors/warnings.ts';
 export { validRecordsOf } from './input/valid-records.ts';

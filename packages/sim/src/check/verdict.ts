@@ -3,7 +3,9 @@
 import {
   createWarning,
   describeLine,
+  isAllowed,
   LispingError,
+  nameVariant,
   type RecordRef,
   type Warning,
   type WarningCode,
@@ -30,16 +32,19 @@ export function verdictOf(
 export function failOnProvenBugs(result: CheckResult, settings: CheckSettings): CheckResult {
   if (result.verdict === 'failed') return result;
   const { allow } = settings.run;
-  const ofProgram = result.warnings.filter(
-    ({ code, isCertain }) => isCertain && !allow.includes(code),
-  );
-  const found = [...ofProgram.map(toProperty), ...result.properties];
-  const properties = found.map((property) => failUnlessAllowed(property, settings));
+  // A property that no row has is a typo only if the check has read every row, as a run does.
+  const isProven = ({ isCertain, variant }: Warning): boolean =>
+    isCertain === true || (variant === 'typo' && result.sample.isWhole);
+  const ofProgram = result.warnings.filter((each) => isProven(each) && !isAllowed(each, allow));
+  const properties = [
+    ...ofProgram.map((each) => failUnlessAllowed(toProperty(each), settings, nameVariant(each))),
+    ...result.properties.map((property) => failUnlessAllowed(property, settings)),
+  ];
   const failed = properties.find(({ status }) => status === 'failed');
   if (failed === undefined) return result;
 
   // A finding that has become a failure is no longer listed among the warnings.
-  const nowFailed = found.filter((each) => !properties.includes(each));
+  const nowFailed = result.properties.filter((each) => !properties.includes(each));
   const replaced = [...ofProgram, ...propertyWarnings(nowFailed)];
   return toFailedResult({ ...result, properties }, failed, replaced);
 }
@@ -81,11 +86,11 @@ function toProperty({ code, message, hint }: Warning): PropertyResult {
 function failUnlessAllowed(
   property: PropertyResult,
   { run, caller }: CheckSettings,
+  allowance: string = warningCodeOf(property),
 ): PropertyResult {
   const { failsAs, ...rest } = property;
-  const code = warningCodeOf(property);
-  if (failsAs === undefined || run.allow.includes(code)) return property;
-  const option = caller === 'command' ? `--allow ${code}` : `allow: ['${code}']`;
+  if (failsAs === undefined || run.allow.some((each) => each === allowance)) return property;
+  const option = caller === 'command' ? `--allow ${allowance}` : `allow: ['${allowance}']`;
   const hint = `${property.hint}\nIf this is intended, pass \`${option}\`.`;
   return { ...rest, status: 'failed', code: failsAs, hint };
 }

@@ -1,6 +1,6 @@
 // Implements `check()` and `lisping check`.
 import { basename } from 'node:path';
-import { createWarning, type Warning } from '@lisping/core';
+import { createWarning, rejectWarnings, type Warning } from '@lisping/core';
 import { CALLER_LOCATOR } from '@lisping/runtime/bundle/evaluate';
 import { compileInThread } from '@lisping/runtime/bundle/load-analyzer';
 import {
@@ -14,7 +14,6 @@ import {
   type PropertyResult,
 } from '@lisping/sim/check';
 import { checkTypes } from '@lisping/sim/check/types';
-import { rejectWarnings } from '@lisping/core';
 import { testInputsOf, withSettings, type WithSettings } from '@lisping/runtime/driver';
 import { findHook } from '@lisping/runtime/host';
 import { processWarnings } from '@lisping/runtime/local';

@@ -39,6 +39,19 @@ test('--allow exempts only its own code', () => {
   expect(() => rejectWarnings([doubt, stop], [doubt.code])).toThrow(/^No input \(\w+\)$/);
 });
 
+test.each([
+  ['LISPING_W_MISSING_COLUMN.fallback', 'LISPING_W_MISSING_COLUMN.typo', '.fallback`'],
+  ['LISPING_W_ENVIRONMENT', 'LISPING_W_ENVIRONMENT.cluster', '.default`'],
+] as const)("the hint's flag for %s does not lift %s, but their code does", (shown, other, end) => {
+  const [doubt, stop] = [createWarning(shown, 'Doubt'), createWarning(other, 'Stop')];
+  const flag = doubt.code + end.slice(0, -1);
+  expect(() => rejectWarnings([doubt], [])).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining(`--allow ${doubt.code}${end}`) }),
+  );
+  expect(() => rejectWarnings([doubt, stop], [flag])).toThrow(/^Stop \(\w+\)$/);
+  expect(() => rejectWarnings([doubt, stop], [doubt.code])).not.toThrow();
+});
+
 test('the hint gives the remedy of several warnings once, and then the flag', () => {
   const warnings = ['a', 'b'].map((input) =>
     createWarning('LISPING_W_EMPTY_INPUT', input, 'Fix it.'),

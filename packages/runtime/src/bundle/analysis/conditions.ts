@@ -3,7 +3,7 @@
 //   if (a === null || b === null) return a === b;
 //   return a.compare(b) === 0;
 //
-// the test of the `if` is a condition of both `return` statements: the first runs only if the test is true,
+// both `return` statements have a condition: the first runs only if the test of the `if` is true,
 // and the second only if it is false. So one of the operands of `a === b` is certainly null.
 import type { Node } from 'estree';
 import { fixedValueOf } from './bindings.ts';
@@ -17,7 +17,7 @@ export interface Condition {
 
 const EXITS = new Set(['ReturnStatement', 'ThrowStatement', 'ContinueStatement', 'BreakStatement']);
 
-/** Calls `visit` for a node and all nodes inside it, each with the conditions under which it runs. */
+/** Calls `visit` for a node and all nodes inside it, each with its conditions. */
 export function visitWithConditions(
   node: Node,
   visit: (node: Node, conditions: readonly Condition[]) => void,
@@ -40,7 +40,7 @@ function conditionsOfBranch(parent: Node, child: Node): Condition[] {
   return child === parent.right ? [{ test: parent.left, isTrue: parent.operator === '&&' }] : [];
 }
 
-/** Returns the condition of the statements that follow an `if` whose first branch leaves the block. */
+/** Returns the condition of the statements after an `if` whose first branch leaves the block. */
 function conditionsAfter(statement: Node): Condition[] {
   if (statement.type !== 'IfStatement') return [];
   const { test, consequent } = statement;

@@ -92,7 +92,7 @@ export function isReplaced(tree: Tree, test: AnyNode, operand: AnyNode, other: A
   const { consequent } = choice;
   if (choice.type === 'ConditionalExpression')
     return isWinner(consequent) && isLoser(choice.alternate);
-  // In `if (x <= best) continue`, a null is skipped, and the next statement replaces the other side.
+  // In `if (x <= best) continue`, a null is skipped, and the next statement replaces `best`.
   if (/^(Continue|Return)Statement$/.test(resultOf(consequent).type))
     return assigns(findNextStatement(tree, choice), isWinner);
   if (lastStatementOf(consequent).type === 'ReturnStatement') return isWinner(resultOf(consequent));

@@ -52,8 +52,8 @@ export function nameGuard(kind: Kind, position: string, property?: string): stri
 }
 
 /**
- * Two texts need no judge if neither is a time, which has a dash at index 4. Nor do two of one length
- * that agree in the character that tells their spelling: that dash, or the one after the day.
+ * Two texts need no judge if neither is a time, which has a dash at index 4. Nor do two of one
+ * length that agree in the character that tells their spelling: that dash, or the one after a day.
  */
 const ARE_PLAIN_TEXTS =
   'typeof a==="string"&&typeof b==="string"&&(a.length===b.length?a.length>10?a.charCodeAt(10)===b.charCodeAt(10):a.length<7||a.charCodeAt(4)===b.charCodeAt(4):a.length<7||b.length<7||a.charCodeAt(4)!==45&&b.charCodeAt(4)!==45)';

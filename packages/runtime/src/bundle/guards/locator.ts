@@ -8,13 +8,13 @@ import { readAllowComments } from './allow-comments.ts';
 const SCRIPT = /\.[cm]?[jt]sx?$/;
 
 /** One of the user's own files. */
-export interface OwnFile {
+interface OwnFile {
   /** As a message shows it. */
   readonly name: string;
   readonly path: string;
 }
 
-export interface Place {
+interface Place {
   readonly file: string;
   readonly line: number;
   readonly column: number;

@@ -155,13 +155,13 @@ function holdsNumbers(module: Module, variable: Variable): boolean {
   const writesNumber = (identifier: AnyNode): boolean => {
     const write = tree.parentOf(identifier);
     if (write?.type === 'AssignmentExpression') return isNumeric(write.right);
-    if (write?.type === 'VariableDeclarator') return write.init != null && isNumeric(write.init);
+    if (write?.type === 'VariableDeclarator') return write.init ? isNumeric(write.init) : false;
     return write?.type === 'UpdateExpression';
   };
   const writes = variable.references.filter((each) => each.isWrite());
   const result =
     variable.defs.length > 0 &&
-    variable.defs.every((each) => each.type === 'Variable' && each.node.init != null) &&
+    variable.defs.every((each) => each.type === 'Variable' && each.node.init) &&
     writes.every(({ identifier }) => writesNumber(identifier as AnyNode)); // acorn's node
   numbers.set(variable, result);
   return result;

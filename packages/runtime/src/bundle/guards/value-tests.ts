@@ -4,8 +4,8 @@
 // The second test must be in the same chain of `||` or `&&`, or in the code that the first test
 // selects for operands that differ. All tests are indexed once by their operands, so the time is
 // linear in the length of a function.
-import type { AnyNode, BinaryExpression, CallExpression } from 'acorn';
-import { Decimal } from '@lisping/core';
+import type { AnyNode, BinaryExpression, CallExpression, VariableDeclarator } from 'acorn';
+import { compareStrings, Decimal } from '@lisping/core';
 import { countBelow } from './locator.ts';
 import { contains, isNullish, nameOf, unwrap, type Tree } from './tree.ts';
 
@@ -29,7 +29,7 @@ interface Span {
 /** The code that runs if the operands of an equality differ, and the result if they do not. */
 interface Branches {
   readonly differing: Span;
-  readonly result?: AnyNode | null | undefined;
+  readonly result?: AnyNode | undefined;
 }
 
 export class ValueTests {
@@ -69,13 +69,13 @@ export class ValueTests {
     const count = (strength: Strength, operands = [a, b]): number =>
       spans.reduce((sum, span) => sum + this.#count(strength, operands, span), 0);
     // A comparator returns 0 for equal operands, and otherwise whatever it computes from both.
-    const isShortcut = result != null && /^(0|true|false)$/.test(this.#textOf(result));
+    const isShortcut = result !== undefined && /^(0|true|false)$/.test(this.#textOf(result));
     // The sum of no Decimals is the number 0, which `total === 0 ? … : total.plus(…)` tells apart.
     const sum = this.#textOf(b) === '0' ? a : this.#textOf(a) === '0' ? b : undefined;
     return (
       count('equal') > 0 ||
       count('order') > 1 ||
-      (isShortcut && count('other') > 0) ||
+      (isShortcut && count('order') + count('other') > 0) ||
       (sum !== undefined && count('other', [sum]) > 0)
     );
   }
@@ -91,7 +91,7 @@ export class ValueTests {
     const isExit = EXIT.test(lastStatementOf(consequent).type);
     const rest = isExit && block !== undefined ? { start: consequent.end, end: block.end } : null;
     if (test.type === 'BinaryExpression' && test.operator.startsWith('!'))
-      return { differing: consequent, result: alternate && resultOf(alternate) };
+      return { differing: consequent, result: alternate ? resultOf(alternate) : undefined };
     return { differing: rest ?? alternate ?? none.differing, result: resultOf(consequent) };
   }
 
@@ -121,7 +121,7 @@ export class ValueTests {
     const isCondition =
       parent.type === 'LogicalExpression' ||
       ('operator' in parent && /^(!|[=!]==?)$/.test(parent.operator)) ||
-      ('test' in parent && parent.test != null && contains(parent.test, call));
+      ('test' in parent && contains(parent.test ?? call, call));
     return isCondition ? 'equal' : 'other';
   }
 
@@ -135,7 +135,9 @@ export class ValueTests {
   }
 
   #keyOf(strength: Strength, operands: readonly AnyNode[]): string {
-    return [strength, ...operands.map((each) => this.#subjectOf(each)).sort()].join(' ');
+    return [strength, ...operands.map((each) => this.#subjectOf(each)).sort(compareStrings)].join(
+      ' ',
+    );
   }
 
   /**
@@ -146,18 +148,25 @@ export class ValueTests {
     const node = unwrap(expression);
     const inner = findConverted(node);
     if (inner !== undefined) return this.#subjectOf(inner, followsVariable);
-    const variable = followsVariable ? this.#tree.variables.get(node) : undefined;
-    const declarator = variable?.defs[0]?.node as AnyNode | undefined; // acorn has made the node
-    const isAlias =
-      declarator?.type === 'VariableDeclarator' && declarator.id.type === 'Identifier';
-    const isConverted = isAlias && declarator.init && findConverted(unwrap(declarator.init));
-    return isConverted ? this.#subjectOf(isConverted, false) : this.#tree.keyOf(node);
+    const initial = followsVariable ? findInitialValue(this.#tree, node) : undefined;
+    const converted = initial && findConverted(unwrap(initial));
+    return converted ? this.#subjectOf(converted, false) : this.#tree.keyOf(node);
   }
 
   #textOf(node: AnyNode): string {
     const literal = unwrap(node);
     return literal.type === 'Literal' ? (literal.raw ?? '') : '';
   }
+}
+
+/** Returns `a` for the variable `x`, after `const x = a` or `const [x, y] = [a, b]`. */
+function findInitialValue(tree: Tree, identifier: AnyNode): AnyNode | null | undefined {
+  const definition = tree.variables.get(identifier)?.defs[0];
+  if (definition?.type !== 'Variable') return undefined;
+  const { id, init } = definition.node as VariableDeclarator; // acorn has made the node
+  if (id.type === 'Identifier') return init;
+  if (id.type !== 'ArrayPattern' || init?.type !== 'ArrayExpression') return undefined;
+  return init.elements[id.elements.findIndex((each) => each === definition.name)];
 }
 
 /** Returns the operand of a conversion, or undefined for another expression. */

@@ -7,6 +7,7 @@ import {
   isInfrastructureError,
   isLispingError,
   sumCounters,
+  isAllowed,
   warningsIn,
   withInput,
   type AnyJob,
@@ -98,7 +99,7 @@ export class TaskHost {
     const reads = this.#isClusterClient ? this.#factory.watchers.reportReads({}, this.#locate) : {};
     this.#ofEvaluation = this.#reportUses(reads, files);
     return warningsIn(this.#ofEvaluation).filter(
-      ({ code, severity }) => severity === 'stop' && !allow.includes(code),
+      (warning) => warning.severity === 'stop' && !isAllowed(warning, allow),
     );
   }
 
