@@ -38,6 +38,14 @@ export default read('t', csv({ header: false, schema })).map(${f});`,
       ]),
     ),
   ),
+  'cycle.mjs': `#!/usr/bin/env node\r
+import './other.mjs';
+export function net(gross, tax) {
+  return gross // pre-tax, in cents
+    - tax;
+}
+try { net(1, 2) < net.x.y; } catch ({ stack }) { console.log(/cycle.mjs:[\\d:]+/.exec(stack)[0]); }`,
+  'other.mjs': "import { net } from './cycle.mjs'; console.log(net(10, 3));",
   'package.json': '{ "type": "module" }',
   'doors.mjs': `import { check, run, simulate } from 'lisping';
 import { matchers } from 'lisping/testing';
@@ -63,13 +71,18 @@ beforeAll(() => {
   symlinkSync(join(ROOT, 'packages/cli'), sandbox.file('node_modules/lisping'), 'junction');
 });
 
+async function runWithHook(...args: string[]): Promise<string> {
+  const command = ['--import', 'lisping/register', ...args];
+  return (await promisify(execFile)(process.execPath, command, { cwd: sandbox.file('.') })).stdout;
+}
+
+test('code outside a task runs as without the hook', async () => {
+  expect(await runWithHook('cycle.mjs')).toBe('7\ncycle.mjs:7:25\n');
+});
+
 test.each(CASES)('$code, excused: $isExcused', async (each) => {
   const files = Object.keys(PLACES).map((place) => `${place}-${CASES.indexOf(each)}.ts`);
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    ['--import', 'lisping/register', 'doors.mjs', ...files],
-    { cwd: sandbox.file('.') },
-  );
+  const stdout = await runWithHook('doors.mjs', ...files);
   const results = Object.entries(JSON.parse(stdout) as Record<string, [boolean, unknown]>);
   expect(results).toHaveLength(20);
   for (const [door, [passes, details]] of results) {

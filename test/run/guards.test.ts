@@ -14,7 +14,10 @@ const WRONG: [code: string, expression: string][] = [
   ['DECIMAL_EQUALITY', '{ const price = b.price; return a.price !== price; }'],
   ['DECIMAL_EQUALITY', "a.price === b.price ? '=' : a.price.compare(b.price) > 0 ? '>' : '<'"],
   ['DECIMAL_EQUALITY', 'a.price !== b.price ? a.price.toFixed(1) + b.price.toFixed(1) : null'],
-  ['DECIMAL_EQUALITY', 'a.price.round(2) === a.price'],
+  ['DECIMAL_EQUALITY', 'a.price.times(1) === a.price'],
+  ['DECIMAL_EQUALITY', '{ const [f, g] = [(x) => x.price, () => b.price]; return f(a) !== g(a); }'],
+  ['DECIMAL_EQUALITY', 'a.price !== b.price && a.price.minus(b.price)'],
+  ['DECIMAL_EQUALITY', '{ if (a.on !== b.on) return a.on - b.on; return a.id - b.id; }'],
   ['DECIMAL_EQUALITY', 'a.price === 1.5'],
   ['DECIMAL_EQUALITY', 'a.on === b.on'],
   ['DECIMAL_EQUALITY', '[a.on].includes(b.on)'],
@@ -23,6 +26,7 @@ const WRONG: [code: string, expression: string][] = [
   ['TIME_SPELLING', 'a.at === b.on.toISOString()'],
   ['TIME_SPELLING', 'a.at.slice(0, 10) < b.at'],
   ['OPERAND_TYPES', 'b.at - a.at'],
+  ['OPERAND_TYPES', 'b.at - a.at || a.id - b.id'],
   ['OPERAND_TYPES', '+a.at'],
   ['OPERAND_TYPES', 'a.at > b.on'],
   ['OPERAND_TYPES', 'a.at >= Date.parse(b.at)'],
@@ -34,6 +38,9 @@ const WRONG: [code: string, expression: string][] = [
   ['NULL_AS_ZERO', 'a.gust < b.id ? `under ${b.id}` : null'],
   ['NULL_AS_ZERO', '{ let least = null; return least < b.id; }'],
   ['NULL_AS_ZERO', 'a.gust < 10 && isFinite(a.gust)'],
+  ['NULL_AS_ZERO', 'a.gust !== undefined && a.gust < 10'],
+  ['NULL_AS_ZERO', '{ let gust = a.gust; if (gust < b.id) gust = 0; return gust; }'],
+  ['NULL_AS_ZERO', '[a.gust, b.gust].sort((x, y) => y - x)'],
   ['NULL_AS_ZERO', 'b.gust - a.gust'],
   ['NULL_AS_ZERO', '{ let product = 2; product *= a.gust; return product; }'],
   ['NULL_AS_ZERO', '{ try { return a.gust / 2; } catch { return 0; } }'],
@@ -57,6 +64,14 @@ const RIGHT: [expression: string, value: unknown][] = [
   ["a.id === '1' || a.id === 1", true],
   ["[a.id == '1', a.id === '01', a.id < '5']", [true, false, true]],
   ['Number.isNaN(+a.at)', true],
+  ['{ if (a.price !== b.price) return a.price.compare(b.price); return 0; }', 0],
+  ['a.on === b.on || Math.abs(a.on - b.on) < 1000', true],
+  ['(a.gust < 10 && a.gust !== null) || a.id === 2', false],
+  ['[b].reduce((top, row) => (row.gust > top.gust ? { gust: row.gust } : top), a).gust', 12],
+  [
+    '{ const m = new Map([[1, a.gust]]); if (b.gust > m.get(1)) m.set(1, b.gust); return m.get(1); }',
+    12,
+  ],
   ['a.gust > 0', false],
   ['a.gust <= 10 && a.gust >= 1', false],
   ['a.gust < 10 && Number.isFinite(a.gust)', false],
@@ -107,6 +122,15 @@ ${EXPRESSIONS.map((each) => `(a, b) => ${each},`).join('\n')}
 ];
 export default read('t', csv({ header: true, schema })).groupBy().sortBy('id')
   .flatMapGroups((_, rows, context) => [{ value: cases[context.parameter('case')](...rows) }]);`,
+  'excused.mjs': `import { csv, read } from 'lisping';
+const schema = { id: 'int', at: 'timestamp', on: 'date', gust: 'int?', price: 'decimal(9,2)' };
+const cases = [
+${WRONG.map(([code, each]) => `// lisping-allow LISPING_W_${code}\n(a, b) => ${each},`).join('\n')}
+// lisping-allow LISPING_W_NULL_AS_ZERO
+(a) => a.undeclared < 1,
+];
+export default read('t', csv({ header: true, schema })).groupBy().sortBy('id')
+  .flatMapGroups((_, [a, b]) => [cases.map((each) => each(a, b)).length]);`,
   'a.jsonl': '{"status":"paid","tag":"x"}\n',
   'b.jsonl': '{"status":"open","tags":["y"]}\n',
 });
@@ -136,6 +160,12 @@ test.each(variations(WRONG))('%s stops %s, at its line', async (code, expression
 test.each(variations(RIGHT))('%s passes', async (expression, value) => {
   expect((await evaluate(expression)).warnings).toEqual([]);
   expect(readOutput()).toEqual({ value });
+});
+
+test('a comment excuses each of these stops', async () => {
+  const paths = { input: sandbox.file('in.csv'), output: sandbox.file('out') };
+  const { warnings } = await run(sandbox.file('excused.mjs'), { ...paths, overwrite: true });
+  expect([warnings, readOutput()]).toEqual([[], WRONG.length + 1]);
 });
 
 test("an allowed stop has both values, and leaves JavaScript's result", async () => {

@@ -1,6 +1,7 @@
 // Edits the code that esbuild has generated, and keeps its source map valid. Removed text becomes
 // spaces, so only inserted text moves anything, and only within its line.
 import { decode, encode } from '@jridgewell/sourcemap-codec';
+import { assert } from '@lisping/core';
 import type { AnyNode, Options } from 'acorn';
 
 /**
@@ -48,6 +49,7 @@ export function applyEdits({ code, map }: GeneratedCode, edits: readonly Edit[])
   let edited = '';
   let offset = 0;
   for (const { start, end, text } of sorted) {
+    assert(start >= offset, 'edits do not overlap');
     edited += code.slice(offset, start) + text + code.slice(start, end).replaceAll(/./g, ' ');
     offset = end;
   }

@@ -6,7 +6,8 @@ import { dirname, resolve } from 'node:path';
 
 const TYPESCRIPT_FILE = /\.[cm]?tsx?$/;
 const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?['"](\.\.?\/[^'"]*)['"]/g;
-const COMMENT = /\/\/.*|\/\*[^]*?\*\//g;
+/** A comment, or else a string, in which `//` starts no comment. */
+const COMMENT = /('[^'\n]*'|"[^"\n]*"|`[^`]*`)|\/\/.*|\/\*[^]*?\*\//g;
 /** A member, as in `{ item?: string }`, or a literal, as in `'a' | 'b'`. */
 const DECLARED = /(?:^|[{;,]|readonly)\s*([\w$]+)\??\s*:|['"]([\w$]+)['"]/gm;
 
@@ -33,7 +34,7 @@ export function findDeclaredNames(
 ): Set<string> {
   const findIn = (text: string): string[] =>
     Array.from(
-      text.replaceAll(COMMENT, '').matchAll(DECLARED),
+      text.replaceAll(COMMENT, '$1').matchAll(DECLARED),
       (match) => match[1] ?? match[2]!,
     ).filter((name) => names.has(name));
   // Node loads its TypeScript parser only for a file that may declare one of the names.

@@ -72,8 +72,15 @@ export function guardModule({ code, map }: GeneratedCode, path: string): Generat
     LINE_BREAK,
     (each) => `\\u${each.charCodeAt(0).toString(16)}`,
   );
-  const text = `const ${names}=globalThis.process.getBuiltinModule("vm").runInThisContext(${literal})(globalThis);`;
-  const start = /^#!.*\n/.exec(code)?.[0].length ?? 0;
+  // In a cycle of imports, a function may be called before its module has run. So each guard starts
+  // as a hoisted function that defines the real ones.
+  const statements = [
+    `function ${HOOK}(){${names}=globalThis.process.getBuiltinModule("vm").runInThisContext(${literal})(globalThis)}`,
+    ...plan.names.map((name) => `function ${name}(a,b){${HOOK}();return ${name}(a,b)}`),
+    `${HOOK}();`,
+  ];
+  const text = statements.map((each) => `/* v8 ignore next */${each}`).join('');
+  const start = /^#!.*\r?\n/.exec(code)?.[0].length ?? 0;
   return applyEdits({ code, map: identity }, [{ start, end: start, text }, ...plan.edits]);
 }
 

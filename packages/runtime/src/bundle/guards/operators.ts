@@ -24,7 +24,7 @@ interface Module {
   readonly tree: Tree;
   readonly valueTests: ValueTests;
   /** The result of `findDecidingNulls`, by the chain. */
-  readonly decidingNulls: Map<AnyNode, Set<string>>;
+  readonly decidingNulls: Map<AnyNode, Set<number>>;
   /** Whether an expression or a variable is always a number. */
   readonly numbers: Map<AnyNode | Variable, boolean>;
 }
@@ -33,6 +33,8 @@ interface Module {
 export function findOperators(tree: Tree, nodes: readonly AnyNode[]): GuardedOperator[] {
   const valueTests = new ValueTests(tree, nodes);
   const module: Module = { tree, valueTests, decidingNulls: new Map(), numbers: new Map() };
+  // In the order of their declarations, a long chain of variables needs no deep recursion.
+  for (const node of nodes) if (node.type === 'VariableDeclarator') isNumber(module, node.id);
   return nodes.flatMap((node): GuardedOperator | [] => {
     if (node.type === 'BinaryExpression') return guardBinary(module, node) ?? [];
     if (node.type === 'CallExpression') return guardSearch(module, node) ?? [];
@@ -65,7 +67,7 @@ function guardBinary(module: Module, node: BinaryExpression): GuardedOperator | 
   const { tree, valueTests, decidingNulls } = module;
   const { operator, left, right } = node;
   if (!hasGuard(operator) || (isNumber(module, left) && isNumber(module, right))) return undefined;
-  const start = tree.code.indexOf(operator, left.end);
+  const start = tree.findToken(left.end);
   const guarded = {
     node,
     kind: BINARY[operator],
@@ -80,10 +82,12 @@ function guardBinary(module: Module, node: BinaryExpression): GuardedOperator | 
     const mayBeNull = [0, 1].map((at) => isZeroHarmless(tree, node, at));
     return { ...guarded, site: { operator, mayBeNull, expectsNaN: expectsNaN(tree, node) } };
   }
-  const chain = valueTests.chainOf(node);
-  const deciding = decidingNulls.getOrInsertComputed(chain, () => findDecidingNulls(tree, chain));
+  const deciding = valueTests
+    .listChains(node)
+    .map((chain) => decidingNulls.getOrInsertComputed(chain, () => findDecidingNulls(tree, chain)));
   const mayBeNull = (operand: AnyNode, other: AnyNode): boolean =>
-    deciding.has(tree.keyOf(operand)) || isReplaced(tree, chain, operand, other);
+    deciding.some((keys) => keys.has(tree.keyOf(operand))) ||
+    isReplaced(tree, valueTests.listChains(node).at(-1) ?? node, operand, other);
   const site = { operator, mayBeNull: [mayBeNull(left, right), mayBeNull(right, left)] };
   return { ...guarded, site };
 }
@@ -105,7 +109,7 @@ function guardSearch(
   if (value.type === 'SpreadElement' || isPlain(value) || mayShortCircuit(node)) return undefined;
   if (valueTests.hasSecondTest(node, callee.object, value)) return undefined;
   const edits = [
-    { start: callee.object.end, end: tree.code.indexOf('(', callee.end) + 1, text: ',' },
+    { start: callee.object.end, end: tree.findToken(callee.end) + 1, text: ',' },
     { start: node.end - 1, end: node.end, text: '' },
   ];
   return { node, kind, site: { operator: `${kind}()` }, edits };

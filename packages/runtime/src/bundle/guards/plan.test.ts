@@ -74,3 +74,17 @@ test.each([
     }),
   );
 });
+
+test.each([
+  [
+    'sum',
+    (n: number) => `return ${Array.from({ length: n }, (_, at) => `x.a * ${at}`).join(' + ')};`,
+  ],
+  [
+    'chain of constants',
+    (n: number) =>
+      `const v0 = 1; ${Array.from({ length: n }, (_, at) => `const v${at + 1} = v${at};`).join('')} return x < v${n};`,
+  ],
+])('a generated %s of 4,000 parts gets its guards', (_, write) => {
+  expect(guardsOf(`export function f(x) { ${write(4000)} }`).length).toBeGreaterThan(0);
+});

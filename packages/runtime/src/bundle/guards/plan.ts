@@ -12,9 +12,6 @@ import { findOperators } from './operators.ts';
 import { findReads, listDefinedNames } from './reads.ts';
 import { Tree } from './tree.ts';
 
-/** The nodes at which the analysis of functions looks for a mark. */
-const MARKED = /^(Identifier|(Binary|Call|Member)Expression)$/;
-
 export interface GuardPlan {
   /** Turn expressions into calls of guards, and mark the excused ones. */
   readonly edits: readonly Edit[];
@@ -50,20 +47,23 @@ export function planGuards(code: string, { paths, locate }: Locator): GuardPlan 
   }).filter(({ node }) => !locate(node.start)?.allowed?.includes('LISPING_W_MISSING_COLUMN'));
 
   const wrapped = own.flatMap((node): Wrapped | [] => {
-    const allowed = MARKED.test(node.type) ? locate(node.start)?.allowed : undefined;
+    const allowed = isMarked(tree, node) ? locate(node.start)?.allowed : undefined;
     if (allowed === undefined) return [];
     return { node, opening: ` /*${ALLOW_MARK} ${allowed.join(' ')}*/`, edits: [] };
   });
-  const names = new Set<string>();
+  const names: string[] = [];
+  const uses = new Map<string, number>();
   const definitions: string[] = [];
   for (const { node, kind, site, edits } of [...findOperators(tree, own), ...reads]) {
     const { file = '', line = 0, column = 0, allowed } = locate(node.start) ?? {};
     const property = 'name' in site ? site.name : undefined;
-    let position = `${line}_${column}`;
-    while (names.has(nameGuard(kind, position, property))) position += '_';
-    const name = nameGuard(kind, position, property);
-    const siteName = `${GUARD_PREFIX}site${names.size}`;
-    names.add(name);
+    const position = `${line}_${column}`;
+    const plain = nameGuard(kind, position, property);
+    const earlier = uses.get(plain) ?? 0;
+    uses.set(plain, earlier + 1);
+    const name = earlier === 0 ? plain : nameGuard(kind, `${position}_${earlier}`, property);
+    const siteName = `${GUARD_PREFIX}site${names.length}`;
+    names.push(name);
     definitions.push(
       `${siteName}=${JSON.stringify({ place: `${file}:${line}`, allowed, ...site })}`,
       writeGuard(kind, name, siteName, property),
@@ -77,5 +77,11 @@ export function planGuards(code: string, { paths, locate }: Locator): GuardPlan 
     { start, end: start, text: opening, takesMapping: true },
     ...inner,
   ]);
-  return { edits, names: [...names], definitions, defined, typeFiles };
+  return { edits, names, definitions, defined, typeFiles };
+}
+
+/** Returns true for the nodes at which the analysis of functions looks for a mark. */
+function isMarked(tree: Tree, node: AnyNode): boolean {
+  if (node.type !== 'Identifier') return /^(Binary|Call|Member)Expression$/.test(node.type);
+  return tree.variables.has(node);
 }

@@ -3,6 +3,8 @@ import type { AnyNode, MemberExpression } from 'acorn';
 import type { Variable } from 'eslint-scope';
 import { isNode } from '../code-edits.ts';
 
+const TRIVIA = /(?:\s+|\/\/.*|\/\*[^]*?\*\/)*/y;
+
 export class Tree {
   readonly code: string;
   /** All nodes. A parent comes before its children. */
@@ -10,7 +12,8 @@ export class Tree {
   /** The variable of each identifier. A global variable has no entry. */
   readonly variables: ReadonlyMap<object, Variable>;
   readonly #parents = new Map<AnyNode, AnyNode>();
-  readonly #ids = new Map<unknown, number>();
+  readonly #keys = new Map<AnyNode, number>();
+  readonly #identities = new Map<unknown, number>();
 
   constructor(code: string, program: AnyNode, variables: ReadonlyMap<object, Variable>) {
     this.code = code;
@@ -32,6 +35,13 @@ export class Tree {
     return parent !== undefined && isWrapper(parent) ? this.parentOf(parent) : parent;
   }
 
+  /** Returns the offset of the first token from `offset` on. An imported module has its comments. */
+  findToken(offset: number): number {
+    TRIVIA.lastIndex = offset;
+    TRIVIA.test(this.code);
+    return TRIVIA.lastIndex;
+  }
+
   /** Returns the identifiers that read or assign the variable of an identifier. */
   listReferences(identifier: AnyNode): AnyNode[] {
     const references = this.variables.get(identifier)?.references ?? [];
@@ -42,16 +52,29 @@ export class Tree {
    * Returns a key that is equal for two spellings of one value, such as `a.b` and `(a?.b)`, or `1`
    * and `'1'`. A variable counts by its declaration, so no name can change a verdict.
    */
-  keyOf(expression: AnyNode): string {
+  keyOf(expression: AnyNode): number {
     const node = unwrap(expression);
-    if (node.type === 'Literal') return JSON.stringify(String(node.value));
+    return this.#keys.getOrInsertComputed(node, () => {
+      const identity = this.#identify(node);
+      return this.#identities.getOrInsert(identity, this.#identities.size);
+    });
+  }
+
+  #identify(node: AnyNode): unknown {
+    const join = (head: string, parts: readonly AnyNode[]): string =>
+      `${head} ${parts.map((part) => this.keyOf(part)).join()}`;
+    if (node.type === 'Identifier') return this.variables.get(node) ?? `global ${node.name}`;
+    if (node.type === 'PrivateIdentifier') return `#${node.name}`;
+    if (node.type === 'Literal') return `literal ${String(node.value)}`;
     if (node.type === 'ThisExpression') return 'this';
-    if (node.type === 'MemberExpression')
-      return `${this.keyOf(node.object)}[${JSON.stringify(nameOf(node)) ?? this.keyOf(node.property)}]`;
-    if (node.type === 'CallExpression')
-      return `${this.keyOf(node.callee)}(${node.arguments.map((each) => this.keyOf(each)).join()})`;
-    const identity = node.type === 'Identifier' ? (this.variables.get(node) ?? node.name) : node;
-    return String(this.#ids.getOrInsert(identity, this.#ids.size));
+    if (node.type === 'CallExpression') return join('()', [node.callee, ...node.arguments]);
+    if (node.type === 'BinaryExpression' || node.type === 'LogicalExpression')
+      return join(node.operator, [node.left, node.right]);
+    if (node.type !== 'MemberExpression') return node;
+    const name = nameOf(node);
+    return name === undefined
+      ? join('[]', [node.object, node.property])
+      : join(`.${name}`, [node.object]);
   }
 
   isSame(a: AnyNode, b: AnyNode): boolean {
@@ -87,4 +110,27 @@ function isWrapper(
   node: AnyNode,
 ): node is Extract<AnyNode, { type: 'ParenthesizedExpression' | 'ChainExpression' }> {
   return node.type === 'ParenthesizedExpression' || node.type === 'ChainExpression';
+}
+
+/** Returns `name` for the callee `a.name`, and an empty text for one that is no method. */
+export function methodOf(callee: AnyNode): string {
+  const node = unwrap(callee);
+  return (node.type === 'MemberExpression' && nameOf(node)) || '';
+}
+
+/** Returns the last statement of a block, or any other node as it is. */
+export function lastStatementOf(node: AnyNode): AnyNode {
+  return node.type === 'BlockStatement' ? (node.body.at(-1) ?? node) : node;
+}
+
+/** Returns the value of a branch: that of its `return`, or the branch itself. */
+export function resultOf(branch: AnyNode): AnyNode {
+  const last = lastStatementOf(branch);
+  return last.type === 'ReturnStatement' ? (last.argument ?? last) : last;
+}
+
+export function findNextStatement(tree: Tree, statement: AnyNode): AnyNode | undefined {
+  const block = tree.parentOf(statement);
+  if (block?.type !== 'BlockStatement') return undefined;
+  return block.body.find(({ start }) => start > statement.start);
 }

@@ -5,9 +5,18 @@
 // selects for operands that differ. All tests are indexed once by their operands, so the time is
 // linear in the length of a function.
 import type { AnyNode, BinaryExpression, CallExpression, VariableDeclarator } from 'acorn';
-import { compareStrings, Decimal } from '@lisping/core';
+import { Decimal } from '@lisping/core';
 import { countBelow } from './locator.ts';
-import { contains, isNullish, nameOf, unwrap, type Tree } from './tree.ts';
+import {
+  contains,
+  findNextStatement,
+  isNullish,
+  lastStatementOf,
+  methodOf,
+  resultOf,
+  unwrap,
+  type Tree,
+} from './tree.ts';
 
 /** The methods of a Decimal that tell its value. The others compute a new Decimal. */
 const VALUE_METHOD = /^(compare|to[A-Z])/;
@@ -36,44 +45,49 @@ export class ValueTests {
   readonly #tree: Tree;
   /** The sorted offsets of the tests, by their strength and their operands. */
   readonly #offsets = new Map<string, number[]>();
-  /** The outermost expression of each chain of `||` or `&&`, by each of its links. */
-  readonly #chains = new Map<AnyNode, AnyNode>();
+  readonly #chains = new Map<AnyNode, readonly AnyNode[]>();
 
   constructor(tree: Tree, nodes: readonly AnyNode[]) {
     this.#tree = tree;
     for (const node of nodes) {
       const parent = tree.parentOf(node);
-      if (parent?.type === 'LogicalExpression') this.#chains.set(node, this.chainOf(parent));
+      if (parent?.type === 'LogicalExpression') {
+        const outer = this.listChains(parent);
+        const above = tree.parentOf(parent);
+        const isLink = above?.type === 'LogicalExpression' && above.operator === parent.operator;
+        this.#chains.set(node, isLink ? outer : [parent, ...outer]);
+      }
       if (node.type === 'BinaryExpression') this.#addOperator(node);
       if (node.type === 'CallExpression') this.#addCall(node);
     }
     for (const offsets of this.#offsets.values()) offsets.sort((a, b) => a - b);
   }
 
-  /** Returns the whole chain of logical operators around an expression, or the expression. */
-  chainOf(node: AnyNode): AnyNode {
-    return this.#chains.get(node) ?? node;
+  /** Returns the chains of `||` or of `&&` directly around an expression, the innermost first. */
+  listChains(node: AnyNode): readonly AnyNode[] {
+    return this.#chains.get(node) ?? [];
   }
 
   /** `test` is an equality of `a` and `b`, or a search of the list `a` for `b`. */
   hasSecondTest(test: AnyNode, a: AnyNode, b: AnyNode): boolean {
     // `value === +value` and `timestamp(text) === text` ask for the type or the spelling.
-    if (this.#subjectOf(a) === this.#subjectOf(b) && !this.#tree.isSame(a, b)) return true;
-    const chain = this.chainOf(test);
+    const converts = (one: AnyNode, other: AnyNode): boolean =>
+      !this.#tree.isSame(one, other) && this.#subjectOf(one, false) === this.#tree.keyOf(other);
+    if (converts(a, b) || converts(b, a)) return true;
+    const chain = this.listChains(test).at(-1) ?? test;
     const { differing, result } = this.#findBranches(test, chain);
-    const spans = [
+    const beside = [
       { start: chain.start, end: test.start },
       { start: test.end, end: chain.end },
-      differing,
     ];
-    const count = (strength: Strength, operands = [a, b]): number =>
+    const count = (strength: Strength, operands = [a, b], spans = [...beside, differing]): number =>
       spans.reduce((sum, span) => sum + this.#count(strength, operands, span), 0);
     // A comparator returns 0 for equal operands, and otherwise whatever it computes from both.
     const isShortcut = result !== undefined && /^(0|true|false)$/.test(this.#textOf(result));
     // The sum of no Decimals is the number 0, which `total === 0 ? … : total.plus(…)` tells apart.
     const sum = this.#textOf(b) === '0' ? a : this.#textOf(a) === '0' ? b : undefined;
     return (
-      count('equal') > 0 ||
+      count('equal') + count('other', [a, b], beside) > 0 ||
       count('order') > 1 ||
       (isShortcut && count('order') + count('other') > 0) ||
       (sum !== undefined && count('other', [sum]) > 0)
@@ -90,8 +104,10 @@ export class ValueTests {
     // After an early return, the rest of the block is the other branch.
     const isExit = EXIT.test(lastStatementOf(consequent).type);
     const rest = isExit && block !== undefined ? { start: consequent.end, end: block.end } : null;
-    if (test.type === 'BinaryExpression' && test.operator.startsWith('!'))
-      return { differing: consequent, result: alternate ? resultOf(alternate) : undefined };
+    if (test.type === 'BinaryExpression' && test.operator.startsWith('!')) {
+      const equal = alternate ?? (isExit ? findNextStatement(this.#tree, choice) : undefined);
+      return { differing: consequent, result: equal && resultOf(equal) };
+    }
     return { differing: rest ?? alternate ?? none.differing, result: resultOf(consequent) };
   }
 
@@ -107,6 +123,8 @@ export class ValueTests {
     const callee = unwrap(node.callee);
     const receiver = callee.type === 'MemberExpression' ? [callee.object] : [];
     if (receiver.length > 0) this.#add('other', receiver, node);
+    if (computesDecimal(callee) || this.#tree.parentOf(node)?.type === 'ExpressionStatement')
+      return;
     const operands = [...receiver, ...node.arguments].slice(0, OPERANDS_MAX);
     const strength = this.#judgeResult(node);
     for (const [at, one] of operands.entries())
@@ -114,12 +132,13 @@ export class ValueTests {
   }
 
   /** The use of a call's result decides what the call tells about its operands. */
-  #judgeResult(call: AnyNode): Strength {
+  #judgeResult(call: CallExpression): Strength {
     const parent = this.#tree.parentOf(call);
     if (parent === undefined) return 'other';
     if (parent.type === 'BinaryExpression' && /^[<>]/.test(parent.operator)) return 'order';
     const isCondition =
       parent.type === 'LogicalExpression' ||
+      (parent.type === 'VariableDeclarator' && methodOf(call.callee) === 'compare') ||
       ('operator' in parent && /^(!|[=!]==?)$/.test(parent.operator)) ||
       ('test' in parent && contains(parent.test ?? call, call));
     return isCondition ? 'equal' : 'other';
@@ -135,7 +154,7 @@ export class ValueTests {
   }
 
   #keyOf(strength: Strength, operands: readonly AnyNode[]): string {
-    return [strength, ...operands.map((each) => this.#subjectOf(each)).sort(compareStrings)].join(
+    return [strength, ...operands.map((each) => this.#subjectOf(each)).sort((a, b) => a - b)].join(
       ' ',
     );
   }
@@ -144,7 +163,7 @@ export class ValueTests {
    * Returns the key of the value that an expression converts: that of `a` for `+a`, `String(a)`,
    * `a.getTime()`, and a constant with such a value.
    */
-  #subjectOf(expression: AnyNode, followsVariable = true): string {
+  #subjectOf(expression: AnyNode, followsVariable = true): number {
     const node = unwrap(expression);
     const inner = findConverted(node);
     if (inner !== undefined) return this.#subjectOf(inner, followsVariable);
@@ -174,21 +193,13 @@ function findConverted(node: AnyNode): AnyNode | undefined {
   if (node.type === 'UnaryExpression') return node.operator === '+' ? node.argument : undefined;
   if (node.type !== 'CallExpression' && node.type !== 'NewExpression') return undefined;
   const callee = unwrap(node.callee);
-  const method = (callee.type === 'MemberExpression' && nameOf(callee)) || '';
-  if (Object.hasOwn(Decimal.prototype, method) && !VALUE_METHOD.test(method)) return undefined;
-  const [first, second] = node.arguments;
-  if (callee.type === 'MemberExpression' && (first === undefined || first.type === 'Literal'))
-    return callee.object;
-  return second === undefined && method !== 'compare' ? first : undefined;
+  if (computesDecimal(callee) || methodOf(callee) === 'compare') return undefined;
+  const operands = node.arguments.filter(({ type }) => type !== 'Literal');
+  if (operands.length === 0) return callee.type === 'MemberExpression' ? callee.object : undefined;
+  return operands.length === 1 ? operands[0] : undefined;
 }
 
-/** Returns the last statement of a block, or any other node as it is. */
-export function lastStatementOf(node: AnyNode): AnyNode {
-  return node.type === 'BlockStatement' ? (node.body.at(-1) ?? node) : node;
-}
-
-/** Returns the value of a branch: that of its `return`, or the branch itself. */
-export function resultOf(branch: AnyNode): AnyNode {
-  const last = lastStatementOf(branch);
-  return last.type === 'ReturnStatement' ? (last.argument ?? last) : last;
+function computesDecimal(callee: AnyNode): boolean {
+  const method = methodOf(callee);
+  return Object.hasOwn(Decimal.prototype, method) && !VALUE_METHOD.test(method);
 }
