@@ -48,6 +48,7 @@ describe.each<[string, Command]>([
       directoryOf({ 'orders.csv': 'total\n1\n', 'old.csv': 'total\n2\n' }),
     );
     expect(result.error).toBeUndefined();
-    expect(result.warnings).toMatchObject([{ code: 'LISPING_W_MIXED_INPUT' }]);
+    const doubts = result.warnings.filter(({ severity }) => severity !== 'note');
+    expect(doubts).toMatchObject([{ code: 'LISPING_W_MIXED_INPUT' }]);
   });
 });

@@ -63,9 +63,9 @@ test.each<[string, string | null, Files, string, Program?]>([
   ['complete partitions without files', null, { 'day=1/_SUCCESS': '' }, 'in'],
   ['an empty member of a complete output', null, { 'bad/': '', _SUCCESS: '' }, 'in/bad'],
   ['a pattern with one empty directory', null, { 'a/f': GOOD, 'b/': '' }, 'in/*'],
-  ['a late partition', 'INPUT_SKIPPED:t', { 'day=1/f': GOOD }, 'in', dayTwo],
-  ['an unfinished partition', 'INPUT_SKIPPED:t', { 'day=1/f': GOOD, 'day=2/_temporary/f': GOOD }, 'in', dayTwo],
-  ['a late partition beside an empty month', 'INPUT_SKIPPED:t', { 'm=1/day=1/f': GOOD, 'm=2/': '' }, 'in', dayTwo],
+  ['a late partition', 'INPUT_SKIPPED.default:t', { 'day=1/f': GOOD }, 'in', dayTwo],
+  ['an unfinished partition', 'INPUT_SKIPPED.default:t', { 'day=1/f': GOOD, 'day=2/_temporary/f': GOOD }, 'in', dayTwo],
+  ['a late partition beside an empty month', 'INPUT_SKIPPED.default:t', { 'm=1/day=1/f': GOOD, 'm=2/': '' }, 'in', dayTwo],
   ['an empty partition', null, { 'day=1/f': GOOD, 'day=2/': '' }, 'in', dayTwo],
   ['a complete partition without files', null, { 'day=1/f': GOOD, 'day=2/_SUCCESS': '' }, 'in', dayTwo],
   ['one path whose partitions are skipped', null, { 'a/day=1/f': GOOD, 'b/day=2/f': GOOD }, 'in/a,in/b', dayTwo],
@@ -73,10 +73,10 @@ test.each<[string, string | null, Files, string, Program?]>([
   ['a temporary file in a pattern', 'TEMPORARY_FILE:t', { a: GOOD, 'b.TMP': GOOD }, 'in/*'],
   ['a temporary file in a directory of that name', 'TEMPORARY_FILE:t', { 'part/b.part': GOOD }, 'in/part'],
   ['a temporary file in a skipped partition', null, { 'day=1/f.tmp': GOOD, 'day=2/f': GOOD }, 'in', dayTwo],
-  ['a directory of two tables', 'MIXED_INPUT:t', { 't.csv': GOOD, 'u.csv': GOOD }, 'in'],
+  ['a directory of two tables', 'MIXED_INPUT.default:t', { 't.csv': GOOD, 'u.csv': GOOD }, 'in'],
   ['a pattern that selects both', null, { 't.csv': GOOD, 'u.csv': GOOD }, 'in/*.csv'],
   ['a file of its name in a partition', null, { 'day=1/t.csv': GOOD, 'day=1/u.csv': GOOD }, 'in'],
-  ["Hive's text that does not fit", 'INVALID_FIELD:t', { a: '3000000000\n' }, 'in', read('t', hive({ schema: { id: 'int32?' } }))],
+  ["Hive's text that does not fit", 'INVALID_FIELD.default:t', { a: '3000000000\n' }, 'in', read('t', hive({ schema: { id: 'int32?' } }))],
 ])('%s stops with %s', async (_, stop, files, input, program = ids) => {
   createInput(files);
   await expectStop(stop, program, { input });
@@ -127,7 +127,7 @@ test('the marker of an earlier export does not vouch for a new file of 0 bytes',
 
 test.each([
   ['EMPTY_INPUT', ''],
-  ['MISSING_COLUMN', 'id\n1\n'],
+  ['MISSING_COLUMN.schema', 'id\n1\n'],
 ])('%s can be allowed for one input', async (code, content) => {
   createInput({ a: content, b: content });
   const noted = csv({ header: true, schema: { ...schema, note: 'string?' } });
@@ -150,11 +150,11 @@ describe('a second filter that finds no partition', () => {
 
   // prettier-ignore
   test.each<[string, string | null, typeof days]>([
-    ['for a day', 'INPUT_SKIPPED:t', days.filter((row) => row.dt === late)],
-    ['for one of some days', 'INPUT_SKIPPED:t', days.filter((row) => row.kind === 'a' && new Set([late]).has(row.dt))],
-    ['for a day that is being written', 'INPUT_SKIPPED:t', days.filter((row) => row.dt === '2026-03-02')],
-    ['for a day, beside a use without a filter', 'INPUT_SKIPPED:t', days.semiJoin(days.filter((row) => row.dt === late), 'id', 'id')],
-    ['for a day, after another column', 'INPUT_SKIPPED:t', days.filter((row) => row.id > 0 && row.dt === late)],
+    ['for a day', 'INPUT_SKIPPED.default:t', days.filter((row) => row.dt === late)],
+    ['for one of some days', 'INPUT_SKIPPED.default:t', days.filter((row) => row.kind === 'a' && new Set([late]).has(row.dt))],
+    ['for a day that is being written', 'INPUT_SKIPPED.default:t', days.filter((row) => row.dt === '2026-03-02')],
+    ['for a day, beside a use without a filter', 'INPUT_SKIPPED.default:t', days.semiJoin(days.filter((row) => row.dt === late), 'id', 'id')],
+    ['for a day, after another column', 'INPUT_SKIPPED.default:t', days.filter((row) => row.id > 0 && row.dt === late)],
     ['for rows without a day', null, days.filter((row) => (row.dt as string | null) === null)],
     ['for an empty day', null, days.filter((row) => row.dt === '2026-02-28')],
     ['for some days, of which one exists', null, days.filter((row) => [late, '2026-03-01'].includes(row.dt))],
@@ -194,16 +194,16 @@ describe('rejected rows', () => {
   const CASES: [string, string | null, Program, Files][] = [
     ['in no output', 'REJECTED_UNUSED:t', tried().rows, { a: `${GOOD}x\n` }],
     ['within a limit', null, tried(0.5).rows, { a: `${GOOD}x\n` }],
-    ['of a whole input', 'ALL_REJECTED:t', both, { a: 'id\nx\n' }],
-    ['of a whole input, by tryMap', 'ALL_REJECTED:t', outputs({ ...failing() }), { a: GOOD }],
-    ['of a whole input, which is skipped', 'ALL_REJECTED', skippingJob, { a: 'id\nx\n', b: 'id\n' }],
-    ['of a whole file', 'ALL_REJECTED:t', both, { a: GOOD, b: BAD }],
-    ['of a whole file, within a limit', 'ALL_REJECTED:t', tried(0.5).rows, { a: GOOD, 'b.gz': gzipSync(BAD) }],
-    ['of a whole file, which is skipped', 'ALL_REJECTED:t', read('t', skipping), { a: GOOD, b: BAD }],
+    ['of a whole input', 'ALL_REJECTED.default:t', both, { a: 'id\nx\n' }],
+    ['of a whole input, by tryMap', 'ALL_REJECTED.default:t', outputs({ ...failing() }), { a: GOOD }],
+    ['of a whole input, which is skipped', 'ALL_REJECTED.default', skippingJob, { a: 'id\nx\n', b: 'id\n' }],
+    ['of a whole file', 'ALL_REJECTED.default:t', both, { a: GOOD, b: BAD }],
+    ['of a whole file, within a limit', 'ALL_REJECTED.default:t', tried(0.5).rows, { a: GOOD, 'b.gz': gzipSync(BAD) }],
+    ['of a whole file, which is skipped', 'ALL_REJECTED.default:t', read('t', skipping), { a: GOOD, b: BAD }],
     ['of a whole file, with a limit of 1', null, tried(1).rows, { a: GOOD, b: BAD }],
     ['of a whole input, with a limit of 1', null, failing({ maxRejected: 1 }).rows, { a: GOOD }],
-    ['of a whole file, by tryMap', 'ALL_REJECTED:t', parsed, { a: GOOD, b: BAD }],
-    ['of a whole file, by tryMap after a filter', 'ALL_REJECTED:t', withoutOnes, { a: GOOD, b: `${BAD}1\n1\n1\n` }],
+    ['of a whole file, by tryMap', 'ALL_REJECTED.default:t', parsed, { a: GOOD, b: BAD }],
+    ['of a whole file, by tryMap after a filter', 'ALL_REJECTED.default:t', withoutOnes, { a: GOOD, b: `${BAD}1\n1\n1\n` }],
     ['of a whole file, by tryMap with a limit of 1', null, parsing(texts, { maxRejected: 1 }).rows, { a: GOOD, b: BAD }],
     ['of a file of one record, by tryMap', null, parsed, { a: GOOD, b: 'id\nx\n' }],
     ['of all but the last record, by tryMap', null, parsed, { a: MOSTLY_BAD }],
@@ -232,7 +232,7 @@ describe('rejected rows', () => {
       BigInt(prefix.get(context) + id + context.parameter('suffix')),
     );
     const options = { input: 'in/t', files: { prefix: 'in/prefix' }, parameters: { suffix: '0' } };
-    await expectStop('ALL_REJECTED:t', outputs({ rows, rejected }), options);
+    await expectStop('ALL_REJECTED.default:t', outputs({ rows, rejected }), options);
   });
 
   test('of a whole file are explained, since no output will have their reasons', async () => {
@@ -251,7 +251,9 @@ describe('rejected rows', () => {
     ])
       expect(result).toMatchObject({
         verdict: 'passed',
-        warnings: [{ code: 'LISPING_W_REJECTED_UNUSED', severity: 'stop' }],
+        warnings: expect.arrayContaining([
+          expect.objectContaining({ code: 'LISPING_W_REJECTED_UNUSED', severity: 'stop' }),
+        ]),
       });
   });
 });

@@ -70,7 +70,7 @@ describe.each([
   test.each([
     ['countsPerMap', countsPerMap, onLines, 'LISPING_W_PROPERTY'],
     ['numbersPerReduce', numbersPerReduce, onLines, 'LISPING_W_PROPERTY'],
-    ['readsRemoved', readsRemoved, onRows, 'LISPING_W_MISSING_COLUMN'],
+    ['readsRemoved', readsRemoved, onRows, 'LISPING_W_MISSING_COLUMN.row'],
   ] as const)(
     'fails on the warning of %s, unless it is allowed',
     async (id, program, options, code) => {
@@ -79,7 +79,8 @@ describe.each([
       expect(result.pass).toBe(false);
       expect(result.message()).toContain(`allow: ['${code}']`);
       expect(result.message()).toContain(placeOf(`const ${id}`));
-      expect((await match(program, { ...options, allow: [code] })).pass).toBe(true);
+      const allow = [code, 'LISPING_W_NO_GUARDS'] as const;
+      expect((await match(program, { ...options, allow })).pass).toBe(true);
       expect(warn).not.toHaveBeenCalled();
     },
   );
@@ -158,7 +159,8 @@ describe('a difference between two jobs', () => {
       },
     });
     const { warnings } = await check(pipeline([copies, next]), { input, seed: 1 });
-    expect(warnings.map((warning) => warning.code)).toEqual([code]);
+    // These tests import their programs without the plugin.
+    expect(warnings.map((warning) => warning.code)).toEqual(['LISPING_W_NO_GUARDS', code]);
   });
 });
 

@@ -2,7 +2,7 @@
 //
 //   // lisping-allow LISPING_W_DECIMAL_EQUALITY: this asks for the same object.
 //   const isLast = time === last;
-import { LINE_WARNINGS, LispingError, suggestName, WARNINGS } from '@lisping/core';
+import { LINE_WARNINGS, LispingError, shellCommand, suggestName, WARNINGS } from '@lisping/core';
 import { LINE_BREAK } from '../code-edits.ts';
 
 const COMMENT = /^\s*\/\/\s*lisping-allow(?![\w-])\s*(\w*)/;
@@ -40,7 +40,7 @@ function assertExcusable(
     ? `A comment cannot allow ${code}, which is not about what one line computes`
     : `Cannot allow "${code}", which is not the code of a warning`;
   const hint = isKnown
-    ? `Remove the comment, and pass \`--allow ${code}\`.`
+    ? `Remove the comment, and pass ${shellCommand`--allow ${code}`}.`
     : suggestName(code, LINE_WARNINGS);
   throw new LispingError('LISPING_E_JOB_COMPILE', message, { where, hint });
 }
