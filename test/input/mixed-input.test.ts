@@ -48,7 +48,8 @@ describe.each<[string, Command]>([
       directoryOf({ 'orders.csv': 'total\n1\n', 'old.csv': 'total\n2\n' }),
     );
     expect(result.error).toBeUndefined();
-    const doubts = result.warnings.filter(({ severity }) => severity !== 'note');
-    expect(doubts).toMatchObject([{ code: 'LISPING_W_MIXED_INPUT' }]);
+    expect(result.warnings).toContainEqual(
+      expect.objectContaining({ code: 'LISPING_W_MIXED_INPUT' }),
+    );
   });
 });

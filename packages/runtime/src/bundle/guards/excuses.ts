@@ -17,7 +17,7 @@ import {
 const STATEMENTS_MAX = 16;
 const NUMBER_TEST = /^is(NaN|Finite|(Safe)?Integer)$/;
 
-/** Returns true if a result that is NaN is tested, or is a conversion with a fallback: `+text || 0`. */
+/** Returns true if a result is tested for NaN, or is a conversion with a fallback: `+text || 0`. */
 export function expectsNaN(tree: Tree, operation: AnyNode): boolean {
   // In `b.at - a.at || a.id - b.id`, the `||` is there for a difference of 0.
   const isConversion = operation.type !== 'BinaryExpression' || operation.right.type === 'Literal';

@@ -35,7 +35,7 @@ export class Tree {
     return parent !== undefined && isWrapper(parent) ? this.parentOf(parent) : parent;
   }
 
-  /** Returns the offset of the first token from `offset` on. An imported module has its comments. */
+  /** Returns the offset of the first token from `offset` on. An imported module has comments. */
   findToken(offset: number): number {
     TRIVIA.lastIndex = offset;
     TRIVIA.test(this.code);
