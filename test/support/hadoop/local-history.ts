@@ -1,8 +1,10 @@
 // Writes the history file that YARN's application master would have written for a job of the local
 // runner. It takes the counters from the log of the `hadoop` command, on standard input.
 //
-//   node local-history.ts WEBHDFS_URL_OF_THE_FILE < LOG
+//   node local-history.ts NAMENODE USER PATH < LOG
+import { dirname } from 'node:path/posix';
 import { text } from 'node:stream/consumers';
+import { webHdfs } from '@lisping/storage/hdfs';
 import {
   historyFile,
   jobFinished,
@@ -26,6 +28,10 @@ const counters = [...listed.matchAll(/^\t(\S.*)\n((?:\t\t.*\n)*)/gm)].flatMap(([
     total: Number(total),
   })),
 );
-const body = historyFile([jobFinished(counters)]);
-const response = await fetch(process.argv[2]!, { method: 'PUT', body });
-if (!response.ok) throw new Error(`Cannot write the history file: ${await response.text()}`);
+const maps = Number(/number of splits:(\d+)/.exec(log)![1]);
+const [nameNode = '', user = '', path = ''] = process.argv.slice(2);
+// Unlike a plain request, the client waits until the file is closed, as the master does.
+const hdfs = webHdfs({ nameNodes: [nameNode], user });
+await hdfs.mkdirs(dirname(path));
+await hdfs.create(path, Buffer.from(historyFile([jobFinished(counters, maps)])));
+await hdfs.close();

@@ -38,7 +38,7 @@ for word in "$@"; do
     echo "Submitted application application_0_$$" >&2
   elif [[ "$word" = yarn.app.mapreduce.am.staging-dir=* ]]; then
     user=\${HADOOP_USER_NAME:-$(id -un)}
-    history="\${word#*=}/$user/.staging/job_0_$$/job_0_$$_1.jhist?op=CREATE&user.name=$user"
+    history="\${word#*=}/$user/.staging/job_0_$$/job_0_$$_1.jhist"
     words+=("$word")
   elif [[ "$word" = mapreduce.job.maps=* ]]; then
     words+=("requested.$word")
@@ -56,7 +56,7 @@ export JDK_JAVA_OPTIONS="-Dlog4j.configuration=file:${home}/log4j.properties"
 [ -n "$history" ] || exec "${command}" "\${words[@]}"
 set -o pipefail
 "${command}" "\${words[@]}" 2>&1 | tee log || exit
-"${process.execPath}" "${HISTORY_WRITER}" "${nameNode}/webhdfs/v1$history" < log
+"${process.execPath}" "${HISTORY_WRITER}" "${nameNode}" "$user" "$history" < log
 `;
   mkdirSync(join(home, 'bin'), { recursive: true });
   writeFileSync(join(home, 'bin/hadoop'), script, { mode: 0o755 });

@@ -55,10 +55,26 @@ test.each([
   expect((await history.readEnding())?.finalStatus ?? null).toBe(finalStatus);
 });
 
+test('a job without tasks needs no counters', async () => {
+  const { history } = await historyWith({ 1: historyFile([jobFinished([], 0)]) });
+  expect(await history.readCounters()).toEqual([]);
+});
+
 test('asks again for the counters after an error of the NameNode', async () => {
   const { cluster, history } = await historyWith({ 1: FINISHED });
   let requests = 0;
   cluster.intercept = () => (++requests === 1 ? [503] : undefined);
+  expect(await history.readCounters()).toEqual(COUNTERS);
+});
+
+test('asks again for the counters if the file grows while it is read', async () => {
+  const { cluster, history } = await historyWith({ 1: FINISHED.slice(0, -20) });
+  cluster.intercept = ({ query }) => {
+    if (query.get('op') !== 'OPEN') return undefined;
+    cluster.intercept = () => undefined;
+    cluster.hdfs.write('/job/job_1_1_1.jhist', FINISHED);
+    return undefined;
+  };
   expect(await history.readCounters()).toEqual(COUNTERS);
 });
 

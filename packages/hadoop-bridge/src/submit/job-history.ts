@@ -11,7 +11,7 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { compareStrings } from '@lisping/core';
+import { compareStrings, isLispingError } from '@lisping/core';
 import { exists, type FileStatus, type Hdfs } from '@lisping/storage/hdfs';
 import * as v from 'valibot';
 import type { ContainerRef } from '../yarn/container-log.ts';
@@ -69,12 +69,19 @@ export class JobHistory {
   /** Returns null if the job has not ended, or if its master did not live to record that. */
   async readEnding(): Promise<Ending | null> {
     const file = await this.#findFile();
-    const event = file && parseEvent(await this.#readLastLine(file));
+    const line = await (file && this.#readLastLine(file))?.catch((error: unknown) => {
+      // The master is still writing the file.
+      if (isLispingError(error) && error.code === 'LISPING_E_INPUT_CHANGED') return undefined;
+      throw error;
+    });
+    const event = parseEvent(line ?? '');
     if (v.is(JOB_FINISHED, event)) {
       const counters = event.totalCounters.groups.flatMap(({ name: group, counts }) =>
         counts.map(({ name, value }) => ({ group, name, total: value })),
       );
-      const known = counters.length > 0 ? counters : null;
+      // A pass whose filters skip all partitions has no task, and so nothing to count.
+      const hasTasks = event.finishedMaps + event.finishedReduces > 0;
+      const known = counters.length === 0 && hasTasks ? null : counters;
       return { state: 'FINISHED', finalStatus: 'SUCCEEDED', diagnostics: '', counters: known };
     }
     if (!v.is(JOB_ENDED, event)) return null;
@@ -163,6 +170,8 @@ const LINE = v.pipe(
 
 const COUNTER = v.object({ name: v.string(), value: v.number() });
 const JOB_FINISHED = v.object({
+  finishedMaps: v.number(),
+  finishedReduces: v.number(),
   totalCounters: v.object({
     groups: v.array(v.object({ name: v.string(), counts: v.array(COUNTER) })),
   }),

@@ -11,12 +11,16 @@ export function historyEvent(type: string, record: string, fields: object): obje
   return { type, event: { [`org.apache.hadoop.mapreduce.jobhistory.${record}`]: fields } };
 }
 
-export function jobFinished(counters: readonly HadoopCounter[]): object {
+export function jobFinished(counters: readonly HadoopCounter[], finishedMaps = 1): object {
   const groups = counters.map(({ group, name, total }) => ({
     name: group,
     counts: [{ name, value: total }],
   }));
-  return historyEvent('JOB_FINISHED', 'JobFinished', { totalCounters: { groups } });
+  return historyEvent('JOB_FINISHED', 'JobFinished', {
+    finishedMaps,
+    finishedReduces: 0,
+    totalCounters: { groups },
+  });
 }
 
 export function jobEnded(jobStatus: string, diagnostics?: string): object {
