@@ -37,7 +37,9 @@ test(
     const paths = [`--input=${input}`, `--output=${output}`, '--fetch=out'];
     const site = ['--via=http', `--resource-manager=${cluster.resourceManager}`, '--local-bytes=0'];
     const words = ['submit', 'held.ts', ...paths, ...site, '--reduces=1', '--json'];
-    const submitted = sandbox.lispingWithEnv(environmentOf('http'), ...words);
+    // The reducer looks for `hold`, which the client had, and which this test then removes.
+    const allow = '--allow=LISPING_W_UNBUNDLED.lost-file';
+    const submitted = sandbox.lispingWithEnv(environmentOf('http'), ...words, allow);
     // `reduce` is called only after the map task has finished.
     const early = await Promise.race([
       submitted,
