@@ -29,7 +29,9 @@ export async function withTerminal(
   writeFileSync(sandbox.file('slow.ts'), heldBy(sandbox.file('hold')));
   const words = ['submit', 'slow.ts', '--input', fixture.input, '--output', fixture.output];
   const site = ['--via', 'http', '--resource-manager', cluster.resourceManager];
-  const command = [process.execPath, BIN, ...words, ...site].join(' ');
+  // The task looks for `hold`, which the client had, and which `release` removes.
+  const allow = '--allow=LISPING_W_UNBUNDLED.lost-file';
+  const command = [process.execPath, BIN, ...words, ...site, allow].join(' ');
   const child = spawn('script', ['--quiet', '--flush', '--return', '-c', command, '/dev/null'], {
     cwd: sandbox.path,
     env: { ...process.env, HADOOP_USER_NAME: fixture.user, NO_COLOR: '1', TERM: 'dumb' },
