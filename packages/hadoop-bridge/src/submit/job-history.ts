@@ -68,13 +68,7 @@ export class JobHistory {
 
   /** Returns null if the job has not ended, or if its master did not live to record that. */
   async readEnding(): Promise<Ending | null> {
-    const file = await this.#findFile();
-    const line = await (file && this.#readLastLine(file))?.catch((error: unknown) => {
-      // The master is still writing the file.
-      if (isLispingError(error) && error.code === 'LISPING_E_INPUT_CHANGED') return undefined;
-      throw error;
-    });
-    const event = parseEvent(line ?? '');
+    const event = await this.#readLastEvent();
     if (v.is(JOB_FINISHED, event)) {
       const counters = event.totalCounters.groups.flatMap(({ name: group, counts }) =>
         counts.map(({ name, value }) => ({ group, name, total: value })),
@@ -141,6 +135,18 @@ export class JobHistory {
       Number(/_(\d+)\.jhist$/.exec(path)?.[1] ?? 0);
     const files = (await this.#hdfs.list(this.directory)).filter((file) => attemptOf(file) > 0);
     return files.sort((a, b) => attemptOf(a) - attemptOf(b)).at(-1);
+  }
+
+  /** Returns undefined if there is no file, or if the master is still writing it. */
+  async #readLastEvent(): Promise<unknown> {
+    const file = await this.#findFile();
+    if (file === undefined) return undefined;
+    try {
+      return parseEvent(await this.#readLastLine(file));
+    } catch (error) {
+      if (isLispingError(error) && error.code === 'LISPING_E_INPUT_CHANGED') return undefined;
+      throw error;
+    }
   }
 
   async #readLastLine({ path, length }: FileStatus): Promise<string> {

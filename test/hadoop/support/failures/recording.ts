@@ -204,6 +204,7 @@ function scrub(text: string, cluster: HadoopCluster, application: string): strin
     .replaceAll(cluster.library, '/hadoop/lib')
     .replaceAll(process.execPath, '/usr/bin/node')
     .replaceAll(/"trackerName": ".*"/g, '"trackerName": "cluster.example.org"')
+    .replaceAll(/\.lisping-run-[\w-]+\/\w+\/\w+/g, '.lisping-run')
     .replaceAll(/"httpPort": \d+/g, '"httpPort": 8042')
     .replaceAll(/\blisping-\d+-\d+/g, 'lisping-user')
     .replaceAll(
