@@ -66,8 +66,9 @@ export function guardModule({ code, map }: GeneratedCode, path: string): Generat
   if (plan === null) return null;
   const defined = TEST_FILE.test(path) ? { keys: [], strings: [], columns: [] } : plan.defined;
   const names = `[${plan.names.join()}]`;
-  // The guards are defined in a text, so that a coverage report does not list them.
+  // The guards are evaluated from a string, so that a coverage report does not list them.
   const script = `globalThis=>{const ${[HOOK_DEFINITION, ...plan.definitions].join()};${HOOK}.modules.push(${JSON.stringify(defined)});return ${names}}`;
+  // JSON leaves U+2028 and U+2029 unescaped, and each would start a new line.
   const literal = JSON.stringify(script).replaceAll(
     LINE_BREAK,
     (each) => `\\u${each.charCodeAt(0).toString(16)}`,

@@ -52,11 +52,15 @@ export function nameGuard(kind: Kind, position: string, property?: string): stri
 }
 
 /**
- * Two texts need no judge if neither is a time, which has a dash at index 4. Nor do two of one
- * length that agree in the character that tells their spelling: that dash, or the one after a day.
+ * Two texts of one length are spelled alike if they agree in one character: the dash after the
+ * year of a day, or the `T` or space after the day of a longer time.
  */
-const ARE_PLAIN_TEXTS =
-  'typeof a==="string"&&typeof b==="string"&&(a.length===b.length?a.length>10?a.charCodeAt(10)===b.charCodeAt(10):a.length<7||a.charCodeAt(4)===b.charCodeAt(4):a.length<7||b.length<7||a.charCodeAt(4)!==45&&b.charCodeAt(4)!==45)';
+const ARE_SPELLED_ALIKE =
+  'a.length>10?a.charCodeAt(10)===b.charCodeAt(10):a.length<7||a.charCodeAt(4)===b.charCodeAt(4)';
+/** Every spelling of a time that Lisping writes has a dash at index 4. */
+const ARE_NO_TIMES = 'a.length<7||b.length<7||a.charCodeAt(4)!==45&&b.charCodeAt(4)!==45';
+/** The guard does not pass such operands to the host. */
+const ARE_PLAIN_TEXTS = `typeof a==="string"&&typeof b==="string"&&(a.length===b.length?${ARE_SPELLED_ALIKE}:${ARE_NO_TIMES})`;
 
 /** Returns the declaration of a guard. `site` is the variable that describes its place. */
 export function writeGuard(kind: Kind, name: string, site: string, property = ''): string {

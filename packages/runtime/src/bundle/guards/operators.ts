@@ -82,12 +82,14 @@ function guardBinary(module: Module, node: BinaryExpression): GuardedOperator | 
     const mayBeNull = [0, 1].map((at) => isZeroHarmless(tree, node, at));
     return { ...guarded, site: { operator, mayBeNull, expectsNaN: expectsNaN(tree, node) } };
   }
-  const deciding = valueTests
-    .listChains(node)
-    .map((chain) => decidingNulls.getOrInsertComputed(chain, () => findDecidingNulls(tree, chain)));
+  const chains = valueTests.listChains(node);
+  const condition = chains.at(-1) ?? node;
+  const deciding = chains.map((chain) =>
+    decidingNulls.getOrInsertComputed(chain, () => findDecidingNulls(tree, chain)),
+  );
   const mayBeNull = (operand: AnyNode, other: AnyNode): boolean =>
     deciding.some((keys) => keys.has(tree.keyOf(operand))) ||
-    isReplaced(tree, valueTests.listChains(node).at(-1) ?? node, operand, other);
+    isReplaced(tree, condition, operand, other);
   const site = { operator, mayBeNull: [mayBeNull(left, right), mayBeNull(right, left)] };
   return { ...guarded, site };
 }
