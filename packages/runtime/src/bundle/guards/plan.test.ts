@@ -75,16 +75,22 @@ test.each([
   );
 });
 
-test.each([
-  [
-    'sum',
-    (n: number) => `return ${Array.from({ length: n }, (_, at) => `x.a * ${at}`).join(' + ')};`,
-  ],
-  [
-    'chain of constants',
-    (n: number) =>
-      `const v0 = 1; ${Array.from({ length: n }, (_, at) => `const v${at + 1} = v${at};`).join('')} return x < v${n};`,
-  ],
-])('a generated %s of 4,000 parts gets its guards', (_, write) => {
-  expect(guardsOf(`export function f(x) { ${write(4000)} }`).length).toBeGreaterThan(0);
+function writeSum(terms: number): string {
+  const sum = Array.from({ length: terms }, (_, at) => `x.a * ${at}`).join(' + ');
+  return `export function f(x) { return ${sum}; }`;
+}
+
+test('a generated sum of 2,000 terms gets its guards', () => {
+  expect(guardsOf(writeSum(2000)).length).toBeGreaterThan(2000);
+});
+
+test('a generated chain of 4,000 constants gets its guards', () => {
+  const chain = Array.from({ length: 4000 }, (_, at) => `const v${at + 1} = v${at};`).join('');
+  const code = `export function f(x) { const v0 = 1; ${chain} return x < v4000; }`;
+  expect(guardsOf(code).length).toBeGreaterThan(0);
+});
+
+// The depth at which a library overflows the stack depends on what V8 has compiled by then.
+test.each([3500, 5000, 50_000])('a sum of %i terms is no internal error', (terms) => {
+  expect(() => planGuards(writeSum(terms), { paths: [], locate: () => undefined })).not.toThrow();
 });

@@ -31,12 +31,17 @@ interface Wrapped {
   readonly edits: readonly Edit[];
 }
 
-/** Returns null for a syntax error, which the evaluation of the code will report. */
+/**
+ * Returns null for a syntax error, which the evaluation of the code will report, and for code that
+ * is nested too deeply for acorn or eslint-scope, which both recurse.
+ */
 export function planGuards(code: string, { paths, locate }: Locator): GuardPlan | null {
-  const program = nullOnError(() => parse(code, PARSER_OPTIONS));
-  if (program === null) return null;
-  // The cast is safe, since acorn's types and ESTree's describe the same tree.
-  const tree = new Tree(code, program, resolveVariables(program as Program, true).variables);
+  const tree = nullOnError(() => {
+    const program = parse(code, PARSER_OPTIONS);
+    // The cast is safe, since acorn's types and ESTree's describe the same tree.
+    return new Tree(code, program, resolveVariables(program as Program, true).variables);
+  });
+  if (tree === null) return null;
   const own = tree.nodes.filter(({ start }) => locate(start) !== undefined);
   const defined = listDefinedNames(tree, own);
   const typeFiles: string[] = [];
