@@ -12,7 +12,7 @@
 import { readFileSync } from 'node:fs';
 
 /** One fenced block. */
-interface Block {
+export interface Block {
   readonly language: string;
   /** The attributes after the language, as `name=value` or `name`. */
   readonly info: ReadonlyMap<string, string>;

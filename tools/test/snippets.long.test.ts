@@ -14,7 +14,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
 import { useSandbox } from '../../test/support/lisping.ts';
 import { blocksIn } from './markdown.ts';
-import { searchPath, testPage } from './snippets.ts';
+import { isExecutable, searchPath, testPage } from './snippets.ts';
 
 /**
  * These pages need an installation or a metastore. `package.long.test.ts` runs the tutorial. The
@@ -57,7 +57,7 @@ beforeAll(() => {
   }
 });
 
-describe.each(pages.filter(({ blocks }) => blocks.length > 0))('$path', ({ path }) => {
+describe.each(pages.filter(({ blocks }) => blocks.some(isExecutable)))('$path', ({ path }) => {
   const env = { PATH: searchPath(bin) };
   testPage(path, { home: homeOf(path), env });
 });

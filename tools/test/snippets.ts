@@ -5,7 +5,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'nod
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
-import { blocksIn } from './markdown.ts';
+import { blocksIn, type Block } from './markdown.ts';
 import { isShownBy } from './output-pattern.ts';
 
 export interface PageOptions {
@@ -87,9 +87,7 @@ export function testPage(path: string, options: PageOptions): void {
     }
   }
 
-  const blocks = blocksIn(join(ROOT, path)).filter(
-    ({ info }) => !info.has('hadoop') && !info.has('fragment'),
-  );
+  const blocks = blocksIn(join(ROOT, path)).filter(isExecutable);
   test.each(blocks)('line $line: $language', async (block) => {
     const { language, info } = block;
     const text = adapt(block.text);
@@ -109,6 +107,11 @@ export function testPage(path: string, options: PageOptions): void {
       expect(language, 'a code block must be executable, or be marked as a fragment').toBe('text');
     }
   });
+}
+
+/** Returns false for a fragment, and for a block that needs Hadoop. */
+export function isExecutable({ info }: Block): boolean {
+  return !info.has('hadoop') && !info.has('fragment');
 }
 
 function rewrite(path: string, before: string, after: string): void {
