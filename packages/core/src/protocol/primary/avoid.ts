@@ -2,9 +2,12 @@
  * Maintains a task's avoid list: the replicas on which it has had trouble. The scheduler runs the
  * task on those only if no other replica is active.
  */
-import type { NodeId } from '../ids.ts';
-import { hasActiveReplica } from './attempts.ts';
+import type { Microseconds, NodeId } from '../ids.ts';
+import { hasActiveReplica, isActive } from './attempts.ts';
 import type { PrimaryState, Task } from './state.ts';
+
+/** How long after a job's last dropped output its queued maps may still avoid most replicas. */
+const WIDE_LIST_LIFETIME: Microseconds = 30_000_000;
 
 /**
  * Adds replicas to a task's avoid list, so that the task does not alternate between two faulty
@@ -29,4 +32,29 @@ export function avoidReplicas(state: PrimaryState, task: Task, suspects: readonl
 export function avoidForRerun(state: PrimaryState, map: Task, suspects: readonly NodeId[]): void {
   if (suspects.length > 1) map.avoid = suspects;
   else if (suspects.length === 1) avoidReplicas(state, map, suspects);
+}
+
+/**
+ * Clears the lists that have kept queued maps off most replicas for too long. A broken link may
+ * have healed, and only a new output behind it can show that. For example, after a cut between two
+ * of three replicas, the third would otherwise run the whole backlog alone.
+ *
+ * If the link is still broken, some maps run once more. The replicas that were not avoided stay
+ * busy meanwhile, so the backlog shrinks as fast as before.
+ */
+export function expireWideLists(state: PrimaryState, now: Microseconds): void {
+  for (const job of state.waiting.jobs) {
+    if (now - (job.outputsDroppedAt ?? now) < WIDE_LIST_LIFETIME) continue;
+    job.outputsDroppedAt = null;
+    const active = new Set(
+      state.replicas
+        .values()
+        .filter(isActive)
+        .map(({ id }) => id),
+    );
+    for (const map of job.maps) {
+      const avoided = map.avoid.filter((id) => active.has(id));
+      if (map.queued && 2 * avoided.length > active.size) map.avoid = [];
+    }
+  }
 }

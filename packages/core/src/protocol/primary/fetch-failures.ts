@@ -73,7 +73,7 @@ export function onFetchFailure(
   }
   recordRestarts(state, now, restarted);
   if (remedy.kind === 'move-reduce') moveReduce(state, live, remedy.avoid);
-  else if (remedy.kind === 'drop-outputs') dropOutputs(state, source, remedy.outputs, remedy.avoid);
+  else if (remedy.kind === 'drop-outputs') dropOutputs(state, now, source, remedy);
 }
 
 /**
@@ -138,14 +138,15 @@ function moveReduce(state: PrimaryState, live: LiveAttempt, avoid: readonly Node
 /** Deletes map outputs, so that their maps run again. */
 function dropOutputs(
   state: PrimaryState,
+  now: Microseconds,
   source: ReplicaRecord,
-  outputs: readonly AttemptId[],
-  avoid: readonly NodeId[],
+  { outputs, avoid }: Extract<Remedy, { kind: 'drop-outputs' }>,
 ): void {
   for (const attempt of outputs) {
     const task = findTask(state, attempt);
     if (task === undefined) continue;
     queueKill(source, attempt);
+    task.job.outputsDroppedAt = now;
     avoidForRerun(state, task, avoid);
     unregisterMapOutput(state, source, attempt);
   }

@@ -23,6 +23,7 @@ import type { JobSpec } from '../plan.ts';
 import type { Timing } from '../config.ts';
 import { apply } from './apply.ts';
 import { enqueue } from './attempts.ts';
+import { expireWideLists } from './avoid.ts';
 import { onCancel, onPlanned, onSubmit } from './clients.ts';
 import {
   onJobEnded,
@@ -128,6 +129,7 @@ export class Primary implements Machine {
     pruneLostReplicas(state, now);
     retryStoreOperations(state, now);
     checkEpochPeriodically(state, now);
+    expireWideLists(state, now);
     // Membership changes can unblock tasks that avoid some replicas, so always run a round.
     state.needsScheduling = true;
     schedule(state, now);

@@ -200,6 +200,8 @@ export interface Job {
   outage: Outage | null;
   /** Null unless a fetch has failed since the shuffle last progressed. */
   stall: ShuffleStall | null;
+  /** When a failed fetch last dropped a map output. Null once avoid.ts has expired the lists. */
+  outputsDroppedAt: Microseconds | null;
   /** How often remedies for failed fetches have restarted each task. See shuffle-stall.ts. */
   readonly restarts: Restarts<Task>;
   /** The latest failure or outage in this epoch, for the job's status. */
@@ -450,6 +452,7 @@ export function createJob(
     storeOperationsInFlight: 0,
     outage: null,
     stall: null,
+    outputsDroppedAt: null,
     restarts: new Map(),
     lastFailure: null,
     finished: {

@@ -173,3 +173,27 @@ test('two jobs whose maps avoid the replicas of their own reduces both end', () 
   });
   expect(statuses).toEqual(['failed', 'failed']);
 });
+
+// The reruns avoided both ends of the link, so the third replica ran the backlog alone.
+describe('after a long cut between two of three replicas', () => {
+  const run = (until: number) =>
+    runSchedule(referenceOptions(), {
+      replicas: 3,
+      knobs: { secondJob: 0 },
+      faults: cuts(50_000_000, until, ['replica-1->replica-0']),
+    });
+
+  test('the reruns return to both ends of the link', () => {
+    const until = 900_000_000;
+    const { assignments } = run(until);
+    const reruns = assignments.filter(({ at, attempt }) => at > until && attempt.kind === 'map');
+    expect(new Set(reruns.map(({ to }) => to)).size).toBe(3);
+  });
+
+  test('the job succeeds although the link stays cut', () => {
+    const until = 5_000_000_000;
+    const { statuses, finishedAt } = run(until);
+    expect(statuses).toEqual(['succeeded', 'succeeded']);
+    expect(finishedAt).toBeLessThan(until);
+  });
+});
