@@ -1,5 +1,6 @@
 // Lisping reads the tables that deltalake and PyIceberg write, and they read those that Lisping
 // writes.
+import { writeFileSync } from 'node:fs';
 import { startLakePeers, type LakePeers } from '../support/lake.ts';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { useSandbox, parseJson } from '../support/lisping.ts';
@@ -30,6 +31,9 @@ const sandbox = useSandbox({
   ),
   'since.mjs': program(
     "read('rows', parquet({ schema })).filter((row) => row.at !== null && row.at >= parameter('day')).sortBy('id')",
+  ),
+  'shop.mjs': program(
+    "read('rows', parquet({ schema })).filter((row) => row.shop === parameter('shop'))",
   ),
   'first.jsonl': linesOf([10, 11, 12]),
   'second.jsonl': linesOf([20, 21, 22]),
@@ -87,6 +91,8 @@ describe('with the peers', { tags: ['needs-lake-peers'] }, () => {
       kind: 'Delta Lake',
       nameOf: (name: string) => name,
       createFlags: ['--delta'],
+      create: (name: string) =>
+        `append = lambda rows: deltalake.write_deltalake('${name}', rows, mode='append')`,
       /** The peer writes one file for each of two days, and deletes the row 11. */
       write: `for name in ['first', 'second']:
   deltalake.write_deltalake('theirs', rows(name), mode='append')
@@ -102,6 +108,7 @@ table.create_checkpoint()`,
       kind: 'Iceberg',
       nameOf: (name: string) => `table://shop.${name}`,
       createFlags: [],
+      create: (name: string) => `append = catalog.create_table('shop.${name}', schema).append`,
       write: `table = catalog.create_table('shop.theirs', schema.set(1, pa.field('store', pa.string())))
 table.update_spec().add_field('at', transforms.DayTransform()).commit()
 table.append(rows('first').rename_columns({'shop': 'store'}))
@@ -115,78 +122,112 @@ table.delete('id = 11')`,
     },
   ];
 
-  describe.each(FORMATS)('$kind', ({ kind, nameOf, createFlags, write, read, maintain }) => {
-    const peerReads = (name: string, where = 'id > 0'): Promise<unknown> =>
-      peers.run(read(name, where) + RESULT);
+  describe.each(FORMATS)(
+    '$kind',
+    ({ kind, nameOf, createFlags, create, write, read, maintain }) => {
+      const peerReads = (name: string, where = 'id > 0'): Promise<unknown> =>
+        peers.run(read(name, where) + RESULT);
 
-    test("Lisping reads the peer's table, skips its files, and replaces rows", async () => {
-      await peers.run(ROWS + write);
-      const table = nameOf('theirs');
-      expect((await readSince(table, '2026')).rows).toEqual([10, 12, 20, 21, 22].map(rowOf));
-      expect(await readSince(table, '2026-03-02')).toMatchObject({
-        rows: [20, 21, 22].map(rowOf),
-        tables: [{ location: table, kind, files: 1, skippedFiles: 1 }],
+      test("Lisping reads the peer's table, skips its files, and replaces rows", async () => {
+        await peers.run(ROWS + write);
+        const table = nameOf('theirs');
+        expect((await readSince(table, '2026')).rows).toEqual([10, 12, 20, 21, 22].map(rowOf));
+        expect(await readSince(table, '2026-03-02')).toMatchObject({
+          rows: [20, 21, 22].map(rowOf),
+          tables: [{ location: table, kind, files: 1, skippedFiles: 1 }],
+        });
+        const [flags, kept] =
+          kind === 'Iceberg'
+            ? [
+                ['--overwrite-partitions', 'at_day=2026-03-02'],
+                [10, 12],
+              ]
+            : [['--overwrite'], []];
+        expect(await load('load.mjs', 'fixed', table, ...flags)).toMatchObject({
+          commit: { addedFiles: 1 },
+        });
+        expect(await peerReads('theirs')).toEqual([...kept, 23].map(rowOf));
       });
-      const [flags, kept] =
-        kind === 'Iceberg'
-          ? [
-              ['--overwrite-partitions', 'at_day=2026-03-02'],
-              [10, 12],
-            ]
-          : [['--overwrite'], []];
-      expect(await load('load.mjs', 'fixed', table, ...flags)).toMatchObject({
-        commit: { addedFiles: 1 },
-      });
-      expect(await peerReads('theirs')).toEqual([...kept, 23].map(rowOf));
-    });
 
-    test('the peer reads a table with an empty partition', async () => {
-      const table = nameOf('quiet');
-      await load('create.mjs', 'first', table, ...createFlags);
-      expect(
-        await load('create.mjs', 'complete/none', table, '--overwrite-partitions', 'shop=ü'),
-      ).toMatchObject({
-        commit: { addedFiles: 1, addedRows: 0 },
+      test('both skip by the bounds of strings that the other has cut short', async () => {
+        const shops = ['a', '\uFF21', '\u{1F600}'].map((start) => `${start.repeat(70)}é`);
+        const ours = nameOf('long_ours');
+        for (const [id, shop] of shops.entries()) {
+          writeFileSync(
+            sandbox.file(`long${id}.jsonl`),
+            JSON.stringify({ ...rowOf(10 + id), shop }),
+          );
+          await load('load.mjs', `long${id}`, ours, '--append', String(id), ...createFlags);
+        }
+        await peers.run(`${ROWS}${create('long_theirs')}
+for id in range(3): append(rows(f'long{id}'))`);
+        for (const [id, shop] of shops.entries()) {
+          expect(await peerReads('long_ours', `shop = '${shop}'`)).toMatchObject([{ id: 10 + id }]);
+          for (const table of [ours, nameOf('long_theirs')]) {
+            const flags = [
+              '--input',
+              table,
+              '--param',
+              `shop=${shop}`,
+              '--output',
+              `out-${outputs++}`,
+            ];
+            expect(await lisping('run', 'shop.mjs', ...flags)).toMatchObject({
+              inputFiles: 1,
+              parts: [{ records: 1 }],
+            });
+          }
+        }
       });
-      expect(await peerReads('quiet')).toEqual([10, 11, 12].map(rowOf));
-      expect(await peerReads('quiet', "shop = 'ü'")).toEqual([]);
-    });
 
-    test("the peer reads and maintains Lisping's table, and an append happens once", async () => {
-      const table = nameOf('ours');
-      await load('create.mjs', 'first', table, '--append', 'first', ...createFlags);
-      await load('load.mjs', 'second', table, '--append', 'second');
-      const { partitions } = await load(
-        'load.mjs',
-        'third',
-        table,
-        '--overwrite-partitions',
-        'written',
-      );
-      expect(partitions).toMatchObject({ added: 0, replaced: 2, kept: 1 });
-      const rows = [11, 20, 30, 31].map(rowOf);
-      expect(await peerReads('ours')).toEqual(rows);
-      // The peer skips files by their statistics and by their partitions.
-      expect(
-        await peerReads(
-          'ours',
-          "at = '2026-03-03T23:59:59.999991+00:00' and shop = 'é %20+' and id = 31",
-        ),
-      ).toEqual([rowOf(31)]);
-      expect(await lisping('table', 'compact', table)).toMatchObject({
-        commit: { addedFiles: 1, removedFiles: 2 },
-      });
-      expect(await peerReads('ours')).toEqual(rows);
-      await peers.run(maintain);
-      expect(await load('load.mjs', 'missing', table, '--append', 'second')).toMatchObject({
-        commit: { isDuplicate: true },
-        passes: [],
-      });
-      expect((await readSince(table, '2026')).rows).toEqual(rows);
-      for (const command of ['check', 'sim', 'explain'])
+      test('the peer reads a table with an empty partition', async () => {
+        const table = nameOf('quiet');
+        await load('create.mjs', 'first', table, ...createFlags);
         expect(
-          await lisping(command, 'since.mjs', '--input', table, '--param', 'day=2026-03-03'),
-        ).not.toHaveProperty('error');
-    });
-  });
+          await load('create.mjs', 'complete/none', table, '--overwrite-partitions', 'shop=ü'),
+        ).toMatchObject({
+          commit: { addedFiles: 1, addedRows: 0 },
+        });
+        expect(await peerReads('quiet')).toEqual([10, 11, 12].map(rowOf));
+        expect(await peerReads('quiet', "shop = 'ü'")).toEqual([]);
+      });
+
+      test("the peer reads and maintains Lisping's table, and an append happens once", async () => {
+        const table = nameOf('ours');
+        await load('create.mjs', 'first', table, '--append', 'first', ...createFlags);
+        await load('load.mjs', 'second', table, '--append', 'second');
+        const { partitions } = await load(
+          'load.mjs',
+          'third',
+          table,
+          '--overwrite-partitions',
+          'written',
+        );
+        expect(partitions).toMatchObject({ added: 0, replaced: 2, kept: 1 });
+        const rows = [11, 20, 30, 31].map(rowOf);
+        expect(await peerReads('ours')).toEqual(rows);
+        // The peer skips files by their statistics and by their partitions.
+        expect(
+          await peerReads(
+            'ours',
+            "at = '2026-03-03T23:59:59.999991+00:00' and shop = 'é %20+' and id = 31",
+          ),
+        ).toEqual([rowOf(31)]);
+        expect(await lisping('table', 'compact', table)).toMatchObject({
+          commit: { addedFiles: 1, removedFiles: 2 },
+        });
+        expect(await peerReads('ours')).toEqual(rows);
+        await peers.run(maintain);
+        expect(await load('load.mjs', 'missing', table, '--append', 'second')).toMatchObject({
+          commit: { isDuplicate: true },
+          passes: [],
+        });
+        expect((await readSince(table, '2026')).rows).toEqual(rows);
+        for (const command of ['check', 'sim', 'explain'])
+          expect(
+            await lisping(command, 'since.mjs', '--input', table, '--param', 'day=2026-03-03'),
+          ).not.toHaveProperty('error');
+      });
+    },
+  );
 });

@@ -110,9 +110,9 @@ function explainObstacle(
   locator: SourceLocator,
 ): ExplainedObstacle {
   if (program.kind === 'job') return { cause: 'job' };
-  if (obstacle === undefined || obstacle.cause === 'no-filter')
-    return { cause: isOptimized(program) ? 'no-filter' : 'not-optimized' };
-  const { site, ...found } = obstacle;
+  if (!isOptimized(program)) return { cause: 'not-optimized' };
+  if (obstacle === undefined || obstacle.cause === 'no-filter') return { cause: 'no-filter' };
+  const { site, isRejected: _, ...found } = obstacle;
   return { ...found, where: locator.find(errorAt(site)) };
 }
 

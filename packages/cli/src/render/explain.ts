@@ -166,6 +166,9 @@ const OBSTACLES: Readonly<Record<Exclude<ExplainedObstacle['cause'], 'column'>, 
   job: 'a job() has no filters',
   'not-optimized': 'the optimizer is off',
   'no-filter': 'not every use of the input begins with a filter',
+  map: 'a map before the filter may use its context, change something, or compute every column',
+  expectation: 'an expectation before the filter tests all rows',
+  constants: 'the job file reads the clock or draws a random number while it loads',
   accepts: 'the filter accepts every partition',
   throws: 'the filter throws',
   row: 'the filter needs the whole row',
@@ -178,7 +181,7 @@ const OBSTACLES: Readonly<Record<Exclude<ExplainedObstacle['cause'], 'column'>, 
 function describeObstacle({ cause, column = '' }: ExplainedObstacle): string {
   const reason =
     cause === 'column'
-      ? `the filter reads ${escapeControls(column)} before it decides`
+      ? `the filter cannot decide without ${escapeControls(column)}`
       : OBSTACLES[cause];
   return `none, since ${reason}`;
 }

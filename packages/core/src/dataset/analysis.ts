@@ -14,8 +14,10 @@ import {
   hashText,
   assert,
   LispingError,
-  type ComparedColumn,
+  type ColumnComparison,
+  type FilterAnalysis,
   type FunctionAnalyzer,
+  type PassedColumns,
   type ProgramHost,
   type Projection,
   type SourceAnalyzer,
@@ -28,6 +30,8 @@ import type { Headers } from './logical/written-columns.ts';
 export interface Analysis extends FunctionAnalyzer {
   /** As in `ProgramFacts`. */
   readonly mayShareInstance: boolean;
+  /** In a task: the name of a constant of a filter that has another value than on the client. */
+  readonly otherConstant?: string | undefined;
   /** The answers so far. */
   readonly recording: Recording;
 }
@@ -47,7 +51,17 @@ export function readFindings({ analysis }: ProgramHost): Findings | undefined {
 /** Returns null if the tasks need nothing. */
 export function writeFindings(findings: Findings): string | null {
   const isEmpty = findings.recording === undefined && findings.headers.length === 0;
-  return isEmpty ? null : JSON.stringify(findings);
+  return isEmpty
+    ? null
+    : JSON.stringify(findings, (_, value: unknown) => (isLongList(value) ? undefined : value));
+}
+
+/** Every task gets the findings, so they leave out a comparison with more constants. */
+const LISTED_CONSTANTS_MAX = 1000;
+
+function isLongList(value: unknown): boolean {
+  const { constants } = Object(value) as Partial<ColumnComparison>; // any other value has none
+  return (constants?.length ?? 0) > LISTED_CONSTANTS_MAX;
 }
 
 /** A projection (the part of a row that a function reads) as JSON. Null means the whole value. */
@@ -72,8 +86,10 @@ interface Recording {
   readonly usesContext: readonly boolean[];
   /** The results of `assignsOutside`, in the order of the calls. */
   readonly assignments: readonly boolean[];
-  /** The results of `comparedColumnsOf`, in the order of the calls. */
-  readonly compared: readonly (readonly ComparedColumn[])[];
+  /** The results of `analyzeFilter`, by the index of the function. */
+  readonly filters: Readonly<Record<number, FilterAnalysis | undefined>>;
+  /** The results of `analyzeMap`, by the index of the function. */
+  readonly maps: Readonly<Record<number, PassedColumns | undefined>>;
 }
 
 /**
@@ -94,11 +110,17 @@ export function analysisOf(
 }
 
 function record(plan: Plan, analyzer: SourceAnalyzer): Analysis {
-  const { shape, functions, columns } = outlinePlan(plan);
+  const { shape, functions, indexes, columns } = outlinePlan(plan);
   const answers: Entries[] = [];
   const usesContext: boolean[] = [];
   const assignments: boolean[] = [];
-  const compared: (readonly ComparedColumn[])[] = [];
+  const filters: Record<number, FilterAnalysis | undefined> = {};
+  const maps: Record<number, PassedColumns | undefined> = {};
+  const once = <T>(known: Record<number, T>, f: object, analyze: () => T): T | undefined => {
+    const index = indexes.get(f);
+    if (index !== undefined && !(index in known)) known[index] = analyze();
+    return known[index ?? -1];
+  };
   const recording: Recording = {
     shape,
     sourceHash: hashText(functions.join()),
@@ -108,7 +130,8 @@ function record(plan: Plan, analyzer: SourceAnalyzer): Analysis {
     answers,
     usesContext,
     assignments,
-    compared,
+    filters,
+    maps,
     ...(mayShareInstance(plan, analyzer) && { mayShareInstance: true }),
   };
   return {
@@ -128,17 +151,14 @@ function record(plan: Plan, analyzer: SourceAnalyzer): Analysis {
       assignments.push(answer);
       return answer;
     },
-    comparedColumnsOf(f) {
-      const answer = analyzer.comparedColumnsOf(f);
-      compared.push(answer);
-      return answer;
-    },
+    analyzeFilter: (f, parameter) => once(filters, f, () => analyzer.analyzeFilter(f, parameter)),
+    analyzeMap: (f, parameter) => once(maps, f, () => analyzer.analyzeMap(f, parameter)),
     recording,
   };
 }
 
-function replay(plan: Plan, recording: Recording, { isRebundled = false }: ProgramHost): Analysis {
-  const { shape, functions, columns } = outlinePlan(plan);
+function replay(plan: Plan, recording: Recording, host: ProgramHost): Analysis {
+  const { shape, functions, indexes, columns } = outlinePlan(plan);
   // If the task's code was bundled again, its source text differs: a bundler renames variables and
   // folds expressions. So check only that no function reads a column that it did not name on the
   // client. This misses any other difference.
@@ -146,17 +166,30 @@ function replay(plan: Plan, recording: Recording, { isRebundled = false }: Progr
     const named = new Set(recording.columns[at]);
     return propertiesIn(source).every((name) => !columns.has(name) || named.has(name));
   };
-  const hasSameFunctions = isRebundled
+  const hasSameFunctions = host.isRebundled
     ? functions.every(readsNoOtherColumn)
     : hashText(functions.join()) === recording.sourceHash;
   if (shape !== recording.shape || !hasSameFunctions) throw otherProgramError();
   const nextProjection = answerInOrder(recording.answers);
+  // A constant that this bundle lacks has been inlined, and so is the same everywhere.
+  const [other] = indexes
+    .entries()
+    .flatMap(([f, index]) =>
+      (recording.filters[index]?.captured ?? []).filter(
+        ({ path, digest }) => (host.digestCaptured?.(f, path) ?? digest) !== digest,
+      ),
+    );
   return {
     mayShareInstance: recording.mayShareInstance === true,
     projectionOf: () => toProjection(nextProjection()),
     mayUseContext: answerInOrder(recording.usesContext),
     assignsOutside: answerInOrder(recording.assignments),
-    comparedColumnsOf: answerInOrder(recording.compared),
+    otherConstant: other?.name,
+    analyzeFilter(f) {
+      const found = recording.filters[indexes.get(f) ?? -1];
+      return other === undefined && found?.captured !== null ? found : undefined;
+    },
+    analyzeMap: (f) => recording.maps[indexes.get(f) ?? -1],
     recording,
   };
 }
@@ -171,23 +204,30 @@ function answerInOrder<T>(answers: readonly T[]): () => T {
 }
 
 /**
- * Returns a hash of a plan without its functions, the source text of each function, and the columns
- * of all schemas.
+ * Returns a hash of a plan without its functions, the source text and the index of each function,
+ * and the columns of all schemas.
  */
-function outlinePlan(plan: Plan): { shape: number; functions: string[]; columns: Set<string> } {
+function outlinePlan(plan: Plan): {
+  shape: number;
+  functions: string[];
+  indexes: Map<object, number>;
+  columns: Set<string>;
+} {
   const nodes = nodesOf(plan);
   const numbers = new Map<unknown, number>(nodes.map((node, at) => [node, at]));
   const functions: string[] = [];
+  const indexes = new Map<object, number>();
   const replace = (name: string, value: unknown): unknown => {
     // A stack trace differs between hosts.
     if (name === 'site' && typeof value === 'string') return null;
     // A node that is the input of another, and a function, are each replaced by a number.
     if (typeof value !== 'function') return numbers.get(value) ?? value;
+    indexes.set(value, functions.length);
     functions.push(Function.prototype.toString.call(value));
     return functions.length;
   };
   const shape = JSON.stringify(nodes.map(argumentsOf), replace);
-  return { shape: hashText(shape), functions, columns: new Set(nodes.flatMap(schemaOf)) };
+  return { shape: hashText(shape), functions, indexes, columns: new Set(nodes.flatMap(schemaOf)) };
 }
 
 /**

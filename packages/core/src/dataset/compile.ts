@@ -94,11 +94,13 @@ export function compile(written: Plan, host: ProgramHost, declared: Declared): D
   const prepare = (given: ProgramHost, replayed?: Findings) => {
     const physical = createPhysicalPlan(plan, given, replayed);
     const linker = new Linker(physical, given);
+    // This comes first, since the tasks must verify what the analysis finds for it.
+    const partitionFilters = createPartitionFilters(linker.passes, given);
     const facts: ProgramFacts = {
       ...listFacts(plan, physical, given, declared),
       analysis: writeFindings({ headers, recording: physical.analysis?.recording }),
     };
-    return { linker, facts, partitionFilters: createPartitionFilters(linker.passes, given) };
+    return { linker, facts, partitionFilters };
   };
   const usual = prepare(host, findings);
   const link = (
@@ -149,10 +151,15 @@ function createPhysicalPlan(
   host: ProgramHost,
   findings: Findings | undefined,
 ): PhysicalPlan {
-  const analyzer = host.optimize === false ? undefined : host.analyzer;
   const analysis = analysisOf(plan, host, findings);
-  const { isPreview, searchedInput } = host;
-  const context = { analysis: analysis ?? undefined, analyzer, isPreview, searchedInput };
+  const { analyzer, parameter, isPreview, searchedInput } = host;
+  const context = {
+    analysis: analysis ?? undefined,
+    analyzer,
+    parameter,
+    isPreview,
+    searchedInput,
+  };
   return {
     block: planPasses(applyRules(plan, context)),
     analysis,
@@ -271,7 +278,7 @@ class Linker {
    */
   readonly #described = new Map<Node, OperatorRef>();
   readonly #host: ProgramHost;
-  readonly #isOptimized: boolean;
+  readonly #analysis: Analysis | null;
   readonly #codec: RowCodec;
   readonly #operatorCalls: readonly MethodCall[];
   readonly #operatorIndexes: ReadonlyMap<MethodCall, number>;
@@ -291,7 +298,7 @@ class Linker {
       this.#endingLoops.set(last, [...(this.#endingLoops.get(last) ?? []), loop]);
     }
     this.#host = host;
-    this.#isOptimized = analysis !== null;
+    this.#analysis = analysis;
     this.#codec = codec;
     this.#operatorCalls = [...operators.keys()];
     this.#operatorIndexes = new Map(this.#operatorCalls.map((call, index) => [call, index]));
@@ -334,7 +341,8 @@ class Linker {
     return {
       host: this.#host,
       codec: this.#codec,
-      isOptimized: this.#isOptimized,
+      isOptimized: this.#analysis !== null,
+      otherConstant: this.#analysis?.otherConstant,
       sideFileOf,
       isMeasured,
       isCounted,

@@ -5,13 +5,15 @@
 // `row.day === today` and `days.has(row.day)` reject a value that is no day at all, without looking
 // into it. `row.day !== today` accepts that value, and `row.day >= today` converts it to text.
 import type { InputDirectory, MissingPartition } from '@lisping/core';
-import type { LeadingFilter, ReadNode } from './logical/nodes.ts';
+import type { LeadingFilter, PassingStep, ReadNode } from './logical/nodes.ts';
+import type { KnownValues } from './operators/range-probe.ts';
 
 /** The values of the partition columns of one partition. */
 type Values = ReadonlyMap<string, unknown>;
 
 interface Judge {
   rejects(filter: LeadingFilter, values: Values): boolean;
+  pass(step: PassingStep, known: KnownValues): KnownValues;
 }
 
 /** Equals no value, and throws at any other use, so that the filter gives no answer. */
@@ -35,17 +37,21 @@ export function findMissingPartitions(
   judge: Judge,
 ): MissingPartition[] {
   const all = partitions.flatMap((partition) => table?.constantsBelow(partition) ?? []);
-  const times = listTimeColumns(all);
-  if (times.length === 0) return [];
+  if (listTimeColumns(all).length === 0) return [];
   return uses.flatMap((steps) => {
     let remaining = all;
-    for (const filter of steps.filter((step) => step.kind === 'filter')) {
-      const kept = remaining.filter((values) => !judge.rejects(filter, values));
+    for (const step of steps.slice(0, steps.findLastIndex(({ kind }) => kind === 'filter') + 1)) {
+      if (step.kind !== 'filter') {
+        const ranges = new Map();
+        remaining = remaining.map((constants) => judge.pass(step, { constants, ranges }).constants);
+        continue;
+      }
+      const kept = remaining.filter((values) => !judge.rejects(step, values));
       if (kept.length === 0) {
-        const column = times.findLast((name) =>
-          remaining.some((values) => asksByEquality(filter, values, name, judge)),
+        const column = listTimeColumns(remaining).findLast((name) =>
+          remaining.some((values) => asksByEquality(step, values, name, judge)),
         );
-        return column === undefined ? [] : { column, site: filter.call.site };
+        return column === undefined ? [] : { column, site: step.call.site };
       }
       remaining = kept;
     }

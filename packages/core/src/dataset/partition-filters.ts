@@ -1,7 +1,8 @@
 // Partition pruning: decides which `column=value` directories a program need not read. The user's
 // filters are called with a probe row that has only the directory's partition columns. A filter
 // that returns false without accessing anything else would return false for every row in that
-// directory. A file of a table is judged in the same way, and also by the ranges of its columns.
+// directory. If it accesses another column first, each of its conditions is judged alone. A file of
+// a table is judged in the same way, and also by the ranges of its columns.
 //
 // For example, `(row) => row.day >= '2026-03-02'` returns false for `day=2026-03-01/`, which is
 // skipped. `(row) => row.amount > 0` accesses a column that the probe row lacks, so the directory
@@ -9,20 +10,23 @@
 import {
   assert,
   WHOLE,
+  type ConditionTest,
   type InputDirectory,
   type PartitionFilter,
   type PartitionVerdict,
+  type ProgramHost,
   type SkipObstacle,
 } from '@lisping/core';
 import type { RowFunction } from './logical/expressions.ts';
-import { hasName } from './logical/names.ts';
-import type { LeadingFilter, LeadingStep, ReadNode } from './logical/nodes.ts';
+import type { LeadingFilter, LeadingStep, PassingStep, ReadNode } from './logical/nodes.ts';
+import { findSource, listRenamed } from './logical/passed-columns.ts';
+import { isColumnar } from './logical/properties.ts';
 import { findMissingPartitions } from './missing-partitions.ts';
 import { Probe, type Outcome, type ProbeHost, type Unknown } from './operators/probe.ts';
 import {
-  listRangedColumns,
-  narrowKnown,
-  probeRanges,
+  listComparedColumns,
+  rejectsKnown,
+  renameKnown,
   type KnownValues,
 } from './operators/range-probe.ts';
 import { branchesOf, type Pass } from './planner/pass.ts';
@@ -33,15 +37,13 @@ import { branchesOf, type Pass } from './planner/pass.ts';
  */
 const DISQUALIFYING: readonly Unknown['cause'][] = ['clock', 'random', 'context'];
 
-const ALL_NUMBERS = { min: -Infinity, max: Infinity, mayBeNull: true };
-
 /**
  * Returns a partition filter, by input name, for each input whose rows are filtered first in some
  * use. It skips partitions only if that is so in every use.
  */
 export function createPartitionFilters(
   passes: readonly Pass[],
-  host: ProbeHost,
+  host: ProgramHost,
 ): Map<string, PartitionFilter> {
   const reads = new Map<string, Set<ReadNode>>();
   for (const { source } of passes.flatMap(branchesOf)) {
@@ -49,7 +51,7 @@ export function createPartitionFilters(
     const { name } = source.node;
     reads.set(name, (reads.get(name) ?? new Set<ReadNode>()).add(source.node));
   }
-  const judge = new DirectoryJudge(host);
+  const judge = new DirectoryJudge(host, host.optimize !== false);
   const filters = new Map<string, PartitionFilter>();
   for (const [name, all] of reads) {
     // A directory is skipped only if every read of the input rejects it. All reads must get the
@@ -58,46 +60,93 @@ export function createPartitionFilters(
     // file, which the commit removes whole.
     const ofInput = [...all].filter((read) => read.update !== 'search');
     const uses = ofInput.flatMap((read) => read.uses ?? []);
-    const leading = [...new Set(uses.flat())].filter((step) => step.kind === 'filter');
-    if (leading.length === 0) continue;
+    const first = uses.flat().find(isFilter);
+    if (first === undefined) continue;
     const unfiltered = ofInput.find((read) => !isAlwaysFiltered(read));
+    const judgeInput = (directory: InputDirectory): PartitionVerdict =>
+      unfiltered
+        ? { cause: 'no-filter', site: unfiltered.call.site }
+        : firstObstacle(ofInput, (read) => judge.judge(read, directory));
+    const compared = !unfiltered && ofInput.every(isColumnar) ? uses.flatMap(listCompared) : [];
     filters.set(name, {
-      judge: (directory) =>
-        unfiltered
-          ? { cause: 'no-filter', site: unfiltered.call.site }
-          : firstObstacle(ofInput, (read) => judge.judge(read, directory)),
+      judge: judgeInput,
       findMissing: (partitions) =>
-        ofInput.flatMap((read) => findMissingPartitions(read, partitions, judge)),
-      comparedColumns: unfiltered
-        ? []
-        : listRangedColumns(leading.flatMap((step) => step.compares)),
+        areReadInVain(partitions, judgeInput)
+          ? [{ column: null, site: first.call.site }]
+          : ofInput.flatMap((read) => findMissingPartitions(read, partitions, judge)),
+      comparedColumns: [...new Set(compared.map(({ column }) => column))],
+      usesComputedConstants: compared.some(({ isComputed }) => isComputed),
     });
   }
   return filters;
 }
 
-function isAlwaysFiltered({ uses }: ReadNode): boolean {
-  return uses?.every((steps) => steps.some(({ kind }) => kind === 'filter')) ?? false;
+function isFilter(step: LeadingStep): step is LeadingFilter {
+  return step.kind === 'filter';
 }
 
-/** Returns the first verdict on an item that prevents skipping, or `skip` if there is none. */
+function isVerdict(step: LeadingStep): boolean {
+  return step.kind === 'expect' && step.isVerdict === true;
+}
+
+function isAlwaysFiltered({ uses }: ReadNode): boolean {
+  return uses?.every((steps) => steps.some((step) => isFilter(step) || isVerdict(step))) ?? false;
+}
+
+/** Lists the columns of the input whose ranges can decide one of the filters among `steps`. */
+function listCompared(steps: readonly LeadingStep[]): { column: string; isComputed: boolean }[] {
+  let compared: { column: string; isComputed: boolean }[] = [];
+  for (const step of steps.toReversed()) {
+    if (isFilter(step)) {
+      const { condition, captured } = step.analyze() ?? {};
+      if (!condition || !captured) continue;
+      const isComputed = captured.length > 0;
+      compared.push(...listComparedColumns(condition).map((column) => ({ column, isComputed })));
+    } else if (compared.length > 0) {
+      const passed = step.analyze();
+      compared = compared.flatMap(({ column, isComputed }) => {
+        const source = passed === undefined ? null : findSource(passed, column);
+        return source === null ? [] : { column: source, isComputed };
+      });
+    }
+  }
+  return compared;
+}
+
+/** Returns true if the filters reject all partitions, and the run reads some nevertheless. */
+function areReadInVain(
+  partitions: readonly InputDirectory[],
+  judge: PartitionFilter['judge'],
+): boolean {
+  const verdict = firstObstacle(partitions, judge);
+  return verdict !== 'skip' && verdict.isRejected === true;
+}
+
+/**
+ * Returns `skip` if that is the verdict on every item. Otherwise it returns the first obstacle, and
+ * prefers one whose rows the filters do not reject.
+ */
 function firstObstacle<T>(
   items: readonly T[],
   verdictOn: (item: T) => PartitionVerdict,
 ): PartitionVerdict {
+  let first: PartitionVerdict = 'skip';
   for (const item of items) {
     const verdict = verdictOn(item);
-    if (verdict !== 'skip') return verdict;
+    if (verdict !== 'skip' && verdict.isRejected !== true) return verdict;
+    if (first === 'skip') first = verdict;
   }
-  return 'skip';
+  return first;
 }
 
 class DirectoryJudge {
   readonly #host: ProbeHost;
+  readonly #isOptimized: boolean;
   readonly #disqualified = new Map<RowFunction, Unknown>();
 
-  constructor(host: ProbeHost) {
+  constructor(host: ProbeHost, isOptimized: boolean) {
     this.#host = host;
+    this.#isOptimized = isOptimized;
   }
 
   /** Returns `skip` if every use of a `read` drops all records below `directory`. */
@@ -111,18 +160,26 @@ class DirectoryJudge {
     return firstObstacle(uses, (steps) => {
       const verdict = this.#judgeRows(steps, { constants, ranges });
       const mayKeepNonRows =
-        verdict === 'skip' && table.mayHaveNonRows === true && !rejectsNonRows(steps, this.#host);
-      const { site } = steps.find((step) => step.kind === 'filter')?.call ?? call;
+        isRejection(verdict) &&
+        table.mayHaveNonRows === true &&
+        !this.#rejectsNonRows(steps, constants);
+      const { site } = steps.find(isFilter)?.call ?? call;
       return mayKeepNonRows ? { cause: 'non-rows', site } : verdict;
     });
   }
 
   /** Returns true if a filter drops every row that has these values. */
   rejects(filter: LeadingFilter, constants: KnownValues['constants']): boolean {
-    // With a range of all numbers, `row.id > 0 && row.day === today` gets as far as the day.
-    const ordered = filter.compares.filter((each) => each.constants.length === 0);
-    const ranges = new Map(ordered.map(({ column }) => [column, ALL_NUMBERS]));
-    return this.#judgeRows([filter], { constants, ranges }) === 'skip';
+    return isRejection(this.#judgeRows([filter], { constants, ranges: new Map() }));
+  }
+
+  /** Returns the values that a step passes on. */
+  pass(step: PassingStep, known: KnownValues): KnownValues {
+    const columns = [...known.constants.keys(), ...known.ranges.keys()];
+    const passed = columns.length === 0 ? undefined : step.analyze();
+    if (passed === undefined) return { constants: new Map(), ranges: new Map() };
+    const sourceOf = (column: string): string | null => findSource(passed, column);
+    return renameKnown(known, [...columns, ...listRenamed(passed)], sourceOf);
   }
 
   /**
@@ -131,22 +188,34 @@ class DirectoryJudge {
    */
   #judgeRows(steps: readonly LeadingStep[], given: KnownValues): PartitionVerdict {
     let known = given;
+    /** Why the rows must be read, even if a filter rejects them. */
+    let need: SkipObstacle | undefined;
+    if (!this.#isOptimized) need = { cause: 'not-optimized', site: steps[0]!.call.site };
     const obstacles: SkipObstacle[] = [];
-    for (const step of steps) {
-      if (step.kind === 'select') {
-        known = narrowKnown(known, (column) => hasName(step.columns, column));
+    const last = steps.findLastIndex((step) => isFilter(step) || isVerdict(step));
+    for (const step of steps.slice(0, last + 1)) {
+      const { site } = step.call;
+      if (!isFilter(step)) {
+        const cause = step.kind === 'map' ? 'map' : 'expectation';
+        if (step.needsAllRows) need ??= { cause, site };
+        if (isVerdict(step)) return { ...need!, isRejected: true };
+        const hadValues = known.constants.size + known.ranges.size > 0;
+        known = this.pass(step, known);
+        if (hadValues && step.analyze() === undefined) return need ?? { cause, site };
         continue;
       }
+      // A call would change the state of a filter that a task in this process then uses.
+      if (need !== undefined && step.assignsOutside) return need;
       const probe = new Probe(this.#host);
       const found = this.#disqualified.get(step.f) ?? this.#ask(step, probe, known.constants);
-      const inRanges = found && this.#askForRanges(step, known, found);
-      if (found === null || inRanges === null) return 'skip';
-      obstacles.push({ ...inRanges, site: step.call.site });
+      if (found === null || (found.cause === 'column' && this.#askConditions(step, known)))
+        return need === undefined ? 'skip' : { ...need, isRejected: true };
+      obstacles.push({ ...found, site });
       // Later filters cannot justify skipping if this one has modified the row, or might count rows
       // in its context.
       if (probe.hasModifiedRow || (found.cause !== 'accepts' && step.mayUseContext)) break;
     }
-    const obstacle = obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0];
+    const obstacle = need ?? obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0];
     assert(obstacle !== undefined, 'every use of the rows has a filter');
     return obstacle;
   }
@@ -167,19 +236,21 @@ class DirectoryJudge {
     return this.#explain(filter.f, probe, outcome);
   }
 
-  /**
-   * Asks a filter again after it has accessed a column without a known value, as `found` says. This
-   * time, such columns get stand-ins. The result is null only if the filter rejects every row.
-   */
-  #askForRanges(filter: LeadingFilter, known: KnownValues, found: Unknown): Unknown | null {
-    const { f, compares } = filter;
-    if (found.cause !== 'column' || compares.length === 0) return found;
-    const probe = new Probe(this.#host);
-    const outcome = probeRanges(probe, filter, known);
-    if (outcome === 'rejects') return null;
-    const obstacle = this.#explain(f, probe, outcome);
-    // Without a range, the obstacle is still the column that the filter has needed.
-    return compares.some(({ column }) => known.ranges.has(column)) ? obstacle : found;
+  /** Returns true if the conditions of a filter, judged one by one, reject every row. */
+  #askConditions(filter: LeadingFilter, { constants, ranges }: KnownValues): boolean {
+    const analysis = constants.size + ranges.size === 0 ? undefined : filter.analyze();
+    if (analysis === undefined) return false;
+    const runTest = ({ run, comparison }: ConditionTest): boolean | undefined => {
+      if (run === undefined || (comparison && !constants.has(comparison.column))) return undefined;
+      const probe = new Probe(this.#host);
+      const test = { f: run, isDelete: false };
+      const outcome = probe.call(test, probe.rowWith(constants));
+      if (outcome !== 'accepts' && outcome !== 'rejects') return undefined;
+      const isConfirmed = probe.call(test, probe.plainRowWith(constants)) === outcome;
+      return isConfirmed ? outcome === 'accepts' : undefined;
+    };
+    const known = { constants, ranges: analysis.captured === null ? new Map() : ranges };
+    return rejectsKnown(analysis, filter.isDelete, known, constants.size > 0 ? runTest : undefined);
   }
 
   /** Says why a call does not allow skipping, and disqualifies the filter if necessary. */
@@ -188,6 +259,38 @@ class DirectoryJudge {
     if (DISQUALIFYING.includes(found.cause)) this.#disqualified.set(f, found);
     return found;
   }
+
+  /** Whether the steps drop, or fail on, every record that is not an object. */
+  #rejectsNonRows(steps: readonly LeadingStep[], constants: KnownValues['constants']): boolean {
+    if (steps.some(isVerdict)) return true;
+    const firstMap = steps.findIndex(({ kind }) => kind === 'map');
+    const before = firstMap < 0 ? steps : steps.slice(0, firstMap);
+    const rejectsRecord = (record: unknown): boolean => {
+      for (const filter of before.filter(isFilter)) {
+        const probe = new Probe(this.#host);
+        const outcome = seesOnlyType(filter) ? probe.call(filter, record) : 'unknown';
+        if (outcome === 'rejects' || outcome === 'throws') return true;
+        if (outcome === 'unknown' && filter.mayUseContext) return false;
+      }
+      return false;
+    };
+    if (NON_ROWS.every(rejectsRecord)) return true;
+    if (firstMap < 0 || before.some((step) => isFilter(step) && step.mayUseContext)) return false;
+    // A map makes an object of such a record, in which the columns of the partition are undefined.
+    const absent = constants.keys().filter((name) => !isOfNonRow(name));
+    const known = {
+      constants: new Map(absent.map((name) => [name, undefined])),
+      ranges: new Map(),
+    };
+    return (
+      steps.slice(firstMap).some(isFilter) &&
+      isRejection(this.#judgeRows(steps.slice(firstMap), known))
+    );
+  }
+}
+
+function isRejection(verdict: PartitionVerdict): boolean {
+  return verdict === 'skip' || verdict.isRejected === true;
 }
 
 /**
@@ -196,17 +299,8 @@ class DirectoryJudge {
  */
 const NON_ROWS: readonly unknown[] = [null, false, true, 0, 1, '', 'text', Object.freeze([])];
 
-/** Whether the steps drop, or fail on, every record that is not an object. */
-function rejectsNonRows(steps: readonly LeadingStep[], host: ProbeHost): boolean {
-  const filters = steps.filter((step) => step.kind === 'filter');
-  return NON_ROWS.every((record) => {
-    for (const filter of filters) {
-      const outcome = seesOnlyType(filter) ? new Probe(host).call(filter, record) : 'unknown';
-      if (outcome === 'rejects' || outcome === 'throws') return true;
-      if (outcome === 'unknown' && filter.mayUseContext) return false;
-    }
-    return false;
-  });
+function isOfNonRow(name: string): boolean {
+  return /^\d+$/.test(name) || ['', 0, []].some((record) => name in Object(record));
 }
 
 /**
@@ -214,7 +308,5 @@ function rejectsNonRows(steps: readonly LeadingStep[], host: ProbeHost): boolean
  * result for such records can then be tested with `NON_ROWS`.
  */
 function seesOnlyType({ observes }: LeadingFilter): boolean {
-  const isOfNonRow = (name: string): boolean =>
-    /^\d+$/.test(name) || ['', 0, []].some((record) => name in Object(record));
   return observes !== WHOLE && ![...observes.keys()].some(isOfNonRow);
 }

@@ -141,7 +141,6 @@ export { type FinalShuffle, type SampleSize } from './plan/output-parts.ts';
 export { DECLARATION_SCOPE, declarations, type Declarations } from './plan/declarations.ts';
 export {
   type Comparison,
-  type ComparedColumn,
   type FunctionAnalyzer,
   type RowReads,
   type SourceAnalyzer,
@@ -152,7 +151,14 @@ export {
   unionOf,
   WHOLE,
 } from './codec/projection.ts';
-export { type Constant, hashWords, toConstant } from './codec/constants.ts';
+export type {
+  CapturedConstant,
+  ColumnComparison,
+  Condition,
+  ConditionTest,
+  FilterAnalysis,
+  PassedColumns,
+} from './codec/conditions.ts';
 export {
   oppositeOf,
   type AdaptiveJoin,
@@ -234,6 +240,7 @@ export { firstInvalidByte, isValidUtf8 } from './bytes/utf8-validate.ts';
 export { encodeUtf8, utf8Length, writeUtf8 } from './bytes/utf8-encode.ts';
 export {
   compareStrings,
+  compareUtf8,
   formatCount,
   formatSeconds,
   parseJson,

@@ -6,6 +6,16 @@ export function compareStrings(a: string, b: string): number {
   return Number(a > b) - Number(a < b);
 }
 
+/**
+ * Compares strings in UTF-8 byte order, as the shuffle does. `<` compares UTF-16, in which emoji
+ * sort too early.
+ */
+export function compareUtf8(a: string, b: string): number {
+  let at = 0;
+  while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;
+  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
+}
+
 /** Truncates a text to `maxLength` UTF-16 code units, and marks the cut with an ellipsis. */
 export function shorten(text: string, maxLength: number): string {
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;

@@ -12,12 +12,14 @@ type Filter = (row: Row) => boolean;
 
 const rows = read('t', parquet({ schema: { n: 'int?', m: 'int', day: 'day' } }));
 const DAYS = ['2026-02-28', '2026-03-01', '2026-03-02', '2026-03-10', '2026-04-01'];
-const isLate = ({ m }: Row): boolean => m > 9;
+const isLate = ({ m }: Row): boolean => m > 2;
 const FIXED = 3;
-const computed = Number('9');
-const limits = { m: 9 };
+const computed = Number('2');
+const limits = { m: 2 };
+const wanted = new Set([0, 4]);
+const isIn = (values: number[], value: number): boolean => values.indexOf(value) >= 0;
 let reassigned = 8;
-reassigned++;
+const growing = [9];
 
 const COMPARING: Filter[] = [
   (r) => r.n !== null && r.n > 1 && r.n < 3,
@@ -27,24 +29,36 @@ const COMPARING: Filter[] = [
   (r) => r.m === FIXED,
   (r) => !r.n,
   ({ day, m }) => day === '2026-03-02' && m % 2 === 0,
-  ({ n, m }) => n !== null && n < m,
   ({ m }) => m < 1 || m > 3,
   (r) => !(r.m >= 2),
   (r) => r.day >= '2026-03' && r.day < '2026-04',
   (r) => r.day.startsWith('2026-03-0'),
   (r) => !r.day.startsWith('2026-03'),
   (r) => r.day.slice(0, 7) === '2026-03',
-  // These skip only a file with a single day.
-  (r) => r.day.endsWith('2'),
-  (r) => r.day.slice(8) > '05',
+  (r) => r.m === computed,
+  (r) => limits.m < r.m,
+  (r) => wanted.has(r.m),
+  (r) => isIn([0, 4], r.m),
+  (r) => ['2026-02', '2026-04'].some((month) => r.day.startsWith(month)),
+  (r) => typeof r.m === 'number' && r.m > 2,
+  (r) => /0$/.test(r.day) && isLate(r),
+  (r) => {
+    if (r.n === null) return false;
+    const { m } = r;
+    return m === 2;
+  },
 ];
 const OTHERS: Filter[] = [
-  (r) => r.m === computed,
-  (r) => r.m === reassigned,
-  (r) => r.m === limits.m,
+  (r) => r.m === reassigned++,
+  (r) => growing.includes(r.m) || growing.push(r.m) < 0,
   (r) => r.m % 10 > 8,
-  (r) => typeof r.m === 'number' && r.m > 9,
-  (r) => isLate(r),
+  (r) => (r.m = 9) > 0 && r.m === 9,
+  (r) => Math.random() < 2 && r.m === 9,
+  (r) => {
+    const ids = [9];
+    ids.push(r.m);
+    return ids.includes(r.m);
+  },
 ];
 
 function createJudge(f: Filter): (ranges: Map<string, ColumnRange>) => boolean {

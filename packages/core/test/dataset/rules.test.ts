@@ -210,12 +210,16 @@ describe('the steps that a read records', () => {
   test.each<[string, Program, string[]]>([
     ['filters and selects, in order', large.select('n').filter(isLarge), ['filter select filter']],
     ['those after a union', t.union(u).filter(isLarge), ['filter']],
-    ['none after a map', t.map(same).filter(isLarge), ['']],
-    ['none after a drop', large.drop('k').filter(isLarge), ['filter']],
+    ['those after a map', t.map(same).filter(isLarge), ['map filter']],
+    ['those after a drop', large.drop('k').filter(isLarge), ['filter drop filter']],
     ['none after a cache', t.cache().filter(isLarge), ['']],
     ['none after a limit', t.sortBy('k').limit(1).filter(isLarge), ['']],
     ['none after a join', t.semiJoin(u, 'k', 'k').filter(isLarge), ['']],
-    ['none after an expectation', t.expectCount({ min: 1 }).filter(isLarge), ['', '']],
+    [
+      'those after an expectation',
+      t.expectCount({ min: 1 }).filter(isLarge),
+      ['expect', 'expect filter'],
+    ],
     ['those of each consumer', outputs({ large, t }), ['filter', '']],
     [
       'those of each consumer of a filter',
@@ -227,14 +231,8 @@ describe('the steps that a read records', () => {
     expect(kinds).toEqual(expected);
   });
 
-  test('are none without the optimizer', () => {
+  test('are none without an analyzer', () => {
     expect(usesOf(large, {})).toBeUndefined();
-  });
-
-  test('include the comparisons of a filter, unless it assigns an outer variable', () => {
-    let calls = 0;
-    expect(usesOf(large)).toMatchObject([[{ compares: [{ column: 'n' }], mayUseContext: false }]]);
-    expect(usesOf(t.filter((row) => row.n > 9 && calls++ < 5))).toMatchObject([[{ compares: [] }]]);
   });
 });
 
@@ -252,7 +250,7 @@ describe('a reader may test a filter', () => {
     ['an anti join', t.antiJoin(inMemory, 'k', 'k'), true],
     ['rows in memory', inMemory, false],
     ['a format without columns', read('t', lines()) as Dataset<never>, false],
-    ['a map', t.map(same), false],
+    ['a map', t.map(same), true],
     ['an updateWhere', t.updateWhere(isLarge, same), false],
     ['a merge', t.merge(u, 'k', 'k'), false],
     ['a semi join that only consults a read', inMemory.semiJoin(t, 'k', 'k'), false],

@@ -127,17 +127,17 @@ function filterFrom(body: string): Step {
 }
 
 /**
- * `condition` names a column as in `row.id`. `{5}` is a computed constant, which is 5 only in the
- * tasks.
+ * `condition` names a column as in `row.id`. `{5}` is a computed constant. With `differs`, it is 5
+ * only in the tasks.
  */
-function filterBy(condition: string, destructures = false): Step {
+function filterBy(condition: string, destructures = false, differs = false): Step {
   const columns = new Set(condition.match(/(?<=row\.)\w+/g));
   const text = destructures
     ? `({ ${[...columns].join()} }) => ${condition.replaceAll('row.', '')}`
     : `(row) => ${condition}`;
   let declarations = '';
   const f = text.replaceAll(/\{(\S+?)\}/g, (_, value: string, at: number) => {
-    declarations += `const c${at} = isInTask ? ${value} : 100; `;
+    declarations += `const c${at} = isInTask || ${!differs} ? ${value} : 100; `;
     return `c${at}`;
   });
   return filterFrom(`${declarations}return ${f}`);
@@ -161,16 +161,23 @@ test.each<[Source, string, number]>([
   ['orc', "row.day === {'2024-10-05'}", 20],
   ['own', 'row.n === {null}', 6],
   ['pyarrow', 'row.x > 100', 0],
+  ['pyarrow', '/^a/.test(row.text) && [-2, -1].includes(row.id)', 16],
+  ['pyarrow', "row.text === 'a'", 12],
+  ['pyarrow', `row.text === '${'b'.repeat(80)}'`, 12],
+  ['pyarrow', "row.text.startsWith('\u{1F600}')", 16],
+  ['pyarrow', "row.text.startsWith('\\uD83D')", 0],
+  ['pyarrow', "row.text > '\\uFFFF'", 0],
+  ['orc', "row.text === '\\uFFFF'", 12],
   ['pyarrow', "row.day.startsWith.call('z', 'z')", 0],
   ['pyarrow', 'row.id[Symbol.toPrimitive] === undefined', 0],
   ['fewStatistics', 'row.id > 100', 0],
   ['int96', "row.at > '2030'", 0],
   ['oldCalendar', "row.day > '2030'", 0],
-  ['zone', "row.at > '2024-10-12T05'", 20],
+  ['zone', "row.at >= '2024-10-12T05'", 20],
   ['deleted', 'row.id > 6', 14],
   ['orc', 'row.id === -3', 20],
   ['orc', "row.day === '2024-10-05'", 20],
-  ['orc', "row.at > '2024-10-11'", 16],
+  ['orc', "row.at >= '2024-10-11'", 16],
   ['own', 'row.n === null', 6],
 ])('in the source %s, %s skips %i rows', async (source, condition, expected) => {
   const steps = [filterBy(condition, true)];
@@ -192,11 +199,12 @@ test.each([
   [
     'is local',
     'const id = +100, get = () => id; return (row) => { const id = 1 + 1; return row.id === id }',
-    0,
+    3,
   ],
+  ['differs in the tasks', 'const id = isInTask ? 2 : 100; return (row) => row.id === id', 0],
   [
-    'is renamed in the tasks',
-    'const id = +100, id2 = +2; return isInTask ? (row) => row.id === id2 : (row) => row.id === id',
+    'differs in a helper',
+    'const ids = [isInTask ? 2 : 100], has = (id) => ids.includes(id); return (row) => has(row.id)',
     0,
   ],
 ])('no row is lost if a computed variable %s', async (_, body, skipped) => {
@@ -273,7 +281,7 @@ const OPERANDS: Record<string, fc.Arbitrary<string | number>> = {
   'row.n': fc.oneof(fc.nat(4), fc.constant('null')),
   'row.big': small.map((step) => `${BigInt(step) + (step < 4 ? 0n : 2n ** 60n)}n`),
   'row.x': small,
-  'row.text': fc.constantFrom("''", "'a'", "'\uFFFF'"),
+  'row.text': fc.constantFrom("''", "'a'", "'\uFFFF'", "'\u{1F600}'", `'${'b'.repeat(80)}'`),
   'row.day': day.map((text) => `'${text}'`),
   'row.at': fc.oneof(
     time,
@@ -318,11 +326,13 @@ const timeCondition = fc
   .tuple(fc.constantFrom('row.day', 'row.at'), operator, day, clock)
   .map(([column, sign, ...texts]) => `${column} ${sign} '${texts.join('')}'`);
 const anyStep = fc.oneof(
-  { weight: 2, arbitrary: small.map((id) => filterBy(`row.id === {${id}}`)) },
+  { weight: 2, arbitrary: small.map((id) => filterBy(`row.id === {${id}}`, false, true)) },
   { weight: 4, arbitrary: timeCondition.map((condition) => filterBy(condition)) },
   {
     weight: 8,
-    arbitrary: fc.tuple(combine(combine(term)), fc.boolean()).map((choice) => filterBy(...choice)),
+    arbitrary: fc
+      .tuple(combine(combine(term)), fc.boolean(), fc.boolean())
+      .map((choice) => filterBy(...choice)),
   },
   {
     weight: 2,
@@ -335,6 +345,7 @@ const anyStep = fc.oneof(
       .map((choice) => joinWith(...choice)),
   },
   fc.constant<Step>((rows) => rows.filter((row) => row['id'] === changing)),
+  fc.constant<Step>((rows) => rows.map((row) => ({ ...row, id: row['n'], n: row['id'] }))),
 );
 
 test(

@@ -17,8 +17,8 @@ import {
   type LispingError,
   type ProgramHost,
 } from '@lisping/core';
+import { digestCaptured } from './guards/closures.ts';
 import { takeImpureSource } from './impure-sources.ts';
-import { readCaptured } from './inspector.ts';
 import { watchCallbacks } from './pending-work.ts';
 import { createSpillFile, readBlocks } from './task-files.ts';
 
@@ -86,7 +86,7 @@ function resolveExport(
     readBlocks,
     createSpillFile,
     takeImpureSource,
-    readCaptured,
+    digestCaptured,
     get memoryBytes() {
       return dataBytesOf(getHeapStatistics().heap_size_limit);
     },

@@ -43,8 +43,8 @@ export {
   inspectScript,
   type InspectedFunction,
   type InspectedScript,
-  readCaptured,
 } from './inspector.ts';
+export { digestCaptured, readClosure } from './guards/closures.ts';
 export { isClockReplaced } from './clock.ts';
 export { shareDebuggingState } from './debugger.ts';
 export { intercept, replaceCalls, sharePatch } from './intercept.ts';

@@ -56,11 +56,6 @@ export function inspectFunction(f: object): InspectedFunction | undefined {
   });
 }
 
-/** Implements `ProgramHost.readCaptured`. It calls no getter. */
-export function readCaptured(f: object, name: string): unknown {
-  return findCaptured(inspectFunction(f), name);
-}
-
 /** Returns the value of the innermost captured variable called `name`. */
 export function findCaptured(f: InspectedFunction | undefined, name: string): unknown {
   const scope = f?.scopes.find(({ object }) => Object.hasOwn(object, name));

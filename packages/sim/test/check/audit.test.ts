@@ -33,7 +33,10 @@ test('a program fails if a filter skips a partition whose rows it would keep', a
     const mistaken = {
       ...(program ?? expect.unreachable()),
       partitionFilters: new Map([
-        ['t', { judge: skip, findMissing: () => [], comparedColumns: [] }],
+        [
+          't',
+          { judge: skip, findMissing: () => [], comparedColumns: [], usesComputedConstants: false },
+        ],
       ]),
     };
     const result = await checkProgram(mistaken, { inputs, seed: 's', run: resolveSettings() });

@@ -7,7 +7,7 @@ export { assertReadsTable } from './read/check-format.ts';
 export { openInputTable, type InputTable, type ListFiles } from './read/input-table.ts';
 export type { TableSource } from './read/open.ts';
 export type { TableVersion, RetainedVersion } from './lake-table.ts';
-export type { Table, TableFiles, TableKind } from './table.ts';
+export type { FileFilter, Table, TableFiles, TableKind } from './table.ts';
 export {
   compact,
   type Compaction,

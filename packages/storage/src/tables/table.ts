@@ -32,6 +32,13 @@ export interface FileFilter {
    * rows.
    */
   rejects(items: readonly InputDirectory[]): Promise<readonly boolean[]>;
+  /**
+   * Present once `rejects` has kept an item that the filters do reject, since the plan needs its
+   * rows. Like `rejects`, but it ignores that need.
+   */
+  readonly ignoringPlan?: FileFilter | undefined;
+  /** True once `rejects` has relied on a value that at least one task must verify. */
+  readonly needsTask?: boolean;
 }
 
 /** The part of a table that the filters leave to read. */

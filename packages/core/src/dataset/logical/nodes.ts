@@ -2,7 +2,8 @@
 // parents, the nodes whose rows it consumes. A dataset that is used twice is one shared node, so
 // nodes are compared by identity.
 import type {
-  ComparedColumn,
+  FilterAnalysis,
+  PassedColumns,
   InputFormat,
   JoinSide,
   OutputFormat,
@@ -112,25 +113,35 @@ export interface ReadNode extends BaseNode<'read'> {
    */
   readonly needsAllColumns?: Node | undefined;
   /**
-   * For each consumer of the rows, the filters and selects that run first. Set by
+   * For each consumer of the rows, the filters, and the steps before them. Set by
    * `pushFiltersIntoRead`.
    */
   readonly uses?: readonly (readonly LeadingStep[])[];
 }
 
-/**
- * A filter or a select that follows a `read` with no other kind of step in between. Neither changes
- * a value.
- */
-export type LeadingStep = LeadingFilter | Pick<SelectNode, 'kind' | 'columns'>;
+/** A step that follows a `read`, with only other such steps in between. */
+export type LeadingStep = LeadingFilter | PassingStep;
 
 export interface LeadingFilter extends Pick<FilterNode, 'kind' | 'f' | 'isDelete' | 'call'> {
   /** False only if `f` can never use its `context` argument. */
   readonly mayUseContext: boolean;
+  readonly assignsOutside: boolean;
   /** What `f` can observe of a row. */
   readonly observes: Projection;
-  /** The columns that `f` only compares, so that their ranges can stand in for their values. */
-  readonly compares: readonly ComparedColumn[];
+  /** Analyzes `f` at the first call. That takes milliseconds, and many inputs never need it. */
+  readonly analyze: () => FilterAnalysis | undefined;
+}
+
+/** A step that keeps every row, and may pass on some of its columns unchanged. */
+export interface PassingStep {
+  readonly kind: 'select' | 'drop' | 'map' | 'expect';
+  readonly call: MethodCall;
+  /** True if the step must get even the rows that a later filter drops. */
+  readonly needsAllRows: boolean;
+  /** True for the pass that tests an expectation, which has no use for the rows themselves. */
+  readonly isVerdict?: boolean;
+  /** As in `LeadingFilter`. */
+  readonly analyze: () => PassedColumns | undefined;
 }
 
 /** The in-memory rows of `fromRows()`. */
@@ -140,6 +151,8 @@ interface RowsNode extends BaseNode<'rows'> {
 
 interface MapNode extends UnaryNode<'map'> {
   readonly f: RowFunction;
+  /** Present if `f` need not get the rows that a later filter drops. Set by `markTestableFilters`. */
+  readonly passed?: PassedColumns | undefined;
 }
 
 /** Replaces each row that passes `test` by the result of `change`, and keeps the others. */
@@ -177,12 +190,12 @@ export interface FilterNode extends UnaryNode<'filter'> {
   /** True for a `deleteWhere`. */
   readonly isDelete: boolean;
   /**
-   * Present if `f` can observe only these columns, and cannot use its context. Set by
+   * Present if `f` can observe only these columns, and at most the parameters in its context. Set by
    * `markTestableFilters`.
    */
   readonly observedColumns?: readonly string[];
-  /** As in `LeadingFilter`. Set together with `observedColumns`. */
-  readonly compares?: readonly ComparedColumn[];
+  /** Set together with `observedColumns`, if the files have the ranges of their columns. */
+  readonly analysis?: FilterAnalysis | undefined;
 }
 
 /**

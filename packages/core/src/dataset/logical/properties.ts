@@ -163,3 +163,8 @@ export function isListed(node: Node): boolean {
   if (isStep(node)) return STEPS[node.kind].isListed;
   return !isShuffle(node) || SHUFFLES[node.kind].isListed;
 }
+
+/** Returns true if the files of a read may store each column apart, with its range. */
+export function isColumnar({ format }: ReadNode): boolean {
+  return ['parquet', 'orc', 'hive'].includes(format.name);
+}

@@ -6,6 +6,7 @@
 // strings that consist of a sort key and the encoded row, so that comparing them orders the rows
 // and also breaks ties.
 import {
+  compareUtf8,
   detach,
   estimateBytes,
   ByteWriter,
@@ -19,14 +20,7 @@ import {
 } from '@lisping/core';
 import type { Aggregation, CustomFold, Selector } from '../logical/expressions.ts';
 import type { Aggregate, NumericPacking } from './aggregate.ts';
-import {
-  compareUtf8,
-  KeyBuffer,
-  SEPARATOR_BYTE,
-  SURROGATE,
-  textBytesOf,
-  textOf,
-} from './encoding.ts';
+import { KeyBuffer, SEPARATOR_BYTE, SURROGATE, textBytesOf, textOf } from './encoding.ts';
 import { assertOrdered, getterOf, type Getter } from './keys.ts';
 import type { Operator } from './operator.ts';
 import {

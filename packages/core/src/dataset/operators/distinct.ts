@@ -5,10 +5,17 @@
 // encoding loses: the order of its properties and its numeric types. Among equal rows, the one with
 // the smallest form is kept, here the first, so that the result does not depend on which row
 // arrives first.
-import { ByteWriter, checkNesting, isStruct, setProperty, type RowCodec } from '@lisping/core';
+import {
+  compareUtf8,
+  ByteWriter,
+  checkNesting,
+  isStruct,
+  setProperty,
+  type RowCodec,
+} from '@lisping/core';
 import type { Aggregate } from './aggregate.ts';
 import { MIN_PACKING } from './aggregators.ts';
-import { compareUtf8, textBytesOf } from './encoding.ts';
+import { textBytesOf } from './encoding.ts';
 import { folded } from './folds.ts';
 import { createLayouts } from './grouping.ts';
 import { canonicalScalar } from './keys.ts';

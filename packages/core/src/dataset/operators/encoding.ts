@@ -76,16 +76,6 @@ export function hashOf(out: ByteWriter): number {
   return hashBytes(out.view, out.length) >>> 0;
 }
 
-/**
- * Compares strings in UTF-8 byte order, as the shuffle does. `<` compares UTF-16, in which emoji
- * sort too early.
- */
-export function compareUtf8(a: string, b: string): number {
-  let at = 0;
-  while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;
-  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
-}
-
 /** Estimates the memory of a string that an accumulator keeps. */
 export function textBytesOf(text: string): number {
   return STRING_BYTES + text.length;

@@ -1,5 +1,6 @@
 // Encodes the group key of a row for the shuffle, and decodes it in the reduce task.
 import {
+  compareUtf8,
   decodeKey,
   isPlainObject,
   isStruct,
@@ -9,7 +10,7 @@ import {
 } from '@lisping/core';
 import { createToObject } from '@lisping/core/formats';
 import type { GroupKey } from '../logical/expressions.ts';
-import { compareUtf8, KeyBuffer } from './encoding.ts';
+import { KeyBuffer } from './encoding.ts';
 import type { TypedKey } from './hashing/typed-key.ts';
 import { getterOf, type Getter } from './keys.ts';
 import type { Operator } from './operator.ts';

@@ -54,7 +54,7 @@ import { createShuffle, createStep } from './index.ts';
 import { tableBytesOf } from './joins/broadcast-table-size.ts';
 import { Operator, type CreateOperator, type Push } from './operator.ts';
 import { createOutput } from './output.ts';
-import { ReaderTests } from './reader-tests.ts';
+import { assertSameConstants, ReaderTests } from './reader-tests.ts';
 import { countingOut, RowCounter, type Consumer } from './row-counter.ts';
 import { RunningTask } from './running-task.ts';
 import { createRangePartitioner } from './sort.ts';
@@ -75,6 +75,8 @@ const LONG_TASK_ROWS = 1_000_000;
 export interface JobOptions extends TaskOptions, CountingOptions {
   /** False with `--no-optimize`. */
   readonly isOptimized: boolean;
+  /** As in `Analysis`. */
+  readonly otherConstant: string | undefined;
   /**
    * Returns true if a join may broadcast the output of `pass` directly. The pass must then measure
    * its rows.
@@ -304,6 +306,7 @@ class JobBuilder {
       readsRows: node === null,
       source: node?.kind === 'rows' ? node.rows : null,
       mapSetup: (context) => {
+        assertSameConstants(this.#options.otherConstant, context);
         records = 0;
         dropped = 0;
         this.#rows.beginTask();

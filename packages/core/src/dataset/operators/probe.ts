@@ -4,19 +4,12 @@
 //
 // Take `(row) => row.shop === 'a' && row.price > 5`. In the partition `shop=b`, it returns false
 // without accessing `price`, so it would reject every row there. In `shop=a`, it accesses `price`,
-// which aborts the call with the outcome `unknown`, and the partition must be read.
-import {
-  guards,
-  isDate,
-  type GuardListener,
-  type ColumnRange,
-  type ProgramHost,
-  type SkipObstacle,
-} from '@lisping/core';
+// which aborts the call with the outcome `unknown`. range-probe.ts then judges the filter's
+// conditions one by one.
+import { guards, type GuardListener, type ProgramHost, type SkipObstacle } from '@lisping/core';
 import type { RowContext } from '../api/context-types.ts';
 import type { FilterNode } from '../logical/nodes.ts';
 import { TASK_CONTEXT } from '../logical/task-context.ts';
-import type { Choices } from './choices.ts';
 
 export type ProbeHost = Pick<ProgramHost, 'parameter' | 'takeImpureSource'>;
 
@@ -61,7 +54,7 @@ export class Probe {
   }
 
   /** Returns a proxy row that has the `known` columns. Any other access aborts the filter. */
-  rowWith(known: Pick<ReadonlyMap<string, unknown>, 'has' | 'get'>): object {
+  rowWith(known: ReadonlyMap<string, unknown>): object {
     const refuse = this.#refuseRow;
     const modify = (): never => {
       this.hasModifiedRow = true;
@@ -87,54 +80,6 @@ export class Probe {
         set: modify,
         setPrototypeOf: refuse,
       },
-    );
-  }
-
-  /**
-   * Returns a symbolic value that stands for any value between `min` and `max`. The caller repeats
-   * the probe for every combination of choices.
-   *
-   * If a comparison such as `value > 25` has some outcome within the range, it also has that
-   * outcome at one end. So each comparison gets the end that `choices` selects: for 10 to 20, both
-   * give false, and no value can pass. The text of a time can also be tested for a prefix. Any
-   * other access aborts the filter.
-   */
-  valueWithin(column: string, { min, max }: ColumnRange<unknown>, choices: Choices): object {
-    const refuse = (): never => this.#refuse({ cause: 'column', column });
-    const toPrimitive = (): unknown => {
-      const end = choices.next() ? max : min;
-      return isDate(end) ? end.getTime() : end;
-    };
-    const methods = new Map<PropertyKey, unknown>([[Symbol.toPrimitive, toPrimitive]]);
-    if (typeof min === 'string' && typeof max === 'string') {
-      const sharedPrefix = (length: unknown): string => {
-        const isShared =
-          typeof length === 'number' &&
-          length >= 0 &&
-          min.slice(0, length) === max.slice(0, length);
-        return isShared ? min.slice(0, length) : refuse();
-      };
-      methods.set('slice', (start: unknown, end: unknown) =>
-        start === 0 ? sharedPrefix(end) : refuse(),
-      );
-      methods.set('startsWith', (prefix: unknown, position: unknown) => {
-        if (typeof prefix !== 'string' || position !== undefined) return refuse();
-        const isOutside = max < prefix || min.slice(0, prefix.length) > prefix;
-        return !isOutside && (choices.next() || (min.startsWith(prefix) && max.startsWith(prefix)));
-      });
-    }
-    return this.symbolicValue(column, methods);
-  }
-
-  /**
-   * Returns a symbolic value: a proxy that stands for any value of a column. Every access, except
-   * to one of `methods`, aborts the filter.
-   */
-  symbolicValue(column: string, methods?: ReadonlyMap<PropertyKey, unknown>): object {
-    const refuse = (): never => this.#refuse({ cause: 'column', column });
-    return new Proxy(
-      {},
-      { get: (_, name) => methods?.get(name) ?? refuse(), set: refuse, deleteProperty: refuse },
     );
   }
 

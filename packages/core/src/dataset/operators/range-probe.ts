@@ -1,18 +1,18 @@
 // Finds out whether a filter rejects all rows of a partition, a table's file, a row group or a
-// stripe.
+// stripe, from the condition that the analysis has found in its source.
 //
-// The filter is called with every case that it can tell apart. Take
-// `({ id, shop }) => id === 5 && shop === 'a'`, and ids from 10 to 20. `id` has one case, a
-// symbolic value that stands for the whole range, since 5 lies outside. `shop` has two: 'a', and a
-// symbolic value for all other shops. Both calls return false, so no row can pass.
-//
-// A wrong decision to skip would lose rows silently. So a column is used only if the analysis of
-// the filter's source has found that its cases are complete. A test such as `set.has(row.id)`
-// therefore skips nothing.
-import type { ColumnRange, ComparedColumn, Constant } from '@lisping/core';
-import type { LeadingFilter } from '../logical/nodes.ts';
-import { Choices } from './choices.ts';
-import type { Outcome, Probe, ProbedFilter } from './probe.ts';
+// Each test of the condition passes for all these rows, for none, or is undecided. Take
+// `(row) => row.price > 5 && row.id === 7`, and ids from 10 to 20. The first test is undecided. But
+// the second fails for every row, so both ways lead to false, and the order does not matter.
+import {
+  isDate,
+  type ColumnComparison,
+  type ColumnRange,
+  type Condition,
+  type ConditionTest,
+  type FilterAnalysis,
+} from '@lisping/core';
+import { compareInRange } from './range-comparison.ts';
 
 /** What is known about all of some rows, by column. */
 export interface KnownValues {
@@ -20,92 +20,106 @@ export interface KnownValues {
   readonly ranges: ReadonlyMap<string, ColumnRange<unknown>>;
 }
 
-/** Returns what is known about some of the columns. */
-export function narrowKnown(
+/** The result of a condition for all of some rows, or undefined if it may differ between them. */
+type Truth = boolean | undefined | 'effect';
+
+/** Each nullable column is judged as null and as not null, which doubles the work. */
+const NULLABLE_COLUMNS_MAX = 4;
+
+/** Returns what is known about the `columns` that copy the columns which `sourceOf` gives. */
+export function renameKnown(
   { constants, ranges }: KnownValues,
-  isKept: (column: string) => boolean,
+  columns: readonly string[],
+  sourceOf: (column: string) => string | null,
 ): KnownValues {
-  return {
-    constants: new Map([...constants].filter(([column]) => isKept(column))),
-    ranges: new Map([...ranges].filter(([column]) => isKept(column))),
+  const rename = <T>(known: ReadonlyMap<string, T>): Map<string, T> => {
+    const renamed = new Map<string, T>();
+    for (const column of columns) {
+      const source = sourceOf(column);
+      // The cast is safe, since the map has the key.
+      if (source !== null && known.has(source)) renamed.set(column, known.get(source) as T);
+    }
+    return renamed;
   };
+  return { constants: rename(constants), ranges: rename(ranges) };
 }
 
-/** Returns the names of the columns whose ranges `probeRanges` can use. */
-export function listRangedColumns(compares: readonly ComparedColumn[]): string[] {
-  return [...new Set(compares.filter((each) => !each.isInArithmetic).map(({ column }) => column))];
+/** Returns the columns whose ranges can decide a test of the condition. */
+export function listComparedColumns(condition: Condition): string[] {
+  if (condition.kind === 'if')
+    return [condition.test, condition.whenTrue, condition.whenFalse].flatMap(listComparedColumns);
+  return condition.kind === 'test' && condition.comparison ? [condition.comparison.column] : [];
 }
 
 /**
- * Returns `rejects` if a filter rejects every row that has the `known` values, and otherwise the
- * first other outcome. The filter must use its row only to read columns.
+ * Returns true only if a filter drops every row that has the `known` values. `runTest` may decide
+ * the tests that are no comparisons.
  */
-export function probeRanges(
-  probe: Probe,
-  filter: ProbedFilter & Pick<LeadingFilter, 'compares'>,
+export function rejectsKnown(
+  { condition, isBoolean }: FilterAnalysis,
+  isDelete: boolean,
   known: KnownValues,
-): Outcome {
-  const choices = new Choices();
-  const cases = new Map<string, unknown[]>();
-  for (const compared of filter.compares.filter(({ captured }) => captured.length === 0))
-    cases.set(compared.column, listCases(compared, known, probe, choices));
-  for (const [column, value] of known.constants) cases.set(column, [value]);
-  // A case is chosen when the filter first reads the column, so a column that it does not reach
-  // costs no calls.
-  const chosen = new Map<string, unknown>();
-  const row = probe.rowWith({
-    has: (column) => cases.has(column),
-    get(column) {
-      if (!chosen.has(column)) chosen.set(column, choices.pick(cases.get(column) ?? []));
-      return chosen.get(column);
-    },
-  });
-  do {
-    chosen.clear();
-    const outcome = probe.call(filter, row);
-    if (outcome !== 'rejects') return outcome;
-    // A filter that rejects without reading a column decides by something else, which may change.
-    if (chosen.size === 0 || choices.areTooMany) return 'unknown';
-  } while (choices.advance());
-  return 'rejects';
+  runTest?: (test: ConditionTest) => boolean | undefined,
+): boolean {
+  if (isDelete && !isBoolean) return false;
+  const dropsAll = (values: KnownValues, nullable: readonly string[]): boolean => {
+    const truth = evaluate(condition, (test) => decide(test, values) ?? runTest?.(test));
+    if (typeof truth === 'boolean') return truth === isDelete;
+    const [column, ...others] = nullable;
+    if (column === undefined) return false;
+    // In `row.n !== null && row.n < 3`, each test alone is undecided because of the nulls.
+    return divideAtNull(values, column).every((each) => dropsAll(each, others));
+  };
+  const nullable = [...known.ranges].filter(([, { mayBeNull }]) => mayBeNull);
+  const divided = nullable.slice(0, NULLABLE_COLUMNS_MAX).map(([column]) => column);
+  // A filter that a setting has turned off asks for no rows, and so cannot miss a partition.
+  return dropsAll(known, divided) && evaluate(condition, () => undefined) !== isDelete;
 }
 
-/** Returns concrete and symbolic values that together behave like every value of a column. */
-function listCases(
-  { column, constants, isInArithmetic }: ComparedColumn,
-  { ranges }: KnownValues,
-  probe: Probe,
-  choices: Choices,
-): unknown[] {
-  const values = constants.flatMap(listEqualValues);
-  const range = ranges.get(column);
-  if (range === undefined || isInArithmetic) return [...values, probe.symbolicValue(column)];
-  const nulls = range.mayBeNull ? [null] : [];
-  if (range.min === range.max) return [...nulls, range.min];
-  const inRange = values.filter((value) => isWithin(value, range));
-  return [...nulls, ...inRange, probe.valueWithin(column, range, choices)];
-}
-
-function listEqualValues(constant: Constant): unknown[] {
-  switch (constant.type) {
-    case 'nullish':
-      return [null, undefined];
-    case 'string':
-      return [constant.text];
-    case 'number':
-      return constant.text === '0' ? [0, -0] : [Number(constant.text)];
-    case 'bigint':
-      return [BigInt(constant.text)];
-    case 'boolean':
-      return [constant.text === 'true'];
+function evaluate(condition: Condition, test: (test: ConditionTest) => Truth): Truth {
+  switch (condition.kind) {
+    case 'constant':
+      return condition.isTrue;
+    case 'effect':
+      return 'effect';
+    case 'test':
+      return test(condition);
+    case 'if': {
+      const truth = evaluate(condition.test, test);
+      if (truth === 'effect') return truth;
+      if (truth !== undefined)
+        return evaluate(truth ? condition.whenTrue : condition.whenFalse, test);
+      const [a, b] = [condition.whenTrue, condition.whenFalse].map((each) => evaluate(each, test));
+      if (a === 'effect' || b === 'effect') return 'effect';
+      return a === b ? a : undefined;
+    }
   }
 }
 
-function isWithin(value: unknown, { min, max }: ColumnRange<unknown>): boolean {
-  if (!isOrdered(value) || !isOrdered(min) || !isOrdered(max)) return false;
-  return typeof value === typeof min && value >= min && value <= max;
+function decide({ comparison }: ConditionTest, known: KnownValues): boolean | undefined {
+  if (comparison === undefined) return undefined;
+  if (known.constants.get(comparison.column) === null) return comparison.ifNull;
+  const range = findRange(comparison, known);
+  const truth = range && compareInRange(comparison, range);
+  return range?.mayBeNull === true && truth !== comparison.ifNull ? undefined : truth;
 }
 
-function isOrdered(value: unknown): value is string | number | bigint {
-  return typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint';
+/** A constant counts as a range of one value. */
+function findRange(
+  { column }: ColumnComparison,
+  { constants, ranges }: KnownValues,
+): ColumnRange<unknown> | undefined {
+  if (!constants.has(column)) return ranges.get(column);
+  const value = constants.get(column);
+  const isOrdered = typeof value === 'object' ? isDate(value) : value !== undefined;
+  return isOrdered ? { min: value, max: value, mayBeNull: false } : undefined;
+}
+
+/** Returns what is known about the rows that have a value in `column`, and about the others. */
+function divideAtNull({ constants, ranges }: KnownValues, column: string): KnownValues[] {
+  const range = ranges.get(column)!;
+  return [
+    { constants, ranges: new Map(ranges).set(column, { ...range, mayBeNull: false }) },
+    { constants: new Map(constants).set(column, null), ranges },
+  ];
 }

@@ -5,14 +5,17 @@
 import type { ColumnTest } from '@lisping/core';
 import type { FilterNode } from '../logical/nodes.ts';
 import { Probe, type ProbeHost } from './probe.ts';
-import { narrowKnown, probeRanges, type KnownValues } from './range-probe.ts';
+import { rejectsKnown, renameKnown, type KnownValues } from './range-probe.ts';
 
-export type TestableFilter = FilterNode &
-  Required<Pick<FilterNode, 'observedColumns' | 'compares'>>;
+/** Returns the column of the file that a step sees as `column`, or null if there is none. */
+export type SourceOf = (column: string) => string | null;
 
-/** A filter, or a join with the tests of its key. */
+export type TestableFilter = FilterNode & Required<Pick<FilterNode, 'observedColumns'>>;
+
+/** A filter, or a join with the tests of its key, by the columns of the file. */
 export type DroppingStep =
-  TestableFilter | { readonly kind: 'join'; readonly tests: readonly ColumnTest[] };
+  | { readonly filter: TestableFilter; readonly sourceOf: SourceOf }
+  | { readonly tests: readonly ColumnTest[] };
 
 /** Returns true only if one of the steps drops every row that has the `given` values. */
 export function dropsAllRows(
@@ -20,43 +23,33 @@ export function dropsAllRows(
   given: KnownValues,
   host: ProbeHost,
 ): boolean {
-  let known = given;
+  /** The columns to which a filter may have assigned, or whose Date it may have changed. */
+  const modified = new Set<string | null>();
+  const { constants } = given;
+  const rejectsKey = ({ column, judge }: ColumnTest): boolean =>
+    constants.has(column) && !modified.has(column) && judge(constants.get(column)) === 'rejects';
   for (const step of steps) {
-    if (step.kind === 'join') {
-      if (rejectsKey(step.tests, known)) return true;
-    } else {
-      if (rejectsRows(step, known, host)) return true;
-      known = narrowKnown(known, (column) => !mayModify(step, column, given));
+    if ('tests' in step) {
+      if (step.tests.some(rejectsKey)) return true;
+      continue;
     }
+    const { filter, sourceOf } = step;
+    const columns = filter.observedColumns.filter((column) => !modified.has(sourceOf(column)));
+    if (rejectsRows(filter, renameKnown(given, columns, sourceOf), host)) return true;
+    if (filter.analysis?.hasEffect !== false)
+      for (const column of columns) modified.add(sourceOf(column));
   }
   return false;
 }
 
-function rejectsKey(tests: readonly ColumnTest[], { constants }: KnownValues): boolean {
-  return tests.some(
-    ({ column, judge }) => constants.has(column) && judge(constants.get(column)) === 'rejects',
-  );
-}
-
 function rejectsRows(filter: TestableFilter, known: KnownValues, host: ProbeHost): boolean {
-  const isKnown = (column: string): boolean =>
-    known.constants.has(column) || known.ranges.has(column);
-  return (
-    filter.observedColumns.some(isKnown) &&
-    probeRanges(new Probe(host), filter, known) === 'rejects'
-  );
-}
-
-/**
- * Returns true if later steps may see another value, because the filter assigns it or calls a
- * method of a Date.
- */
-function mayModify(
-  filter: TestableFilter,
-  column: string,
-  { constants, ranges }: KnownValues,
-): boolean {
-  if (!filter.observedColumns.includes(column)) return false;
-  const isMutable = typeof (constants.get(column) ?? ranges.get(column)?.min) === 'object';
-  return isMutable || !filter.compares.some((each) => each.column === column);
+  const { analysis, isDelete } = filter;
+  if (analysis !== undefined && rejectsKnown(analysis, isDelete, known)) return true;
+  // A range of a single value lets the filter itself decide, as the value of a partition does.
+  const constants = new Map(known.constants);
+  for (const [column, { min, max, mayBeNull, isString }] of known.ranges)
+    if (min === max && !mayBeNull && !isString) constants.set(column, min);
+  if (constants.size === 0) return false;
+  const probe = new Probe(host);
+  return probe.call(filter, probe.rowWith(constants)) === 'rejects' && probe.hasReadColumn;
 }

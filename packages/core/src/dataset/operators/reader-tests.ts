@@ -14,24 +14,31 @@ import {
   adaptParsers,
   copyRow,
   counterOf,
+  instructionsOf,
+  LispingError,
   oppositeOf,
   WHOLE,
   type ColumnTest,
   type ColumnVerdict,
+  type Context,
   type InputFormat,
-  type ProgramHost,
   type RangeTest,
   type Statistic,
 } from '@lisping/core';
 import { callError } from '../logical/call.ts';
 import type { BroadcastJoinNode, FilterNode, Node, RuntimeFilterNode } from '../logical/nodes.ts';
+import { findPassedColumns, findSource } from '../logical/passed-columns.ts';
 import { isSemiOrAntiJoin } from '../logical/properties.ts';
 import type { FusedStep } from '../planner/pass.ts';
-import { resolveCapturedConstants } from './captured-constants.ts';
 import { keyColumnsOf, buildSideOf } from './joins/matching.ts';
 import { Probe, type ProbeHost } from './probe.ts';
-import { listRangedColumns, type KnownValues } from './range-probe.ts';
-import { dropsAllRows, type DroppingStep, type TestableFilter } from './range-test.ts';
+import { listComparedColumns, type KnownValues } from './range-probe.ts';
+import {
+  dropsAllRows,
+  type DroppingStep,
+  type SourceOf,
+  type TestableFilter,
+} from './range-test.ts';
 import type { Task } from './task.ts';
 
 /**
@@ -40,7 +47,10 @@ import type { Task } from './task.ts';
 const REPEATED_VALUES = 16;
 
 /** A step that drops rows by the values that the reader gave them. */
-type TestableStep = TestableFilter | BroadcastJoinNode | RuntimeFilterNode;
+interface TestableStep {
+  readonly node: TestableFilter | BroadcastJoinNode | RuntimeFilterNode;
+  readonly sourceOf: SourceOf;
+}
 
 /**
  * The tests for the reader of one branch: an input of a pass, with its steps. It serves one task at
@@ -50,10 +60,9 @@ export class ReaderTests {
   /** The steps that a dropped row would have met, up to the last one that can drop it. */
   readonly skippedSteps: readonly FusedStep[];
   readonly #steps: readonly TestableStep[];
-  readonly #testable: ReadonlySet<Node>;
+  readonly #sources: ReadonlyMap<Node, SourceOf>;
   readonly #host: ProbeHost;
-  readonly #readCaptured: ProgramHost['readCaptured'];
-  /** The tests that each join has offered in the current task. */
+  /** The tests that each join has offered in the current task, by the columns of the file. */
   readonly #offered = new Map<Node, readonly ColumnTest[]>();
   /**
    * The tests of the current task, or null until its reader asks. A reader outside a task gets
@@ -64,12 +73,11 @@ export class ReaderTests {
   #droppingSteps: readonly DroppingStep[] | null = [];
 
   /** `steps` are all steps of the branch. */
-  constructor(steps: readonly FusedStep[], { takeImpureSource, readCaptured }: ProgramHost) {
-    this.#readCaptured = readCaptured;
-    this.#host = { takeImpureSource };
+  constructor(steps: readonly FusedStep[], host: ProbeHost) {
+    this.#host = host;
     this.#steps = testableSteps(steps);
-    this.#testable = new Set(this.#steps);
-    const end = steps.findIndex(({ node }) => node === this.#steps.at(-1)) + 1;
+    this.#sources = new Map(this.#steps.map(({ node, sourceOf }) => [node, sourceOf]));
+    const end = steps.findIndex(({ node }) => node === this.#steps.at(-1)?.node) + 1;
     this.skippedSteps = steps.slice(0, end);
   }
 
@@ -88,9 +96,14 @@ export class ReaderTests {
 
   /** Returns `Task.offerTests` for one of the steps. */
   receiverFor(step: Node): Task['offerTests'] {
-    if (!this.#testable.has(step)) return undefined;
+    const sourceOf = this.#sources.get(step);
+    if (sourceOf === undefined) return undefined;
     return (tests) => {
-      this.#offered.set(step, tests);
+      const ofFile = tests.flatMap(({ column, judge }) => {
+        const source = sourceOf(column);
+        return source === null ? [] : { column: source, judge };
+      });
+      this.#offered.set(step, ofFile);
     };
   }
 
@@ -107,9 +120,11 @@ export class ReaderTests {
   ): InputFormat<unknown> {
     if (this.#steps.length === 0) return format;
     const list = (): readonly ColumnTest[] => (this.#tests ??= this.#createTests());
-    const columns = listRangedColumns(
-      this.#steps.flatMap((step) => (step.kind === 'filter' ? step.compares : [])),
-    );
+    const columns = this.#steps.flatMap(({ node, sourceOf }) => {
+      const condition = node.kind === 'filter' ? node.analysis?.condition : undefined;
+      const compared = condition === undefined ? [] : listComparedColumns(condition);
+      return compared.flatMap((column) => sourceOf(column) ?? []);
+    });
     return adaptParsers(format, ({ emit, context }, path) => {
       const onDropped = (rows: number): void => {
         for (const statistic of counted) context.count(counterOf(statistic), rows);
@@ -131,21 +146,22 @@ export class ReaderTests {
   }
 
   #dropsAllRows(known: KnownValues): boolean {
-    this.#droppingSteps ??= this.#steps.map((step): DroppingStep =>
-      step.kind === 'filter'
-        ? resolveCapturedConstants(step, this.#readCaptured)
-        : { kind: 'join', tests: this.#offered.get(step) ?? [] },
+    this.#droppingSteps ??= this.#steps.map(({ node, sourceOf }): DroppingStep =>
+      node.kind === 'filter'
+        ? { filter: node, sourceOf }
+        : { tests: this.#offered.get(node) ?? [] },
     );
     return dropsAllRows(this.#droppingSteps, known, this.#host);
   }
 
   /** Creates one test for each column by which some step can decide alone. */
   #createTests(): ColumnTest[] {
-    const columns = this.#steps.flatMap((step) =>
-      step.kind === 'filter'
-        ? (firstColumnOf(step) ?? [])
-        : (this.#offered.get(step) ?? []).map(({ column }) => column),
-    );
+    const columns = this.#steps.flatMap(({ node, sourceOf }) => {
+      if (node.kind !== 'filter')
+        return (this.#offered.get(node) ?? []).map(({ column }) => column);
+      const first = firstColumnOf(node, this.#host);
+      return (first === undefined ? null : sourceOf(first)) ?? [];
+    });
     return [...new Set(columns)].map((column) => ({ column, judge: this.#createJudge(column) }));
   }
 
@@ -154,12 +170,12 @@ export class ReaderTests {
    * stops at one that cannot decide: such a filter might change the value that the later steps see.
    */
   #createJudge(column: string): ColumnTest['judge'] {
-    const judges = this.#steps.flatMap((step) => {
-      if (step.kind === 'filter')
-        return step.observedColumns.includes(column)
-          ? [createFilterJudge(step, column, this.#host)]
-          : [];
-      const offered = this.#offered.get(step) ?? [];
+    const judges = this.#steps.flatMap(({ node, sourceOf }) => {
+      if (node.kind === 'filter') {
+        const name = node.observedColumns.find((each) => sourceOf(each) === column);
+        return name === undefined ? [] : [createFilterJudge(node, name, this.#host)];
+      }
+      const offered = this.#offered.get(node) ?? [];
       return offered.filter((test) => test.column === column).map(({ judge }) => judge);
     });
     if (judges.length === 1) return judges[0]!;
@@ -175,24 +191,26 @@ export class ReaderTests {
 
 /**
  * Returns the leading filters and joins whose work the reader may do early. The list ends at any
- * step that could count or replace a row, such as a `map`, since dropping rows before that step
+ * step that could count or replace a row, such as a `flatMap`, since dropping rows before that step
  * could change its effect.
  */
 function testableSteps(steps: readonly FusedStep[]): TestableStep[] {
   const testable: TestableStep[] = [];
-  /** The columns of the last `select`, or null if there has been none. */
-  let selected: readonly string[] | null = null;
-  const areSelected = (columns: readonly string[] | null | undefined): boolean =>
-    columns?.every((column) => selected?.includes(column) ?? true) ?? false;
+  let sourceOf: SourceOf = (column) => column;
   for (const { node } of steps) {
-    if (node.kind === 'select' && areSelected(node.columns)) {
-      selected = node.columns;
-    } else if (isTestableFilter(node) && areSelected(node.observedColumns)) {
-      testable.push(node);
-    } else if (node.kind === 'runtimeFilter' && areSelected(keyColumnsOf(node, node.side))) {
-      testable.push(node);
-    } else if (node.kind === 'broadcastJoin' && areSelected(streamedColumnsOf(node))) {
-      if (node.type === 'inner' || node.type === 'semi') testable.push(node);
+    const passed = findPassedColumns(node);
+    if (passed !== undefined && node.kind !== 'expect') {
+      const before = sourceOf;
+      sourceOf = (column) => {
+        const source = findSource(passed, column);
+        return source === null ? null : before(source);
+      };
+    } else if (isTestableFilter(node)) {
+      testable.push({ node, sourceOf });
+    } else if (node.kind === 'runtimeFilter' && keyColumnsOf(node, node.side) !== null) {
+      testable.push({ node, sourceOf });
+    } else if (node.kind === 'broadcastJoin' && streamedColumnsOf(node) !== null) {
+      if (node.type === 'inner' || node.type === 'semi') testable.push({ node, sourceOf });
       // Any other join replaces each row with a pair.
       if (!isSemiOrAntiJoin(node)) break;
     } else if (node.kind !== 'copy') {
@@ -217,8 +235,8 @@ function isTestableFilter(node: Node): node is TestableFilter {
 /**
  * Returns the column that a filter reads first, which is the only one by which it can decide alone.
  */
-function firstColumnOf(filter: TestableFilter): string | undefined {
-  const probe = new Probe({});
+function firstColumnOf(filter: TestableFilter, { parameter }: ProbeHost): string | undefined {
+  const probe = new Probe(parameter ? { parameter } : {});
   probe.call(filter, probe.rowOfColumn(null, filter.observedColumns));
   return probe.unknown?.column;
 }
@@ -256,4 +274,12 @@ function statefulFilterError({ call }: FilterNode, column: string): Error {
   const hint =
     'The function must not keep state or draw random numbers. Use distinct() to drop repeated rows, sample() for a random share, and no flag g or y in a regular expression.';
   return callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
+}
+
+/** Fails a task whose filter may want the rows of files that the driver has skipped. */
+export function assertSameConstants(otherConstant: string | undefined, context: Context): void {
+  if (otherConstant === undefined || instructionsOf(context).needsSameConstants !== true) return;
+  const message = `A filter uses "${otherConstant}", which has another value in a task than on the client, where it has decided which files to skip`;
+  const hint = 'Compute the value in the same way on every machine, or pass it with --param.';
+  throw new LispingError('LISPING_E_JOB_SHAPE', message, { hint });
 }

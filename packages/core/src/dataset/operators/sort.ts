@@ -7,6 +7,7 @@
 // The keys here are "sortable rows": a row's sort key, followed by the encoded row, which breaks
 // ties.
 import {
+  compareUtf8,
   detach,
   ByteWriter,
   compareRanges,
@@ -17,7 +18,7 @@ import {
   type SampleSize,
   type Span,
 } from '@lisping/core';
-import { compareUtf8, hashOf, textOf } from './encoding.ts';
+import { hashOf, textOf } from './encoding.ts';
 import type { Push } from './operator.ts';
 import { endOfSortKey, rowOfSortable, writeSortable, type WriteSortKey } from './sort-keys.ts';
 import type { Emit, MapSide, Shuffle } from './task.ts';

@@ -1,5 +1,5 @@
 // What rules may ask about the user's functions and the run.
-import type { FunctionAnalyzer, SourceAnalyzer } from '@lisping/core';
+import type { FunctionAnalyzer, ProgramHost, SourceAnalyzer } from '@lisping/core';
 
 export interface RuleContext {
   /**
@@ -9,6 +9,7 @@ export interface RuleContext {
   readonly analyzer?: SourceAnalyzer | undefined;
   /** The analyzer's answers, which are the same in every task. Absent if the optimizer is off. */
   readonly analysis?: FunctionAnalyzer | undefined;
+  readonly parameter?: ProgramHost['parameter'];
   /** The input in which an update searches for the changed files. */
   readonly searchedInput?: string | undefined;
   /** Only the first rows of each output are needed, as in `lisping head`. */

@@ -10,12 +10,10 @@
 import { WHOLE, type Projection } from '@lisping/core';
 import type { Node, Plan, ReadNode } from '../logical/nodes.ts';
 import { Projections } from '../logical/projections.ts';
+import { isColumnar } from '../logical/properties.ts';
 import { readBeneathFilters } from '../logical/sampled-part.ts';
 import { transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
-
-/** These store each field of a struct apart. The others must parse past an unused field anyway. */
-const COLUMNAR_FORMATS = ['parquet', 'orc', 'hive'];
 
 export function pruneColumns(plan: Plan, { analysis }: RuleContext): Plan {
   if (analysis === undefined) return plan;
@@ -78,8 +76,10 @@ function onlyColumns(read: ReadNode, projection: Projection): ReadNode {
  * Returns true if the program uses a struct only in part, and the format can leave out its other
  * fields.
  */
-function hasUnusedFields({ format }: ReadNode, projection: NonNullable<Projection>): boolean {
-  if (!COLUMNAR_FORMATS.includes(format.name)) return false;
+function hasUnusedFields(read: ReadNode, projection: NonNullable<Projection>): boolean {
+  // The other formats must parse past an unused field anyway.
+  if (!isColumnar(read)) return false;
+  const { format } = read;
   return [...projection].some(
     ([name, inner]) => inner !== WHOLE && format.table?.typeNameOf?.(name) === 'struct',
   );

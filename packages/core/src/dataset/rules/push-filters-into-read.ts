@@ -4,20 +4,23 @@
 // filters stay in the plan, so that tasks, which run without this rule, have the same passes.
 //
 // Skipping a partition would be wrong if another consumer of the read needed its rows. So the rule
-// records every use, including those without a filter. It follows a use only through filters,
-// selects and unions, because any other step could change a column, or must see all rows.
+// records every use, including those without a filter. It follows a use only through the steps
+// whose effect on each column is known. It also runs without the optimizer, so that a missing
+// partition stops a run under every plan.
 import { NOTHING, type SourceAnalyzer } from '@lisping/core';
+import { findPassedColumns } from '../logical/passed-columns.ts';
 import type { LeadingStep, Node, Plan } from '../logical/nodes.ts';
 import { descend, evaluate, type Recursion } from '../logical/recursion.ts';
 import { listConsumers, nodesOf, transformUp } from '../logical/traverse.ts';
 import type { RuleContext } from './context.ts';
 
-export function pushFiltersIntoRead(plan: Plan, { analyzer }: RuleContext): Plan {
+export function pushFiltersIntoRead(plan: Plan, context: RuleContext): Plan {
+  const { analyzer } = context;
   if (analyzer === undefined) return plan;
   const consumers = listConsumers(plan);
   const steps = new Map<Node, LeadingStep | null>();
   const stepOf = (node: Node): LeadingStep | null => {
-    return steps.getOrInsertComputed(node, () => asLeadingStep(node, analyzer));
+    return steps.getOrInsertComputed(node, () => asLeadingStep(node, analyzer, context));
   };
   const lastUnions = findLastUnions(plan, consumers);
   const usesOf = (read: Node): LeadingStep[][] => {
@@ -30,6 +33,8 @@ export function pushFiltersIntoRead(plan: Plan, { analyzer }: RuleContext): Plan
           yield* descend(follow(consumer));
         } else if (step === null) {
           uses.push([...path]);
+        } else if (step.kind === 'expect' && step.isVerdict === true) {
+          uses.push([...path, step]);
         } else {
           path.push(step);
           yield* descend(follow(consumer));
@@ -61,14 +66,39 @@ function findLastUnions(
   return last;
 }
 
-function asLeadingStep(node: Node, analyzer: SourceAnalyzer): LeadingStep | null {
-  if (node.kind === 'select') return { kind: 'select', columns: node.columns };
-  if (node.kind !== 'filter') return null;
-  const { f, isDelete, call } = node;
-  const mayUseContext = analyzer.mayUseContext(f);
-  const observes = analyzer.projectionOf(f, NOTHING);
-  const compared = analyzer.assignsOutside(f) ? [] : analyzer.comparedColumnsOf(f);
-  // Only a task knows its values of captured constants.
-  const compares = compared.filter(({ captured }) => captured.length === 0);
-  return { kind: 'filter', f, isDelete, call, mayUseContext, observes, compares };
+function asLeadingStep(
+  node: Node,
+  analyzer: SourceAnalyzer,
+  { analysis = analyzer, parameter }: RuleContext,
+): LeadingStep | null {
+  const { call } = node;
+  if (node.kind === 'filter') {
+    const { f, isDelete } = node;
+    return {
+      kind: 'filter',
+      f,
+      isDelete,
+      call,
+      mayUseContext: analyzer.mayUseContext(f),
+      assignsOutside: analyzer.assignsOutside(f),
+      observes: analyzer.projectionOf(f, NOTHING),
+      analyze: once(() => analysis.analyzeFilter(f, parameter)),
+    };
+  }
+  if (node.kind === 'map') {
+    const analyze = once(() => analysis.analyzeMap(node.f, parameter));
+    return { kind: 'map', call, needsAllRows: analyzer.mayUseContext(node.f), analyze };
+  }
+  const analyze = once(() => findPassedColumns(node));
+  if (node.kind === 'select' || node.kind === 'drop')
+    return { kind: node.kind, call, needsAllRows: false, analyze };
+  const isVerdict =
+    node.kind === 'findings' || (node.kind === 'flatMapGroups' && node.body.kind === 'duplicates');
+  if (node.kind !== 'expect' && !isVerdict) return null;
+  return { kind: 'expect', call, needsAllRows: true, isVerdict, analyze };
+}
+
+function once<T>(compute: () => T): () => T {
+  let known: { readonly value: T } | undefined;
+  return () => (known ??= { value: compute() }).value;
 }

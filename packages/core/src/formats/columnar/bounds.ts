@@ -1,8 +1,8 @@
 // Converts the statistics of a column in a row group to the range of the values that its rows have.
 //
-// Only signed integers, days and times are used, because all writers agree on their order. Writers
-// have ordered strings, decimals, unsigned integers and INT96 wrongly, have corrupted the bounds of
-// byte arrays (PARQUET-251), and leave out NaN.
+// Only signed integers, days, times and strings are used. Writers have ordered decimals, unsigned
+// integers and INT96 wrongly, and leave out NaN. Each format decides which of its bounds of strings
+// can be trusted.
 import type { ColumnRange } from '@lisping/core';
 import type { SchemaElement } from 'hyparquet';
 import { START_OF_1900 } from '../legacy-time/time-zone.ts';
@@ -23,8 +23,10 @@ const UNITS_PER_DAY: Readonly<Record<string, bigint>> = {
 /** More than the offsets of any two time zones differ. */
 const ZONE_MARGIN_DAYS = 2n;
 
+export type StoredBounds = IntegerBounds | (ColumnRange & { readonly isString: true });
+
 /** The bounds of a column, as physical values of the Parquet type `element`. */
-export interface StoredBounds extends ColumnRange<bigint> {
+export interface IntegerBounds extends ColumnRange<bigint> {
   readonly element: SchemaElement;
   /** True if the reader moves the column's values to another calendar or time zone. */
   readonly isAdjusted: boolean;
@@ -38,8 +40,10 @@ export function convertBounds(
   stored: StoredBounds,
   { type, isNullable }: Field,
 ): ColumnRange<unknown> | null {
-  const { element, mayBeNull } = stored;
+  const { mayBeNull } = stored;
   if (type.kind !== 'scalar' || type.refusesRounding || (mayBeNull && !isNullable)) return null;
+  if (!('element' in stored)) return type.name === 'string' ? stored : null;
+  const { element } = stored;
   if (stored.min > stored.max || !keepsOrder(kindOf(element), type.name)) return null;
   const ends = stored.isAdjusted ? widenForAdjustment(stored) : [stored.min, stored.max];
   const bits = element.type === 'INT32' ? 32 : 64;
@@ -63,7 +67,7 @@ function keepsOrder(kind: string, typeName: string): boolean {
  * since clocks are sometimes set back. The result is null before 1900, where the calendar may
  * matter.
  */
-function widenForAdjustment({ element, min, max }: StoredBounds): bigint[] | null {
+function widenForAdjustment({ element, min, max }: IntegerBounds): bigint[] | null {
   const kind = kindOf(element);
   const perDay = UNITS_PER_DAY[kind];
   if (perDay === undefined || Number(min / perDay) * DAY_MS < START_OF_1900) return null;

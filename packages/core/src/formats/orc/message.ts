@@ -34,7 +34,14 @@ export const STREAM = { kind: 1, column: 2, length: 3 } as const;
 export const ENCODING = { kind: 1, dictionarySize: 2 } as const;
 export const METADATA = { stripes: 1 } as const;
 export const STRIPE_STATISTICS = { columns: 1 } as const;
-export const STATISTICS = { values: 1, integers: 2, dates: 7, times: 9, hasNull: 10 } as const;
+export const STATISTICS = {
+  values: 1,
+  integers: 2,
+  strings: 4,
+  dates: 7,
+  times: 9,
+  hasNull: 10,
+} as const;
 export const BOUNDS = { min: 1, max: 2 } as const;
 export const UTC_BOUNDS = { min: 3, max: 4 } as const;
 

@@ -2,7 +2,7 @@
 // the file's footer.
 import type { RangeReader } from '@lisping/core';
 import type { SchemaElement } from 'hyparquet';
-import type { StoredBounds } from '../columnar/bounds.ts';
+import type { IntegerBounds, StoredBounds } from '../columnar/bounds.ts';
 import { LIMITS } from '../columnar/limits.ts';
 import { decompressMetadata } from './compression.ts';
 import { DATE } from './dates.ts';
@@ -14,18 +14,18 @@ import type { OrcScalar } from './types.ts';
 
 const MILLISECONDS: SchemaElement = { ...INT64, converted_type: 'TIMESTAMP_MILLIS' };
 /**
- * The writer versions from which the maxima of stripes are right (HIVE-8732), and times are in UTC
- * (ORC-135).
+ * The writer versions from which the maxima of stripes are right and strings are in the order of
+ * UTF-8 (HIVE-8732), and from which times are in UTC (ORC-135).
  */
 const FIRST_VERSION = { withBounds: 1, withTimes: 6 } as const;
-/** Apache's writers in Java and C++. Only their bounds of times are trusted. */
+/** Apache's writers in Java and C++. Only their bounds of times and strings are trusted. */
 const APACHE_WRITERS = [0, 1];
 const INTEGER_KINDS = ['tinyint', 'smallint', 'int', 'bigint'];
 
 type FindBounds = (stripe: Stripe, part: Part) => StoredBounds | null;
 
 /** Where the statistics have the bounds of a type, and what those mean. */
-interface Layout extends Pick<StoredBounds, 'element' | 'isAdjusted'> {
+interface Layout extends Pick<IntegerBounds, 'element' | 'isAdjusted'> {
   readonly field: number;
   readonly ends: typeof BOUNDS | typeof UTC_BOUNDS;
 }
@@ -66,7 +66,13 @@ function parseOrNull<T>(parse: () => T): T | null {
   }
 }
 
-function chooseLayout({ kind }: OrcScalar, { writer, calendar }: Footer): Layout | null {
+function chooseLayout(
+  { kind }: OrcScalar,
+  { writer, calendar }: Footer,
+): Layout | 'strings' | null {
+  // The bounds of a `char` may differ from its values in their padding.
+  if (kind === 'string' || kind === 'varchar')
+    return APACHE_WRITERS.includes(writer.id) ? 'strings' : null;
   if (INTEGER_KINDS.includes(kind))
     return { field: STATISTICS.integers, ends: BOUNDS, element: INT64, isAdjusted: false };
   if (kind === 'date')
@@ -85,18 +91,23 @@ function chooseLayout({ kind }: OrcScalar, { writer, calendar }: Footer): Layout
 
 function parseBounds(
   statistics: Message,
-  { field, ends, element, isAdjusted }: Layout,
+  layout: Layout | 'strings',
   rows: number,
 ): StoredBounds | null {
-  const [bounds] = statistics.messages(field);
+  const [bounds] = statistics.messages(layout === 'strings' ? STATISTICS.strings : layout.field);
   if (bounds === undefined) return null;
-  const min = parseSigned(bounds, ends.min);
-  const max = parseSigned(bounds, ends.max);
-  if (min === null || max === null) return null;
   // Old writers leave out `hasNull`, but all count the values other than null.
   const mayBeNull =
     statistics.number(STATISTICS.hasNull) !== 0 || statistics.number(STATISTICS.values) !== rows;
-  return { element, min, max, mayBeNull, isAdjusted };
+  if (layout === 'strings') {
+    const [min] = bounds.strings(BOUNDS.min);
+    const [max] = bounds.strings(BOUNDS.max);
+    return min === undefined || max === undefined ? null : { min, max, mayBeNull, isString: true };
+  }
+  const { ends, element, isAdjusted } = layout;
+  const min = parseSigned(bounds, ends.min);
+  const max = parseSigned(bounds, ends.max);
+  return min === null || max === null ? null : { element, min, max, mayBeNull, isAdjusted };
 }
 
 /**

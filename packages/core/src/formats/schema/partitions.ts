@@ -106,11 +106,12 @@ export function typedRangesBelow(
   const typed = new Map<string, ColumnRange<unknown>>();
   for (const [name, range] of ranges ?? []) {
     const column = findByName(columns, name);
-    if (column === undefined || !isScalar(column) || !column.type.canSkipByRange) continue;
+    if (column === undefined || !isScalar(column)) continue;
+    if (range.isString ? column.type.name !== 'string' : !column.type.canSkipByRange) continue;
     const min = parsePartitionValue(column, range.min);
     const max = parsePartitionValue(column, range.max);
     if (min === undefined || max === undefined) continue;
-    typed.set(name, { min, max, mayBeNull: range.mayBeNull && column.isNullable });
+    typed.set(name, { ...range, min, max, mayBeNull: range.mayBeNull && column.isNullable });
   }
   return typed;
 }

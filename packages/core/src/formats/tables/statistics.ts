@@ -1,32 +1,34 @@
 // Reads what a table's metadata records about a Parquet file that Lisping has written.
-import type { RangeReader } from '@lisping/core';
+import { compareUtf8, type RangeReader } from '@lisping/core';
 import type { SchemaElement, Statistics } from 'hyparquet';
 import { readFooter } from '../parquet/footer.ts';
+import { holdsStrings } from '../parquet/group-bounds.ts';
 import { ROW_DIGEST_KEY } from '../parquet/row-digest.ts';
+import { BOUND_BYTES_MAX } from '../parquet/statistics.ts';
 import { kindOf } from '../parquet/values.ts';
 
 export interface FileStatistics {
   readonly rows: number;
   /** Present if the file was written with `TableTarget.digestsRows`. */
   readonly rowDigest?: bigint;
-  /** By the name of each top-level column that holds integers, days or times. */
+  /** By the name of each top-level column that holds integers, days, times or strings. */
   readonly columns: ReadonlyMap<string, ColumnStatistics>;
 }
 
 export interface ColumnStatistics {
   readonly nulls: number;
   /**
-   * The least and the greatest value as they are stored, in days or microseconds. Null if all
-   * values are null.
+   * The least and the greatest value as they are stored, in days or microseconds. Strings are
+   * cut short, and their maximum is then rounded up. Null if there are no such bounds.
    */
-  readonly bounds: { readonly min: bigint; readonly max: bigint } | null;
+  readonly bounds: { readonly min: bigint | string; readonly max: bigint | string } | null;
 }
 
 export function* readStatistics(size: number): RangeReader<FileStatistics> {
   const { columns: nodes, groups, writer } = yield* readFooter(size);
   const columns = new Map<string, ColumnStatistics>();
   for (const [at, { element }] of nodes.entries()) {
-    if (!holdsIntegers(element)) continue;
+    if (!holdsIntegers(element) && !holdsStrings(element)) continue;
     const statistics = groups.map(({ chunks }) => chunks[at]?.[0]?.meta.statistics ?? {});
     columns.set(element.name, combine(statistics));
   }
@@ -41,11 +43,15 @@ function holdsIntegers(element: SchemaElement): boolean {
 }
 
 function combine(groups: readonly Statistics[]): ColumnStatistics {
-  const ends = groups
-    .flatMap(({ min_value: min, max_value: max }) => [min, max])
-    .filter((end) => typeof end === 'number' || typeof end === 'bigint')
-    .map(BigInt)
-    .sort((a, b) => Number(a - b));
+  const all = groups.flatMap(({ min_value: min, max_value: max }) => [min, max]);
+  const integers = all.filter((end) => typeof end === 'number' || typeof end === 'bigint');
+  const strings = all.filter((end) => typeof end === 'string');
+  // The footer keeps a long maximum whole if it cannot be rounded up.
+  const areShort = strings.every((end) => Buffer.byteLength(end) <= BOUND_BYTES_MAX);
+  const ends = [
+    ...integers.map(BigInt).sort((a, b) => Number(a - b)),
+    ...(areShort ? strings.sort(compareUtf8) : []),
+  ];
   const [min] = ends;
   const max = ends.at(-1);
   return {

@@ -1,7 +1,7 @@
 // The parts of a row that the rest of a program can observe. The other parts need not be read or
 // shuffled.
 import type { SourceRef } from '../errors/lisping-error.ts';
-import type { CapturedConstant, Constant } from './constants.ts';
+import type { FilterAnalysis, PassedColumns } from './conditions.ts';
 
 /**
  * `WHOLE` keeps a value as it is, with the order of its properties. A map keeps only the properties
@@ -115,31 +115,18 @@ export interface FunctionAnalyzer {
    */
   assignsOutside(f: object): boolean;
   /**
-   * Returns the columns of its first argument for which the filter `f` may be given a symbolic
-   * value, which is a proxy that stands for many values.
+   * Returns the condition of the filter `f`, if that is known. `parameter` is the host's function,
+   * whose results count as constants.
    */
-  comparedColumnsOf(f: object): readonly ComparedColumn[];
+  analyzeFilter(f: object, parameter: ReadParameter | undefined): FilterAnalysis | undefined;
+  /**
+   * Returns the columns that the map `f` passes on unchanged. The result is undefined if `f` may
+   * change anything but its row, apart from what it does with its context.
+   */
+  analyzeMap(f: object, parameter: ReadParameter | undefined): PassedColumns | undefined;
 }
 
-/**
- * A column whose every use in a filter is either noticed by a proxy, or a test against one of
- * `constants`.
- */
-export interface ComparedColumn {
-  readonly column: string;
-  /** The values that the filter can tell from an object without touching it, as with `===`. */
-  readonly constants: readonly Constant[];
-  /**
-   * Further constants, whose values are not known yet. The column gets no symbolic value while it
-   * has any.
-   */
-  readonly captured: readonly CapturedConstant[];
-  /**
-   * True if the filter does arithmetic on the value. The ends of a range then say nothing about the
-   * values between.
-   */
-  readonly isInArithmetic: boolean;
-}
+type ReadParameter = (name: string, fallback?: string) => string;
 
 /**
  * How a function uses its row. Each path has the names and indexes that lead from the row to a
@@ -194,7 +181,7 @@ export interface SourceAnalyzer extends FunctionAnalyzer {
     f: object,
     at: number,
     isWanted: (path: readonly string[]) => boolean,
-    parameter?: (name: string, fallback?: string) => string,
+    parameter?: ReadParameter,
   ): Comparison[];
   /** Returns every column that the result of `f` can have, or undefined if that is not certain. */
   resultColumnsOf(f: object): ResultColumns | undefined;

@@ -85,6 +85,8 @@ export interface ColumnRange<T = string> {
   readonly min: T;
   readonly max: T;
   readonly mayBeNull: boolean;
+  /** True for the bounds of strings, which are in the order of UTF-8, and may be cut short. */
+  readonly isString?: boolean;
 }
 
 /** How a partition's value is computed from a column. All but `identity` are periods in UTC. */

@@ -75,6 +75,8 @@ export interface TaskInstructions {
   readonly returnsPairs?: boolean | undefined;
   /** True if a map task may fold a value long after it was emitted. See `waiting-folds.ts`. */
   readonly mayValuesWait?: boolean | undefined;
+  /** True if the driver has skipped files by computed constants, so a task's must be equal. */
+  readonly needsSameConstants?: boolean | undefined;
   /** See `ProgramFacts.changeColumns`. */
   readonly changeColumns?: readonly ColumnSet[] | undefined;
 }
@@ -105,6 +107,7 @@ const ALLOWED_STOPS = 'lisping.allowed_stops';
 const ALLOWED_WARNINGS = 'lisping.allowed_warnings';
 const RETURNS_PAIRS = 'lisping.returns_pairs';
 const VALUES_WAIT = 'lisping.values_wait';
+const SAME_CONSTANTS = 'lisping.same_constants';
 const CHANGE_COLUMNS = 'lisping.change_columns';
 
 /** Returns the parameters of a pass without the values of `--allow`, which change no output. */
@@ -129,6 +132,7 @@ export function withInstructions(
     allowedWarnings = [],
     returnsPairs,
     mayValuesWait,
+    needsSameConstants,
     changeColumns = [],
   }: TaskInstructions,
 ): Parameters {
@@ -146,6 +150,7 @@ export function withInstructions(
     ...(allowedWarnings.length > 0 && { [ALLOWED_WARNINGS]: allowedWarnings.join() }),
     ...(returnsPairs === true && { [RETURNS_PAIRS]: 'true' }),
     ...(mayValuesWait === true && { [VALUES_WAIT]: 'true' }),
+    ...(needsSameConstants === true && { [SAME_CONSTANTS]: 'true' }),
     ...(changeColumns.length > 0 && { [CHANGE_COLUMNS]: JSON.stringify(changeColumns) }),
   };
 }
@@ -186,6 +191,7 @@ export function instructionsOf(context: {
     allowedWarnings: decode(ALLOWED_WARNINGS, (text) => text.split(',')),
     returnsPairs: decode(RETURNS_PAIRS, Boolean),
     mayValuesWait: decode(VALUES_WAIT, Boolean),
+    needsSameConstants: decode(SAME_CONSTANTS, Boolean),
     changeColumns: decode(CHANGE_COLUMNS, (text) => JSON.parse(text) as ColumnSet[]),
   };
 }

@@ -85,7 +85,7 @@ export interface InputOutline {
   /** True if `column=value` subdirectories are read too. */
   readonly hasPartitions?: boolean;
   /** Present if the program has a `PartitionFilter` for this input. */
-  readonly partitionFilter?: Pick<PartitionFilter, 'comparedColumns'> | undefined;
+  readonly partitionFilter?: Omit<PartitionFilter, 'judge' | 'findMissing'> | undefined;
   /**
    * True if the format can parse lines that another reader, such as Hadoop's, has already split.
    */
@@ -158,7 +158,10 @@ export function outlinePass(
       csvDialect: input?.csv?.dialect,
       compressionRatio: input?.compressionRatio,
       hasPartitions: kind === 'dataset' || Boolean(input?.table?.select),
-      partitionFilter: filter && { comparedColumns: filter.comparedColumns },
+      partitionFilter: filter && {
+        comparedColumns: filter.comparedColumns,
+        usesComputedConstants: filter.usesComputedConstants,
+      },
       // The default formats accept lines.
       acceptsLines: input === null || input.openNumbered !== undefined,
       needsValidRecords: validRecordsOf(input) !== null,

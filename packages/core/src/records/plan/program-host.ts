@@ -63,10 +63,11 @@ export interface ProgramHost {
    */
   readonly takeImpureSource?: (() => ImpureSource | null) | undefined;
   /**
-   * Returns the value of an outer variable that the function `f` uses, or undefined if the host
-   * cannot read it.
+   * Returns a digest of a value that the function `f` has captured, or undefined if its bundle does
+   * not have that value. Each step of `path` is a property, or the key of a function's variable.
    */
-  readonly readCaptured?: ((f: object, name: string) => unknown) | undefined;
+  readonly digestCaptured?:
+    ((f: object, path: readonly string[]) => string | undefined) | undefined;
   /** Creates an empty file, for the rows that a task cannot hold in memory. */
   readonly createSpillFile: (context: Context) => SpillFile;
 }

@@ -160,11 +160,14 @@ export interface PartitionFilter {
   readonly findMissing: (partitions: readonly InputDirectory[]) => MissingPartition[];
   /** The columns whose minimum and maximum in a file can help `judge` to skip that file. */
   readonly comparedColumns: readonly string[];
+  /** True if `judge` compares them with computed constants, which a task must verify. */
+  readonly usesComputedConstants: boolean;
 }
 
 /** A day or a time that a filter asks for by equality, and that no partition has. */
 export interface MissingPartition {
-  readonly column: string;
+  /** Null if the filters reject every partition, however they ask. */
+  readonly column: string | null;
   /** The stack trace of the call that defined the filter. */
   readonly site: string;
 }
@@ -176,10 +179,25 @@ export interface SkipObstacle {
   /**
    * What the filter has done: it `accepts` the directory or `throws` for it, it has read a `column`
    * that the path does not give, the whole `row`, its `context` or an `ImpureSource`, or it might
-   * accept `non-rows`. With `no-filter`, some use of the input has none.
+   * accept `non-rows`. With `no-filter`, some use of the input has none. A `map` or an
+   * `expectation` before the filter may need all rows, and so does a plan that is `not-optimized`.
+   * With `constants`, each task would compute other ones, from the clock or a random number.
    */
   readonly cause:
-    'no-filter' | 'accepts' | 'throws' | 'column' | 'row' | 'context' | 'non-rows' | ImpureSource;
+    | 'no-filter'
+    | 'accepts'
+    | 'throws'
+    | 'column'
+    | 'row'
+    | 'context'
+    | 'non-rows'
+    | ImpureSource
+    | 'map'
+    | 'expectation'
+    | 'not-optimized'
+    | 'constants';
+  /** True if the filters do reject the directory, and only the `cause` makes the run read it. */
+  readonly isRejected?: boolean;
   readonly column?: string | undefined;
   /** The stack trace of the call that defined the filter. */
   readonly site: string;

@@ -27,7 +27,7 @@ import {
   type PassPlan,
   type PassResult,
 } from '@lisping/runtime/driver';
-import { readCaptured } from '@lisping/runtime/host';
+import { digestCaptured } from '@lisping/runtime/host';
 import { createSpillCodec, inputFormatOf } from '@lisping/core/formats';
 import { DEFAULT_NAMING, splitFiles, type FileRef } from '@lisping/storage/io';
 import { expect } from 'vitest';
@@ -132,7 +132,7 @@ export async function runInMemory(
     ...HOST_WITHOUT_FILES,
     readBlocks,
     createSpillFile,
-    readCaptured,
+    digestCaptured,
     memoryBytes: options.hostMemoryBytes ?? Infinity,
   };
   const planned = compileProgram(exported, {

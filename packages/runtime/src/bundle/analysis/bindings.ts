@@ -122,7 +122,7 @@ function hoists(scope: Scope, name: string): boolean {
  * Returns true if a scope uses `with` or `eval`, so that its source does not show which variables
  * it accesses.
  */
-function isDynamic(scope: Scope): boolean {
+export function isDynamic(scope: Scope): boolean {
   return scope.type === 'with' || uses(scope, 'eval');
 }
 

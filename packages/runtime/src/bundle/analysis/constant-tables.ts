@@ -5,7 +5,7 @@
 import type { Variable } from 'eslint-scope';
 import type { Node } from 'estree';
 import { fixedValueOf } from './bindings.ts';
-import { findConstant } from './constants.ts';
+import { isLiteral } from './constants.ts';
 import { isFunction, type Script } from './script.ts';
 import { nameOf } from './syntax.ts';
 import { isCalled, isObjectOf, isWritten, useOf, type Use } from './uses.ts';
@@ -19,7 +19,9 @@ const VISITING_METHODS = new Set(
   'every filter find findIndex findLast findLastIndex flatMap forEach map reduce some'.split(' '),
 );
 /** The methods that return a new collection. */
-const CREATING_METHODS = new Set('filter from fromEntries map of slice split'.split(' '));
+export const CREATING_METHODS: ReadonlySet<string> = new Set(
+  'filter from fromEntries map of slice split'.split(' '),
+);
 /** The methods with which a program fills a table while it loads. */
 const FILLING_METHODS = new Set('add fill push set sort'.split(' '));
 
@@ -66,7 +68,7 @@ function createsObject(node: Node, table: object, script: Script): boolean {
     // A typed array may be a view of another one's buffer.
     if (!ArrayBuffer.isView(table) || source === undefined) return node.callee.name !== 'Proxy';
     const isListOrLength = source.type === 'ArrayExpression' || source.type === 'BinaryExpression';
-    return isListOrLength || findConstant(source, script) !== undefined;
+    return isListOrLength || isLiteral(source, script);
   }
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return false;
   // `Buffer.from` and a Buffer's `slice` may return a view.

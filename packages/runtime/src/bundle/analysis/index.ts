@@ -7,11 +7,11 @@
 import { unionOf, WHOLE, type Projection, type SourceAnalyzer } from '@lisping/core';
 import type { Node } from 'estree';
 import { isOpaque } from './bindings.ts';
-import { comparedColumnsOf } from './compared-columns.ts';
 import { comparisonsIn, testsDecimalIdentity } from './comparisons.ts';
 import { projectionOfArgument, type CalleeResolver } from './data-flow.ts';
 import { discardedColumnsOf } from './discarded-columns.ts';
 import { isResultDropped } from './dropped-result.ts';
+import { analyzeFilter, analyzeMap } from './interpreter.ts';
 import { Locator } from './locator.ts';
 import { originsOf, UNKNOWN_ORIGIN } from './origins.ts';
 import { resultColumnsOf } from './result-columns.ts';
@@ -20,8 +20,8 @@ import { childrenOf, parseFunction, type SourceFunction } from './script.ts';
 import { mayShareState } from './shared-state.ts';
 
 /**
- * Returns an analyzer, which caches the scripts that it parses. It never calls a function, and
- * never throws.
+ * Returns an analyzer, which caches the scripts that it parses. It never calls the function in
+ * question, and never throws.
  *
  * @example
  * const netPrice = (item) => item.price * (1 - item.discount);
@@ -42,7 +42,8 @@ export function createAnalyzer(): SourceAnalyzer {
     resultColumnsOf: (f) => orElse(undefined, () => resultColumnsOf(f)),
     isResultDropped: (call) => orElse(false, () => isResultDropped(call)),
     mayShareState: (f) => orElse(true, () => mayShareState(f, locator)),
-    comparedColumnsOf: (f) => orElse([], () => comparedColumnsOf(f, locator)),
+    analyzeFilter: (f, parameter) => orElse(undefined, () => analyzeFilter(f, locator, parameter)),
+    analyzeMap: (f, parameter) => orElse(undefined, () => analyzeMap(f, locator, parameter)),
   };
 }
 

@@ -6,6 +6,7 @@ import type { Function as FunctionNode, Node, Program } from 'estree';
 import { ALLOW_MARK, removeGuard } from '../guards/kinds.ts';
 
 export interface Script {
+  readonly source: string;
   /** The codes that a `lisping-allow` comment excuses, by the offset of each expression. */
   readonly allowed: ReadonlyMap<number | undefined, readonly string[]>;
   readonly scopes: ScopeManager;
@@ -32,7 +33,7 @@ export function parseScript(source: string, isModule: boolean): Script | undefin
   const allowed = new Map(
     source.matchAll(MARKS).map((match) => [match.index + match[0].length, match[1]!.split(' ')]),
   );
-  return { scopes, variables, functionsByEnd, allowed };
+  return { source, scopes, variables, functionsByEnd, allowed };
 }
 
 /** The marks before an expression. Those of the expressions that start with it are the same. */

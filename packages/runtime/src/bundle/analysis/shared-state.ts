@@ -7,12 +7,18 @@
 // as shared.
 import { isDecimal } from '@lisping/core';
 import type { InspectedFunction } from '@lisping/runtime/host';
-import type { Reference, Scope, Variable } from 'eslint-scope';
+import type { Reference, Variable } from 'eslint-scope';
 import type { Class, Node } from 'estree';
-import { fixedValueOf } from './bindings.ts';
+import { fixedValueOf, isDynamic } from './bindings.ts';
 import { isPrivateTable, elementsOf } from './constant-tables.ts';
 import { mayBeGlobal, type Locator } from './locator.ts';
-import { childrenOf, parseFunction, someScope, type Script } from './script.ts';
+import {
+  childrenOf,
+  parseFunction,
+  someScope,
+  type Script,
+  type SourceFunction,
+} from './script.ts';
 import {
   isStatelessFunction,
   isStatelessGlobal,
@@ -67,14 +73,9 @@ class ConstantFinder {
   }
 
   #isConstantFunction(f: object): boolean {
-    const alone = parseFunction(f);
-    const inspected = alone && this.#locator.inspect(f);
-    if (alone === undefined || inspected === undefined) return false;
-    // Parsing the whole script takes milliseconds, and only captured variables need it.
-    const captures = outerReferencesOf(alone).some(
-      ({ identifier }) => findCapturingScope(inspected, identifier.name) !== undefined,
-    );
-    const code = captures ? this.#locator.locate(f) : alone;
+    const inspected = this.#locator.inspect(f);
+    const code = parseWithCaptures(f, this.#locator);
+    if (inspected === undefined) return false;
     return code !== undefined && this.#isConstantCode(f, code, inspected);
   }
 
@@ -111,6 +112,20 @@ class ConstantFinder {
   }
 }
 
+/**
+ * Returns the code of a function, within its whole script if it has captured variables. Parsing
+ * that script takes milliseconds.
+ */
+export function parseWithCaptures(f: object, locator: Locator): SourceFunction | undefined {
+  const alone = parseFunction(f);
+  const outer = alone === undefined ? [] : outerReferencesOf(alone);
+  if (outer.length === 0) return alone;
+  const inspected = locator.inspect(f);
+  if (inspected === undefined) return undefined;
+  const captures = outer.some(({ identifier }) => findCapturingScope(inspected, identifier.name));
+  return captures ? locator.locate(f) : alone;
+}
+
 /** Returns the places at which code names a variable that it does not declare itself. */
 function outerReferencesOf({ node, script }: Code): Reference[] {
   const scope = script.scopes.acquire(node);
@@ -119,7 +134,7 @@ function outerReferencesOf({ node, script }: Code): Reference[] {
 }
 
 /** Returns the variables of the innermost scope that has `name`, unless that is the global one. */
-function findCapturingScope(
+export function findCapturingScope(
   { scopes }: InspectedFunction,
   name: string,
 ): Readonly<Record<string, unknown>> | undefined {
@@ -129,8 +144,6 @@ function findCapturingScope(
 
 /** Returns true if a variable or a parameter may get another value after its first. */
 function mayBeAssigned({ defs, references, scope }: Variable): boolean {
-  const isDynamic = (each: Scope): boolean =>
-    each.type === 'with' || each.references.some(({ identifier }) => identifier.name === 'eval');
   return (
     defs.length !== 1 ||
     references.some((each) => each.isWrite() && each.init !== true && !isLoopStep(each)) ||
@@ -150,7 +163,7 @@ function isLoopStep({ identifier, from, resolved }: Reference): boolean {
 }
 
 /** Returns true if code may keep state in a function, as in `f.count++` or `F.prototype.m = …`. */
-function mayHaveProperties({ references }: Variable, script: Script): boolean {
+export function mayHaveProperties({ references }: Variable, script: Script): boolean {
   return references.some(({ identifier }) => {
     const use = useOf(identifier, script);
     return isObjectOf(use) && !isCalled(use.outer);

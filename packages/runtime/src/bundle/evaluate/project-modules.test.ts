@@ -99,7 +99,7 @@ describe.each(['', 'String(__dirname);'])('a module that starts with "%s"', (sta
     const portable = await buildJobBundle(local.file, { exports: [] });
     for (const code of [local.code, Buffer.from(portable.code).toString()]) {
       expect(code).toMatch(/\{\s*"use x";\s*Object/);
-      const json = Buffer.from(code.slice(code.lastIndexOf(',') + 1), 'base64').toString();
+      const json = Buffer.from(/;base64,(\S+)/.exec(code)?.[1] ?? '', 'base64').toString();
       const map = new SourceMap(JSON.parse(json) as SourceMapPayload);
       const before = code.slice(0, code.indexOf('MARK')).split('\n');
       expect(map.findEntry(before.length - 1, before.at(-1)?.length ?? 0)).toMatchObject({

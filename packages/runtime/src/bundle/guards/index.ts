@@ -40,7 +40,7 @@ export function guardBundle(generated: GeneratedCode, directory: string): Guarde
     const path = resolve(directory, name);
     return isVirtualModule(source) || isLibraryFile(path, directory) ? undefined : { name, path };
   });
-  const { edits = [], definitions = [], typeFiles = [] } = planGuards(code, locator) ?? {};
+  const { edits = [], definitions = [], typeFiles = [] } = planGuards(code, locator, true) ?? {};
   if (edits.length === 0) return { ...generated, typeFiles };
   const edited = applyEdits(generated, edits);
   // The first line is esbuild's banner, which has no source positions.

@@ -47,7 +47,7 @@ export const ALLOW_MARK: string = `${GUARD_PREFIX}allow`;
 const NAME = new RegExp(String.raw`^${GUARD_PREFIX}([a-zA-Z]+)_[\d_]+(?:\$(.+))?$`);
 
 /** The name depends only on the place, so a function has the same text in every bundle. */
-export function nameGuard(kind: Kind, position: string, property?: string): string {
+export function nameGuard(kind: Kind | 'closure', position: string, property?: string): string {
   return `${GUARD_PREFIX}${kind}_${position}${property === undefined ? '' : `$${property}`}`;
 }
 
@@ -115,7 +115,7 @@ export function removeGuard(node: Node): Node {
   const operator = findOperator(kind);
   const { range } = node;
   if (operator !== undefined) return { type: 'BinaryExpression', operator, left, right, range };
-  if (kind === 'operand' || kind === 'variable') return left;
+  if (kind === 'operand' || kind === 'variable' || kind === 'closure') return left;
   if (kind === 'plus')
     return { type: 'UnaryExpression', operator: '+', prefix: true, argument: left, range };
   const property = { type: 'Identifier', name } as const;

@@ -5,6 +5,7 @@ import { GUARD_PREFIX, type DefinedNames } from '@lisping/runtime/host';
 import { resolveVariables } from '../analysis/script.ts';
 import { nullOnError } from '../cache-directory.ts';
 import { PARSER_OPTIONS, type Edit } from '../code-edits.ts';
+import { CLOSURE_DEFINITION, registerClosures, type Wrapping } from './closures.ts';
 import { findDeclaredNames, readTypeScriptFiles } from './declared-names.ts';
 import { ALLOW_MARK, nameGuard, writeGuard } from './kinds.ts';
 import type { Locator } from './locator.ts';
@@ -24,24 +25,22 @@ export interface GuardPlan {
   readonly typeFiles: readonly string[];
 }
 
-/** An expression before which a guard or a mark is inserted. */
-interface Wrapped {
-  readonly node: AnyNode;
-  readonly opening: string;
-  readonly edits: readonly Edit[];
-}
-
 /**
  * Returns null for a syntax error, which the evaluation of the code will report, and for code that
  * is nested too deeply for acorn or eslint-scope, which both recurse.
  */
-export function planGuards(code: string, { paths, locate }: Locator): GuardPlan | null {
-  const tree = nullOnError(() => {
+export function planGuards(
+  code: string,
+  { paths, locate }: Locator,
+  isBundle = false,
+): GuardPlan | null {
+  const parsed = nullOnError(() => {
     const program = parse(code, PARSER_OPTIONS);
     // The cast is safe, since acorn's types and ESTree's describe the same tree.
-    return new Tree(code, program, resolveVariables(program as Program, true).variables);
+    return { program, ...resolveVariables(program as Program, true) };
   });
-  if (tree === null) return null;
+  if (parsed === null) return null;
+  const tree = new Tree(code, parsed.program, parsed.variables);
   const own = tree.nodes.filter(({ start }) => locate(start) !== undefined);
   const defined = listDefinedNames(tree, own);
   const typeFiles: string[] = [];
@@ -51,10 +50,10 @@ export function planGuards(code: string, { paths, locate }: Locator): GuardPlan 
     return findDeclaredNames(texts.values(), names);
   }).filter(({ node }) => !locate(node.start)?.allowed?.includes('LISPING_W_MISSING_COLUMN'));
 
-  const wrapped = own.flatMap((node): Wrapped | [] => {
+  const wrapped = own.flatMap((node): Wrapping | [] => {
     const allowed = isMarked(tree, node) ? locate(node.start)?.allowed : undefined;
     if (allowed === undefined) return [];
-    return { node, opening: ` /*${ALLOW_MARK} ${allowed.join(' ')}*/`, edits: [] };
+    return { node, opening: ` /*${ALLOW_MARK} ${allowed.join(' ')}*/`, closing: '' };
   });
   const names: string[] = [];
   const uses = new Map<string, number>();
@@ -73,16 +72,27 @@ export function planGuards(code: string, { paths, locate }: Locator): GuardPlan 
       `${siteName}=${JSON.stringify({ place: `${file}:${line}`, allowed, ...site })}`,
       writeGuard(kind, name, siteName, property),
     );
-    const closing = { start: node.end, end: node.end, text: ')' };
-    wrapped.push({ node, opening: ` ${name}(`, edits: [...edits, closing] });
+    wrapped.push({ node, opening: ` ${name}(`, closing: ')', edits });
   }
-  // Of two expressions that start at one offset, the outer comes first.
+  const closures = isBundle ? registerClosures(tree, parsed.scopes.scopes, locate) : [];
+  if (closures.length > 0) definitions.push(CLOSURE_DEFINITION);
+  return { edits: listEdits([...closures, ...wrapped]), names, definitions, defined, typeFiles };
+}
+
+function listEdits(wrapped: Wrapping[]): Edit[] {
+  // Of two expressions that start at one offset, the outer opens first. Of two that end at one,
+  // it closes last.
   wrapped.sort((a, b) => a.node.start - b.node.start || b.node.end - a.node.end);
-  const edits = wrapped.flatMap(({ node: { start }, opening, edits: inner }) => [
+  const closings = wrapped.map(({ node: { end }, closing }) => ({
+    start: end,
+    end,
+    text: closing,
+  }));
+  const openings = wrapped.flatMap(({ node: { start }, opening, edits = [] }) => [
     { start, end: start, text: opening, takesMapping: true },
-    ...inner,
+    ...edits,
   ]);
-  return { edits, names, definitions, defined, typeFiles };
+  return [...closings.toReversed().filter(({ text }) => text !== ''), ...openings];
 }
 
 /** Returns true for the nodes at which the analysis of functions looks for a mark. */

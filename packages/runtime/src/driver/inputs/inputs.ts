@@ -352,14 +352,16 @@ class InputSearch {
   async #findInput(
     name: string,
     sources: readonly InputSource[],
-    { passes, filterPartitions }: InputProgram,
+    { passes, facts, filterPartitions }: InputProgram,
     finder: InputFinder,
     newTables: NewTables,
   ): Promise<FoundInput> {
     const readers = listReaders(passes, name);
     await finder.prefetch(this.#locationsOf(sources));
     const outline = readers.find(({ partitionFilter }) => partitionFilter)?.partitionFilter;
-    const filter = filterPartitions && outline && { ...outline, input: name, filterPartitions };
+    const hasVaryingConstants = facts.usesEvaluationConditions;
+    const filter = filterPartitions &&
+      outline && { ...outline, input: name, filterPartitions, hasVaryingConstants };
 
     const strays = new StrayFiles();
     const scans = new Map<string, TableScan>();

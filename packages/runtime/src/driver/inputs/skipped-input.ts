@@ -23,15 +23,23 @@ export function skippedInputWarnings(
 
 function warnIfAllSkipped(
   input: string,
-  { files, skipped = [], tables = [] }: ResolvedInputs,
+  { files, skipped = [], tables = [], missing }: ResolvedInputs,
 ): Warning | null {
   const plain = skipped.find((each) => each.input === input);
   const scans = tables.filter((scan) => scan.input === input);
-  const hasSkipped = plain !== undefined || scans.some((scan) => scan.skipsAllPartitions);
-  const hasFiles = files.get(input)?.length !== 0 || scans.some((scan) => scan.hasEmptyFiles);
-  if (!hasSkipped || hasFiles) return null;
+  const rejected = scans.filter((scan) => scan.skipsAllPartitions);
+  // A plan without the optimizer, or with an expectation, reads the files that its filters reject.
+  const rejectedFiles = rejected.reduce((sum, scan) => sum + scan.files.length, 0);
+  const hasFiles =
+    (files.get(input)?.length ?? 0) > rejectedFiles || scans.some((scan) => scan.hasEmptyFiles);
+  const isAllRejected =
+    ((plain !== undefined || rejected.length > 0) && !hasFiles) ||
+    missing?.get(input)?.[0]?.column === null;
+  if (!isAllRejected) return null;
   const acceptsEmptyPartition =
-    plain?.acceptsEmptyPartition === true || scans.some((scan) => (scan.partitions?.read ?? 0) > 0);
+    !hasFiles &&
+    (plain?.acceptsEmptyPartition === true ||
+      scans.some((scan) => (scan.partitions?.read ?? 0) > 0));
   return createWarning(
     acceptsEmptyPartition ? 'LISPING_W_INPUT_SKIPPED.empty' : 'LISPING_W_INPUT_SKIPPED',
     `The input "${input}" has no partition with files that the filters accept, so it gives no rows`,

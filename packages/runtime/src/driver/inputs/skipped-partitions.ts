@@ -2,7 +2,12 @@
 // reject. For example, with `filter((row) => row.year === 2026)`, the directory `sales/year=2025`
 // is skipped without being listed.
 import { posix } from 'node:path';
-import { isUrl, type InputDirectory, type SkipObstacle } from '@lisping/core';
+import {
+  isUrl,
+  type InputDirectory,
+  type PartitionVerdict,
+  type SkipObstacle,
+} from '@lisping/core';
 import {
   prefixesOf,
   requestAll,
@@ -12,6 +17,7 @@ import {
   type InputFinder,
   type PartitionSkipper,
 } from '@lisping/storage/io';
+import type { FileFilter } from '@lisping/storage/tables';
 import type { Program } from '../program.ts';
 import { isEmptyPartition } from './complete-directories.ts';
 
@@ -36,6 +42,10 @@ export interface InputFilter extends Pick<Program, 'filterPartitions'> {
    * The columns for which the filters can be tested against a file's minimum and maximum values.
    */
   readonly comparedColumns: readonly string[];
+  /** As in `PartitionFilter`. */
+  readonly usesComputedConstants?: boolean;
+  /** True if the job file reads the clock or draws a random number, and so each task does anew. */
+  readonly hasVaryingConstants?: boolean | undefined;
 }
 
 /**
@@ -59,6 +69,10 @@ export class InputJudge {
   readonly rejected: InputDirectory[] = [];
   /** All partitions that the filters were asked about. */
   readonly judged: InputDirectory[] = [];
+  /** As in `FileFilter`. */
+  ignoringPlan: FileFilter | undefined;
+  /** True if a file was skipped by its ranges and a computed constant. */
+  needsTask = false;
   readonly #filter: InputFilter;
 
   constructor(filter: InputFilter) {
@@ -68,11 +82,19 @@ export class InputJudge {
 
   /** Returns, for each directory, whether the filters reject all its rows. */
   async rejects(directories: readonly InputDirectory[]): Promise<boolean[]> {
-    const { filterPartitions, input } = this.#filter;
-    const { verdicts, parametersRead } = await filterPartitions({ input, directories });
-    this.parametersRead = parametersRead;
+    const verdicts = await this.#ask(directories);
+    const { comparedColumns, usesComputedConstants, hasVaryingConstants } = this.#filter;
     for (const [at, directory] of directories.entries()) {
+      if (verdicts[at] === 'skip' && directory.ranges !== undefined && usesComputedConstants) {
+        if (hasVaryingConstants) verdicts[at] = { cause: 'constants', isRejected: true, site: '' };
+        else this.needsTask = true;
+      }
       const verdict = verdicts[at];
+      if (verdict !== 'skip' && verdict?.isRejected === true) {
+        const rejects: FileFilter['rejects'] = async (items) =>
+          (await this.#ask(items)).map((each) => each === 'skip' || each.isRejected === true);
+        this.ignoringPlan ??= { comparedColumns, rejects };
+      }
       // A file of a lake table has ranges, and its partition has been judged before.
       if (directory.ranges === undefined) this.judged.push(directory);
       if (verdict === 'skip') this.rejected.push(directory);
@@ -84,6 +106,13 @@ export class InputJudge {
     this.obstacle =
       obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0] ?? this.obstacle;
     return verdicts.map((verdict) => verdict === 'skip');
+  }
+
+  async #ask(directories: readonly InputDirectory[]): Promise<PartitionVerdict[]> {
+    const { filterPartitions, input } = this.#filter;
+    const { verdicts, parametersRead } = await filterPartitions({ input, directories });
+    this.parametersRead = parametersRead;
+    return [...verdicts];
   }
 }
 

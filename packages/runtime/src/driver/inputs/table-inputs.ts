@@ -56,6 +56,8 @@ export interface TableScan
   readonly parametersRead: readonly string[];
   /** Why the filters have kept a file, if they have. */
   readonly obstacle: SkipObstacle | undefined;
+  /** True if files were skipped by computed constants, which must be the same in every task. */
+  readonly needsSameConstants: boolean;
   /** All partitions of the table, if the input has filters. */
   readonly judged: readonly InputDirectory[];
 }
@@ -132,7 +134,7 @@ export class TableInputs {
     for (const reader of readers) assertReadsTable(reader, table, location);
     const judge = filter && new InputJudge(filter);
     const listFiles = await opened.select(judge);
-    const { parametersRead = [], obstacle, judged = [] } = judge ?? {};
+    const { parametersRead = [], obstacle, judged = [], needsTask = false } = judge ?? {};
     const isCurrent = version === undefined;
     return {
       input: name,
@@ -143,6 +145,7 @@ export class TableInputs {
       parametersRead,
       obstacle,
       judged,
+      needsSameConstants: needsTask,
       listFiles,
     };
   }

@@ -170,6 +170,7 @@ export async function planPass(
       isUpdate: isOutput && request.output?.update !== undefined,
       changeColumns: program.facts.changeColumns,
       mayValuesWait: outline.mayValuesWait,
+      needsSameConstants: inputs.tables?.some((scan) => scan.needsSameConstants),
       lacksRows: capacity.lacksRows,
       allowedStops: request.publishes === true ? settings.allow : undefined,
       allowedWarnings: settings.allow,

@@ -20,6 +20,8 @@ export interface DefinedNames {
 interface Hook {
   /** One for each module that has got its guards alone, without knowing the other modules. */
   readonly modules: readonly DefinedNames[];
+  /** For each function of a bundle, a function that returns the variables that it has captured. */
+  readonly closures?: WeakMap<object, () => Readonly<Record<string, unknown>>>;
 }
 
 /** Returns the object that the guards call. A guarded module may have created it. */

@@ -33,8 +33,9 @@ export function parseRanges(
     // microseconds later.
     ranges.set(name, {
       min,
-      max: max.replace(MICROSECONDS, '999'),
+      max: isTime(type) ? max.replace(MICROSECONDS, '999') : max,
       mayBeNull: find('nullCount') !== 0,
+      isString: type === 'string',
     });
   }
   return ranges;
@@ -56,6 +57,7 @@ function memberOf(object: unknown, name: string): unknown {
 }
 
 function boundText(type: string, bound: unknown): string | undefined {
+  if (type === 'string') return typeof bound === 'string' ? bound : undefined;
   return typeof bound === 'string' || typeof bound === 'number'
     ? canonicalText(type, String(bound))
     : undefined;
@@ -74,13 +76,14 @@ export function formatStatistics({ rows, statistics }: NewFile): string {
     // `formatBound` truncates a time to milliseconds. Adding 999 microseconds first rounds the
     // maximum up, so that it is an upper bound even for a reader that does not allow for
     // truncation.
-    maxValues.set(name, formatBound(type, isTime(type) ? bounds.max + 999n : bounds.max));
+    const max = isTime(type) ? BigInt(bounds.max) + 999n : bounds.max;
+    maxValues.set(name, formatBound(type, max));
   }
   return stringifyExactJson({ numRecords: rows, minValues, maxValues, nullCount });
 }
 
-function formatBound(type: string, bound: bigint): bigint | string | undefined {
+function formatBound(type: string, bound: bigint | string): bigint | string | undefined {
   return type === 'day' || isTime(type)
-    ? integerText(type, bound)?.replace(MICROSECONDS, '')
+    ? integerText(type, BigInt(bound))?.replace(MICROSECONDS, '')
     : bound;
 }

@@ -118,14 +118,13 @@ export function describeNewFile(
   url: string,
 ): NewEntry['file'] {
   const boundsAt = (end: 'min' | 'max'): object[] =>
-    statistics.flatMap(({ column: { id, type }, bounds }) =>
-      bounds === null
-        ? []
-        : {
-            key: id,
-            value: boundBytes(STORED_TYPES.get(type)?.avro === 'int' ? 'int' : 'long', bounds[end]),
-          },
-    );
+    statistics.flatMap(({ column: { id, type }, bounds }) => {
+      const bound = bounds?.[end];
+      if (bound === undefined) return [];
+      const width = STORED_TYPES.get(type)?.avro === 'int' ? 'int' : 'long';
+      const value = typeof bound === 'string' ? Buffer.from(bound) : boundBytes(width, bound);
+      return { key: id, value };
+    });
   return {
     content: CONTENT.data,
     file_path: url,

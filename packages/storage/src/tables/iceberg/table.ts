@@ -250,17 +250,19 @@ function rangesOf(file: ContentFile, columns: readonly TableColumn[]): Map<strin
     const min = boundText(type, statisticOf(file['lower_bounds'], id));
     const max = boundText(type, statisticOf(file['upper_bounds'], id));
     const mayBeNull = statisticOf(file['null_value_counts'], id) !== 0n;
-    if (min !== undefined && max !== undefined) ranges.set(name, { min, max, mayBeNull });
+    if (min !== undefined && max !== undefined)
+      ranges.set(name, { min, max, mayBeNull, isString: type === 'string' });
   }
   return ranges;
 }
 
 /**
- * Decodes a column's minimum or maximum, a little-endian integer. Its length decides how, since the
- * column may have had a narrower type when the file was written.
+ * Decodes a column's minimum or maximum, which is UTF-8 or a little-endian integer. The length of an
+ * integer decides how, since the column may have had a narrower type when the file was written.
  */
 function boundText(type: string, bound: unknown): string | undefined {
   if (!(bound instanceof Uint8Array)) return undefined;
+  if (type === 'string') return Buffer.from(bound).toString();
   const view = new DataView(bound.buffer, bound.byteOffset, bound.length);
   if (bound.length === 8) return integerText(type, view.getBigInt64(0, true));
   if (bound.length !== 4) return undefined;

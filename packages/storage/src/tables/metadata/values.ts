@@ -9,9 +9,8 @@ import {
 } from '@lisping/core/formats/tables';
 
 /**
- * What the minimum and maximum of a column count, for the types whose bounds all writers get right.
- * Null if Lisping does not use the type's bounds: writers truncate strings, for example, and a
- * float may be NaN.
+ * What the minimum and maximum of a column count. Null for a string, and for the types whose bounds
+ * Lisping does not use: a float may be NaN, for example.
  */
 const RANGE_UNITS = byTypeName<LakeScalarName, 'integer' | 'day' | 'microsecond'>({
   int32: 'integer',
@@ -32,7 +31,7 @@ const TIME_MIN = -62_167_219_200_000_000n;
 const TIME_END = 253_402_300_800_000_000n;
 
 export function hasRanges(type: string): boolean {
-  return RANGE_UNITS.has(type) || SMALL_INTEGERS.includes(type);
+  return type === 'string' || RANGE_UNITS.has(type) || SMALL_INTEGERS.includes(type);
 }
 
 export function isTime(type: string): boolean {

@@ -66,12 +66,12 @@ function createLakeInput(files: ReadableFiles, table: LakeTable): InputTable {
   return {
     table,
     async select(filter) {
-      const selected = await scanTable(files, table, filter);
+      let selected = await scanTable(files, table, filter);
+      const judge = filter?.ignoringPlan ?? (selected.length === 0 ? filter : undefined);
+      const skipsAllPartitions = judge !== undefined && (await rejectsAllPartitions(table, judge));
+      if (selected.length === 0 && !skipsAllPartitions && filter?.needsTask === true)
+        selected = await scanTable(files, { ...table, files: table.files.slice(0, 1) });
       const skippedFiles = table.files.length - selected.length;
-      const skipsAllPartitions =
-        filter !== undefined &&
-        selected.length === 0 &&
-        (await rejectsAllPartitions(table, filter));
       return async () => ({ files: selected, skippedFiles, skipsAllPartitions, warnings });
     },
     preview: async (count) => ({ ...(await previewTable(files, table, count)), warnings }),

@@ -10,10 +10,10 @@
 // that has begun. An earlier period may still be valid too, as B is at 25. So each period also
 // notes the two best candidates among itself and the earlier ones: those that end last or, without
 // `until`, those with its own `from`. A second match is already an error, so two are enough.
-import { describeValue, estimateBytes, isDate, isDecimal } from '@lisping/core';
+import { compareUtf8, describeValue, estimateBytes, isDate, isDecimal } from '@lisping/core';
 import { parseTime } from '@lisping/core/formats';
 import type { AsOf } from '../../logical/expressions.ts';
-import { compareUtf8, textOf } from '../encoding.ts';
+import { textOf } from '../encoding.ts';
 import { createKeyEncoder, getterOf } from '../keys.ts';
 import { showRow, type Operator } from '../operator.ts';
 
