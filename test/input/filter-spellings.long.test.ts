@@ -76,6 +76,8 @@ const MAPS = [
   '(r) => (r.x > 2 ? { ...r, code: r.day } : { ...r })',
   '(r) => { const copy = { ...r }; copy.id = 11 - r.id; return copy; }',
   '(r) => { r.n = r.id; return { ...r, id: r.n }; }',
+  '(r) => ({ ...r, ...{ id: r.n } })',
+  '(r) => { const o = { ...r }; [o].forEach(r.x ? (x) => { x.id = 3; } : () => {}); return o; }',
   '(r) => Object.assign({ ...r }, { day: "2026-03-02" })',
   '(r) => { [r].forEach((each) => { each.id = 3; }); return r; }',
 ];
@@ -204,10 +206,36 @@ export default rows.filter((row) => row.id === request.id);`;
   );
 });
 
-test('no file is skipped by a value that comes from the clock', async () => {
-  const body = `const id = 5 + Date.now() * 0;
-export default rows.filter((row) => row.id === id);`;
-  expect(await runFile('clock', body)).toMatchObject({ inputFiles: 6, parts: [{ records: 1 }] });
+test.each([
+  ['the clock', 'const now = Date.now(); const isWanted = (row) => row.id === 5 && row.id < now;'],
+  [
+    'an object with a part that differs in each task',
+    `const options = { id: 5, run: crypto.randomUUID() };
+const has = (row, given) => row.id === given.id;
+const isWanted = (row) => has(row, options);`,
+  ],
+  [
+    'a function in an object',
+    `const id = Number('5'), mode = 'none';
+const other = { a: (row) => row.id > id }[mode];
+const isWanted = other ?? { late: (row) => row.id === id }.late;`,
+  ],
+  [
+    'a nested object, beside a function that changes another',
+    `const options = { ids: { wanted: 5 } };
+globalThis.add = (total) => { total.n += 1; };
+const isWanted = (row) => row.id === options.ids.wanted;`,
+  ],
+])('a job file skips by a value from %s', async (name, declarations) => {
+  const body = `${declarations} export default rows.filter(isWanted);`;
+  expect(await runFile(name, body)).toMatchObject({ inputFiles: 2, parts: [{ records: 1 }] });
+});
+
+test('a filter sees the value that an earlier filter has assigned', async () => {
+  const body = `return rows
+    .filter((r) => r.x < 0 || (r.code = 'z'))
+    .filter((r) => r.code === 'z');`;
+  expect((await collect(evaluate(body), {})).rows).toHaveLength(ROWS.length);
 });
 
 test.each([

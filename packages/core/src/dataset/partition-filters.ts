@@ -5,8 +5,8 @@
 // a table is judged in the same way, and also by the ranges of its columns.
 //
 // For example, `(row) => row.day >= '2026-03-02'` returns false for `day=2026-03-01/`, which is
-// skipped. `(row) => row.amount > 0` accesses a column that the probe row lacks, so the directory
-// is read.
+// skipped. `(row) => row.amount > 0` needs a column of which a directory says nothing, so the
+// directory is read.
 import {
   assert,
   WHOLE,
@@ -68,10 +68,12 @@ export function createPartitionFilters(
         ? { cause: 'no-filter', site: unfiltered.call.site }
         : firstObstacle(ofInput, (read) => judge.judge(read, directory));
     const compared = !unfiltered && ofInput.every(isColumnar) ? uses.flatMap(listCompared) : [];
+    const mayNeedAllRows =
+      host.optimize === false || uses.flat().some((step) => !isFilter(step) && step.needsAllRows);
     filters.set(name, {
       judge: judgeInput,
       findMissing: (partitions) =>
-        areReadInVain(partitions, judgeInput)
+        mayNeedAllRows && areRejectedButRead(partitions, judgeInput)
           ? [{ column: null, site: first.call.site }]
           : ofInput.flatMap((read) => findMissingPartitions(read, partitions, judge)),
       comparedColumns: [...new Set(compared.map(({ column }) => column))],
@@ -114,7 +116,7 @@ function listCompared(steps: readonly LeadingStep[]): { column: string; isComput
 }
 
 /** Returns true if the filters reject all partitions, and the run reads some nevertheless. */
-function areReadInVain(
+function areRejectedButRead(
   partitions: readonly InputDirectory[],
   judge: PartitionFilter['judge'],
 ): boolean {
@@ -189,33 +191,36 @@ class DirectoryJudge {
   #judgeRows(steps: readonly LeadingStep[], given: KnownValues): PartitionVerdict {
     let known = given;
     /** Why the rows must be read, even if a filter rejects them. */
-    let need: SkipObstacle | undefined;
-    if (!this.#isOptimized) need = { cause: 'not-optimized', site: steps[0]!.call.site };
+    let blocker: SkipObstacle | undefined;
+    if (!this.#isOptimized) blocker = { cause: 'not-optimized', site: steps[0]!.call.site };
     const obstacles: SkipObstacle[] = [];
     const last = steps.findLastIndex((step) => isFilter(step) || isVerdict(step));
     for (const step of steps.slice(0, last + 1)) {
       const { site } = step.call;
       if (!isFilter(step)) {
         const cause = step.kind === 'map' ? 'map' : 'expectation';
-        if (step.needsAllRows) need ??= { cause, site };
-        if (isVerdict(step)) return { ...need!, isRejected: true };
-        const hadValues = known.constants.size + known.ranges.size > 0;
+        if (step.needsAllRows) blocker ??= { cause, site };
+        if (isVerdict(step)) return { ...blocker!, isRejected: true };
+        const hadValues = !isEmpty(known);
         known = this.pass(step, known);
-        if (hadValues && step.analyze() === undefined) return need ?? { cause, site };
+        if (hadValues && step.analyze() === undefined) return blocker ?? { cause, site };
         continue;
       }
       // A call would change the state of a filter that a task in this process then uses.
-      if (need !== undefined && step.assignsOutside) return need;
+      if (blocker !== undefined && step.assignsOutside) return blocker;
       const probe = new Probe(this.#host);
       const found = this.#disqualified.get(step.f) ?? this.#ask(step, probe, known.constants);
       if (found === null || (found.cause === 'column' && this.#askConditions(step, known)))
-        return need === undefined ? 'skip' : { ...need, isRejected: true };
+        return blocker === undefined ? 'skip' : { ...blocker, isRejected: true };
       obstacles.push({ ...found, site });
       // Later filters cannot justify skipping if this one has modified the row, or might count rows
       // in its context.
       if (probe.hasModifiedRow || (found.cause !== 'accepts' && step.mayUseContext)) break;
+      // The call may have been aborted before it reached an assignment.
+      const isFollowed = step !== steps[last] && !isEmpty(known);
+      if (isFollowed && found.cause !== 'accepts' && step.analyze()?.assignsProperty) break;
     }
-    const obstacle = need ?? obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0];
+    const obstacle = blocker ?? obstacles.find(({ cause }) => cause !== 'accepts') ?? obstacles[0];
     assert(obstacle !== undefined, 'every use of the rows has a filter');
     return obstacle;
   }
@@ -238,7 +243,7 @@ class DirectoryJudge {
 
   /** Returns true if the conditions of a filter, judged one by one, reject every row. */
   #askConditions(filter: LeadingFilter, { constants, ranges }: KnownValues): boolean {
-    const analysis = constants.size + ranges.size === 0 ? undefined : filter.analyze();
+    const analysis = isEmpty({ constants, ranges }) ? undefined : filter.analyze();
     if (analysis === undefined) return false;
     const runTest = ({ run, comparison }: ConditionTest): boolean | undefined => {
       if (run === undefined || (comparison && !constants.has(comparison.column))) return undefined;
@@ -287,6 +292,10 @@ class DirectoryJudge {
       isRejection(this.#judgeRows(steps.slice(firstMap), known))
     );
   }
+}
+
+function isEmpty({ constants, ranges }: KnownValues): boolean {
+  return constants.size + ranges.size === 0;
 }
 
 function isRejection(verdict: PartitionVerdict): boolean {

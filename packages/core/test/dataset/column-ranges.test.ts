@@ -41,7 +41,7 @@ const COMPARING: Filter[] = [
   (r) => isIn([0, 4], r.m),
   (r) => ['2026-02', '2026-04'].some((month) => r.day.startsWith(month)),
   (r) => typeof r.m === 'number' && r.m > 2,
-  (r) => /0$/.test(r.day) && isLate(r),
+  (r) => /-0[23]-/.test(r.day) && isLate(r),
   (r) => {
     if (r.n === null) return false;
     const { m } = r;
@@ -52,7 +52,7 @@ const OTHERS: Filter[] = [
   (r) => r.m === reassigned++,
   (r) => growing.includes(r.m) || growing.push(r.m) < 0,
   (r) => r.m % 10 > 8,
-  (r) => (r.m = 9) > 0 && r.m === 9,
+  (r) => (r.m += 9) > 0 && r.m > 8,
   (r) => Math.random() < 2 && r.m === 9,
   (r) => {
     const ids = [9];

@@ -151,7 +151,7 @@ interface RowsNode extends BaseNode<'rows'> {
 
 interface MapNode extends UnaryNode<'map'> {
   readonly f: RowFunction;
-  /** Present if `f` need not get the rows that a later filter drops. Set by `markTestableFilters`. */
+  /** Present if `f` need not get the rows that a filter drops. Set by `markTestableFilters`. */
   readonly passed?: PassedColumns | undefined;
 }
 
@@ -190,8 +190,8 @@ export interface FilterNode extends UnaryNode<'filter'> {
   /** True for a `deleteWhere`. */
   readonly isDelete: boolean;
   /**
-   * Present if `f` can observe only these columns, and at most the parameters in its context. Set by
-   * `markTestableFilters`.
+   * Present if `f` can observe only these columns, and at most the parameters in its context. Set
+   * by `markTestableFilters`.
    */
   readonly observedColumns?: readonly string[];
   /** Set together with `observedColumns`, if the files have the ranges of their columns. */

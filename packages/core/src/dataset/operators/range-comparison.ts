@@ -17,8 +17,8 @@ const PARSERS = { string: String, number: Number, bigint: BigInt };
 const sortedConstants = new WeakMap<ColumnComparison, readonly Ordered[]>();
 
 /**
- * Returns undefined if the values may differ in their results. It also does if a guard may object to
- * the comparison, since a task must then get the rows, and report it.
+ * Returns undefined if the values may differ in their results. It also does if a guard may object
+ * to the comparison, since a task must then get the rows, and report it.
  */
 export function compareInRange(
   comparison: ColumnComparison,

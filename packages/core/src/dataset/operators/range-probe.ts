@@ -72,8 +72,10 @@ export function rejectsKnown(
   };
   const nullable = [...known.ranges].filter(([, { mayBeNull }]) => mayBeNull);
   const divided = nullable.slice(0, NULLABLE_COLUMNS_MAX).map(([column]) => column);
-  // A filter that a setting has turned off asks for no rows, and so cannot miss a partition.
-  return dropsAll(known, divided) && evaluate(condition, () => undefined) !== isDelete;
+  // `row.id > 5 && isEnabled` may drop every row whatever its values. If that skipped all
+  // partitions, the run would stop as if one were missing.
+  const dropsAnyRow = (): boolean => evaluate(condition, () => undefined) === isDelete;
+  return dropsAll(known, divided) && !dropsAnyRow();
 }
 
 function evaluate(condition: Condition, test: (test: ConditionTest) => Truth): Truth {

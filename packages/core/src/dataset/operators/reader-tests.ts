@@ -279,7 +279,7 @@ function statefulFilterError({ call }: FilterNode, column: string): Error {
 /** Fails a task whose filter may want the rows of files that the driver has skipped. */
 export function assertSameConstants(otherConstant: string | undefined, context: Context): void {
   if (otherConstant === undefined || instructionsOf(context).needsSameConstants !== true) return;
-  const message = `A filter uses "${otherConstant}", which has another value in a task than on the client, where it has decided which files to skip`;
+  const message = `The client has skipped files for a filter that uses "${otherConstant}", which has another value in a task`;
   const hint = 'Compute the value in the same way on every machine, or pass it with --param.';
   throw new LispingError('LISPING_E_JOB_SHAPE', message, { hint });
 }

@@ -1,5 +1,5 @@
-// What the analysis of source finds out about a filter or a map, so that input can be skipped. Apart
-// from `run`, all of it is JSON, in which form tasks get it.
+// What the analysis of source finds out about a filter or a map, so that input can be skipped.
+// Apart from `run`, all of it is JSON, in which form tasks get it.
 
 /**
  * The decision of a filter, as a tree of tests. `(row) => row.id > 5 && isValid(row)` is: if the
@@ -47,6 +47,8 @@ export interface FilterAnalysis {
   readonly condition: Condition;
   /** True if some part of `condition` is an `effect`. */
   readonly hasEffect: boolean;
+  /** True if the filter is seen to assign a property, which may be a column of its row. */
+  readonly assignsProperty: boolean;
   /** True if the filter returns no truthy value but `true`, as a `deleteWhere` must. */
   readonly isBoolean: boolean;
   /**

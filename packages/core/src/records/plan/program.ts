@@ -181,7 +181,6 @@ export interface SkipObstacle {
    * that the path does not give, the whole `row`, its `context` or an `ImpureSource`, or it might
    * accept `non-rows`. With `no-filter`, some use of the input has none. A `map` or an
    * `expectation` before the filter may need all rows, and so does a plan that is `not-optimized`.
-   * With `constants`, each task would compute other ones, from the clock or a random number.
    */
   readonly cause:
     | 'no-filter'
@@ -194,8 +193,7 @@ export interface SkipObstacle {
     | ImpureSource
     | 'map'
     | 'expectation'
-    | 'not-optimized'
-    | 'constants';
+    | 'not-optimized';
   /** True if the filters do reject the directory, and only the `cause` makes the run read it. */
   readonly isRejected?: boolean;
   readonly column?: string | undefined;

@@ -54,7 +54,7 @@ function unwrapNaming(node: Node, script: Script): Node | undefined {
   const last = node.object.properties.at(-1);
   if (last?.type !== 'Property' || last.kind !== 'init') return node;
   const name = nameOf(node);
-  return name !== undefined && name === nameOf(last) ? last.value : node;
+  return name !== undefined && name === nameOf(last) ? unwrapNaming(last.value, script) : node;
 }
 
 /**

@@ -6,12 +6,11 @@ import type { Identifier } from 'estree';
 import { REQUIRE_BANNER } from '../require-plugin.ts';
 import { isLiteral } from './constants.ts';
 import type { Locator } from './locator.ts';
-import type { Script } from './script.ts';
+import { textOf, type Script } from './script.ts';
 import { findCapturingScope, mayHaveProperties } from './shared-state.ts';
 import { isStatelessFunction, isStatelessGlobal } from './stateless-built-ins.ts';
-import { nameOf } from './syntax.ts';
-import { isSettled, isUnchangedData } from './unchanged.ts';
-import { isCalled, isObjectOf, useOf, type Use } from './uses.ts';
+import { isAssignedOnlyAtLoad, isUnchangedData } from './unchanged.ts';
+import { useOf } from './uses.ts';
 import { EFFECT, ofConstant, type Value } from './values.ts';
 
 /** A function of the program, as the filter reaches it. */
@@ -58,7 +57,7 @@ export class Captures {
       return { ...ofConstant(Reflect.get(globalThis, name.name)), isBuiltIn: true };
     }
     const value = scope[name.name];
-    if (!isSettled(variable, script)) return EFFECT;
+    if (!isAssignedOnlyAtLoad(variable, script)) return EFFECT;
     if (isStatelessFunction(value) || (value !== undefined && value === this.#parameter))
       return { ...ofConstant(value), isBuiltIn: true };
     // The module that exports a variable may assign it, or change its contents.
@@ -68,12 +67,9 @@ export class Captures {
     const paths = this.#listPaths(closure, name.name, value);
     if (typeof value === 'function')
       return mayHaveProperties(variable, script) ? EFFECT : asFunction(value, paths[0] ?? null);
-    if (!isUnchangedData(variable, value, script)) return EFFECT;
-    if (!isLiteral(name, script)) {
-      if (paths.length === 0) this.constants = null;
-      for (const path of paths) this.#add(name.name, path, use);
-    }
-    return ofConstant(value);
+    if (!isUnchangedData(variable, value, script, textOf(closure.f))) return EFFECT;
+    if (isLiteral(name, script)) return ofConstant(value);
+    return { ...ofConstant(value), onUse: (properties) => this.#add(name.name, paths, properties) };
   }
 
   /** Returns the paths at which a task finds a variable of a closure. */
@@ -86,17 +82,12 @@ export class Captures {
   }
 
   /** Adds only the part that is used, since `config.root` may differ where `config.id` does not. */
-  #add(variable: string, path: readonly string[], first: Use): void {
-    if (this.constants === null) return;
-    const properties: string[] = [];
-    for (let use = first; isObjectOf(use) && !isCalled(use.outer); use = use.outer) {
-      const property = nameOf(use.outer.node);
-      if (property === undefined) break;
-      properties.push(property);
-    }
+  #add(variable: string, paths: readonly string[][], properties: readonly string[]): void {
+    if (paths.length === 0) this.constants = null;
     const name = [variable, ...properties].join('.');
-    const whole = [...path, ...properties];
-    if (this.constants.some((each) => each.path.join() === whole.join())) return;
-    this.constants.push({ name, path: whole, digest: digestCaptured(this.#root, whole) });
+    for (const path of paths.map((each) => [...each, ...properties])) {
+      if (this.constants?.some((each) => each.path.join() === path.join()) === false)
+        this.constants.push({ name, path, digest: digestCaptured(this.#root, path) });
+    }
   }
 }

@@ -1,5 +1,6 @@
-// Finds the condition of a filter, and the columns that a map passes on, by abstract interpretation:
-// it walks the function and its helpers, and keeps for each expression what is known of its value.
+// Finds the condition of a filter, and the columns that a map passes on, by abstract
+// interpretation: it walks the function and its helpers, and keeps for each expression what is
+// known of its value.
 //
 //   const isWanted = (id) => ids.includes(id);
 //   (row) => /^a/.test(row.name) && isWanted(row.id)
@@ -19,13 +20,14 @@ import { childrenOf, isFunction, type SourceFunction } from './script.ts';
 import { parseWithCaptures } from './shared-state.ts';
 import { isDataProperty, nameOf } from './syntax.ts';
 import { findMutation } from './unchanged.ts';
-import { useOf } from './uses.ts';
+import { isCalled, isObjectOf, useOf } from './uses.ts';
 import {
   choose,
+  combine,
   createTest,
-  describe,
-  describeOperator,
-  describeSearch,
+  toComparison,
+  toOperatorTest,
+  toMembershipTest,
   EFFECT,
   FALSE,
   findConstant,
@@ -70,10 +72,12 @@ export function analyzeFilter(
     hasEffect: true,
     object: { properties, hasColumns: false },
   };
-  const result = new Interpreter(locator, captures, null).call(f, [], [ROW, context]);
+  const interpreter = new Interpreter('filter', locator, captures);
+  const result = interpreter.call(f, [], [ROW, context]);
   return {
     condition: toCondition(result),
     hasEffect: result.hasEffect === true,
+    assignsProperty: interpreter.assigned.size > 0,
     isBoolean: result.isBoolean === true,
     captured: captures.constants,
   };
@@ -88,11 +92,11 @@ export function analyzeMap(
   const code = parseWithCaptures(f, locator);
   if (code === undefined) return undefined;
   const captures = new Captures(f, code.script, locator, parameter);
-  const assigned = new Set<string>();
-  const { object, hasEffect } = new Interpreter(locator, captures, assigned).call(f, [], [ROW]);
+  const interpreter = new Interpreter('map', locator, captures);
+  const { object, hasEffect } = interpreter.call(f, [], [ROW]);
   if (object === undefined || hasEffect) return undefined;
   const named = new Map(object.properties.entries().map(([name, each]) => [name, sourceOf(each)]));
-  for (const name of assigned) named.set(name, null);
+  for (const name of interpreter.assigned) named.set(name, null);
   return { named: [...named], hasOthers: object.hasColumns };
 }
 
@@ -106,21 +110,19 @@ interface Frame {
 }
 
 class Interpreter {
+  /** The names of the properties that are assigned, in any object. Unknown names count as ''. */
+  readonly assigned = new Set<string>();
+  readonly #role: 'filter' | 'map';
   readonly #locator: Locator;
   readonly #captures: Captures;
-  /**
-   * For a map: the names of the properties that it has assigned, in any object. Null for a filter,
-   * in which each change of an object is an effect, since its tests are evaluated out of order.
-   */
-  readonly #assigned: Set<string> | null;
   /** The calls that have not returned. Two closures of one text are different functions. */
   readonly #running: { readonly f: object; readonly node: ES.Function }[] = [];
   #steps = 0;
 
-  constructor(locator: Locator, captures: Captures, assigned: Set<string> | null) {
+  constructor(role: 'filter' | 'map', locator: Locator, captures: Captures) {
     this.#locator = locator;
     this.#captures = captures;
-    this.#assigned = assigned;
+    this.#role = role;
   }
 
   call(f: object, path: Closure['path'], given: readonly Value[]): Value {
@@ -136,7 +138,7 @@ class Interpreter {
     if (isOpaque(code) || node.async || node.generator) return EFFECT;
     // The outer call of a recursion finds all effects.
     const { f } = outer.closure;
-    if (this.#running.some((each) => each.f === f && each.node === node)) return UNKNOWN;
+    if (this.#running.some((each) => each.f === f && each.node === node)) return combine(given);
     const frame = { ...outer, locals: new Map(outer.locals) };
     this.#running.push({ f, node });
     const isBound = node.params.every((each, at) => this.#bind(each, given[at] ?? UNKNOWN, frame));
@@ -154,10 +156,11 @@ class Interpreter {
       const writes = variable?.references.filter((each) => each.isWrite()) ?? [];
       const isFixed = variable?.defs.length === 1 && writes.every(({ init }) => init);
       if (isFixed) frame.locals.set(variable, value);
-      return isFixed || !value.hasEffect;
+      return isFixed || !combine([value]).hasEffect;
     }
+    value.onUse?.([]);
     if (pattern.type !== 'ObjectPattern')
-      return !value.hasEffect && !this.#combine(pattern, frame).hasEffect;
+      return !combine([value, this.#combine(pattern, frame)]).hasEffect;
     const others = new Map(value.object?.properties);
     let hasKnownNames = true;
     return pattern.properties.every((each) => {
@@ -185,7 +188,8 @@ class Interpreter {
       case 'BlockStatement':
         return this.#run([...first.body, ...rest], frame);
       case 'IfStatement':
-        if (!hasReturn(first)) break;
+        // The bounds may show that a filter's `throw` is never reached.
+        if (!hasReturn(first) && !(this.#role === 'filter' && isThrow(first.consequent))) break;
         return choose(
           this.#evaluate(first.test, frame),
           this.#run([first.consequent, ...rest], frame),
@@ -211,7 +215,7 @@ class Interpreter {
     if (node.type === 'Identifier') return this.#readVariable(node, frame);
     if (IMPURE_SYNTAX.test(node.type) || this.#mutates(node, frame)) return EFFECT;
     // A filter that throws for some rows may be there to validate them.
-    if (node.type === 'ThrowStatement' && this.#assigned === null) return EFFECT;
+    if (node.type === 'ThrowStatement' && this.#role === 'filter') return EFFECT;
     const compile = (): Computation | undefined => this.#compile(node, frame);
     return { ...this.#interpret(node, frame, { compile }), compile };
   }
@@ -220,9 +224,11 @@ class Interpreter {
   #mutates(node: ES.Node, { closure: { script } }: Frame): boolean {
     if (node.type !== 'CallExpression' && node.type !== 'MemberExpression') return false;
     const { of } = findMutation(useOf(node, script)) ?? {};
-    if (of === undefined || this.#assigned === null) return of !== undefined;
-    // A captured object that any code changes is no constant, and so is an effect by itself.
-    if (typeof of === 'object') this.#assigned.add(of.property);
+    if (of === undefined) return false;
+    if (of !== 'collection') this.assigned.add(typeof of === 'object' ? of.property : '');
+    // The tests of a filter are evaluated out of order, so they must not depend on any change. In a
+    // map, a captured object that any code changes is no constant, and so is an effect by itself.
+    if (this.#role === 'filter') return true;
     return of === 'properties' || of === 'date';
   }
 
@@ -276,6 +282,24 @@ class Interpreter {
   }
 
   #readVariable(name: ES.Identifier, frame: Frame): Value {
+    const { onUse, ...value } = this.#findVariable(name, frame);
+    if (onUse === undefined) return value;
+    let use = useOf(name, frame.closure.script);
+    // The function that gets a whole constant shows which of its parts are used.
+    const call = use.outer?.node;
+    if (call?.type === 'CallExpression' && call.callee.type === 'Identifier')
+      return { ...value, onUse };
+    const properties: string[] = [];
+    for (; isObjectOf(use) && !isCalled(use.outer); use = use.outer) {
+      const property = nameOf(use.outer.node);
+      if (property === undefined) break;
+      properties.push(property);
+    }
+    onUse(properties);
+    return value;
+  }
+
+  #findVariable(name: ES.Identifier, frame: Frame): Value {
     const { closure, root, locals } = frame;
     const variable = closure.script.variables.get(name);
     if (variable === undefined || !isDeclaredIn(variable, root))
@@ -297,7 +321,7 @@ class Interpreter {
         ofOwner && { ...ofOwner, run: (row) => (ofOwner.run(row) as Record<string, unknown>)[name] }
       );
     };
-    if (object === undefined || this.#assigned?.has(name))
+    if (object === undefined || this.assigned.has(name))
       return { ...combine([owner]), compile, isBuiltIn };
     return { ...propertyOf(object, name), compile };
   }
@@ -314,12 +338,12 @@ class Interpreter {
         properties.set(nameOf(each)!, value);
         continue;
       }
-      // A spread may replace any earlier property, and may lack any column.
-      for (const name of properties.keys()) properties.set(name, UNKNOWN);
       const { object } = value;
-      if (object?.hasColumns !== true) return this.#combine(node, frame);
+      if (object === undefined) return this.#combine(node, frame);
+      // The row may replace any earlier property, and may lack any column.
+      if (object.hasColumns) for (const name of properties.keys()) properties.set(name, UNKNOWN);
       for (const [name, inner] of object.properties) properties.set(name, inner);
-      hasColumns = true;
+      hasColumns ||= object.hasColumns;
     }
     return combine(parts).hasEffect ? EFFECT : { object: { properties, hasColumns } };
   }
@@ -332,7 +356,8 @@ class Interpreter {
     if (callee.type !== 'MemberExpression' || method === undefined) {
       const target = this.#evaluate(callee, frame);
       if (target.hasEffect || given.some(({ hasEffect }) => hasEffect)) return EFFECT;
-      if (target.call !== undefined) return target.call(hasSpread ? [] : given);
+      if (target.call !== undefined && hasSpread) return combine([target, ...given]);
+      if (target.call !== undefined) return target.call(given);
       return target.isBuiltIn ? combine(given) : EFFECT;
     }
     const owner = this.#evaluate(callee.object, frame);
@@ -375,22 +400,15 @@ class Interpreter {
 
 const GUARD_NAMES = new RegExp(String.raw`${GUARD_PREFIX}[\p{ID_Continue}$]+`, 'gu');
 
-/** Returns an unknown value. Built-in code may call an operand that is a function. */
-function combine(operands: readonly Value[]): Value {
-  const hasEffect = (value: Value): boolean =>
-    value.hasEffect === true || (value.call !== undefined && hasEffect(value.call([])));
-  return operands.some(hasEffect) ? EFFECT : UNKNOWN;
-}
-
 /** `self` has the code of the whole comparison. */
 function compare(left: Value, operator: string, right: Value, self: Value): Value {
   if (combine([left, right]).hasEffect) return EFFECT;
-  if (left.isFound !== undefined) {
+  if (left.search !== undefined) {
     const test = `${operator} ${String(findConstant(right)?.value)}`;
-    if (/^(>= 0|(>|!==?) -1)$/.test(test)) return left.isFound;
-    if (/^(< 0|===? -1)$/.test(test)) return negate(left.isFound);
+    if (/^(>= 0|(>|!==?) -1)$/.test(test)) return left.search;
+    if (/^(< 0|===? -1)$/.test(test)) return negate(left.search);
   }
-  const comparison = describeOperator(left, operator, right);
+  const comparison = toOperatorTest(left, operator, right);
   if (comparison === undefined) return { isBoolean: BOOLEAN_OPERATORS.test(operator) };
   if (!operator.startsWith('!'))
     return { condition: createTest(self, comparison), isBoolean: true };
@@ -419,20 +437,22 @@ function callMethod(
   if (method === 'startsWith') {
     const prefix = owner.column && findConstant(first)?.value;
     const ifNull = isOptional ? false : undefined;
-    return typeof prefix === 'string' ? test(describe(owner, method, [prefix], ifNull)) : undefined;
+    return typeof prefix === 'string'
+      ? test(toComparison(owner, method, [prefix], ifNull))
+      : undefined;
   }
   if (!/^(includes|indexOf|has|some)$/.test(method)) return undefined;
   const list = findConstant(owner)?.value;
   if (method === 'has')
     return list instanceof Set || list instanceof Map
-      ? test(describeSearch(first, [...list.keys()]))
+      ? test(toMembershipTest(first, [...list.keys()]))
       : undefined;
   if (!Array.isArray(list)) return undefined;
   const items: unknown[] = list;
-  if (method === 'includes') return test(describeSearch(first, [...items]));
+  if (method === 'includes') return test(toMembershipTest(first, [...items]));
   if (method === 'indexOf') {
-    const isFound = test(describeSearch(first, [...items]), UNKNOWN);
-    return isFound && { isFound };
+    const search = test(toMembershipTest(first, [...items]), UNKNOWN);
+    return search && { search };
   }
   const { call } = first;
   if (call === undefined || items.length > UNROLLED_ITEMS_MAX) return undefined;
@@ -450,6 +470,10 @@ function listOperands(node: ES.Node): readonly ES.Node[] {
 
 function listNames(node: ES.Node): ES.Identifier[] {
   return node.type === 'Identifier' ? [node] : listOperands(node).flatMap(listNames);
+}
+
+function isThrow(node: ES.Statement): boolean {
+  return node.type === 'BlockStatement' ? node.body.some(isThrow) : node.type === 'ThrowStatement';
 }
 
 function hasReturn(node: ES.Node): boolean {

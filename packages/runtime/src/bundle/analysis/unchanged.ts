@@ -1,6 +1,6 @@
-// Decides whether a captured variable keeps its value, and that value its contents, once the program
-// has loaded. After `const ids = new Set()`, a top-level `ids.add(7)` is part of loading. The same
-// call inside a function may happen at any time.
+// Decides whether a captured variable keeps its value, and that value its contents, once the
+// program has loaded. After `const ids = new Set()`, a top-level `ids.add(7)` is part of loading.
+// The same call inside a function may happen at any time.
 import { isDecimal } from '@lisping/core';
 import { GUARD_PREFIX } from '@lisping/runtime/host';
 import type { Scope, Variable } from 'eslint-scope';
@@ -9,7 +9,7 @@ import { fixedValueOf, isDynamic } from './bindings.ts';
 import { CREATING_METHODS, elementsOf, isPrivateTable } from './constant-tables.ts';
 import { mayBeGlobal } from './locator.ts';
 import { childrenOf, isFunction, someScope, type Script } from './script.ts';
-import { nameOf } from './syntax.ts';
+import { isIndex, nameOf } from './syntax.ts';
 import { isWritten, type Use } from './uses.ts';
 
 const MUTATING_METHODS = new Set(
@@ -48,7 +48,7 @@ export function findMutation(use: Use): Mutation | undefined {
 }
 
 /** Returns true if only the function that declares a variable assigns it. */
-export function isSettled(variable: Variable, script: Script): boolean {
+export function isAssignedOnlyAtLoad(variable: Variable, script: Script): boolean {
   const { defs, references, scope } = variable;
   if (defs.length !== 1 || mayBeGlobal(variable, script) || someScope(scope, isDynamic))
     return false;
@@ -59,27 +59,42 @@ export function isSettled(variable: Variable, script: Script): boolean {
 
 /**
  * Returns true if the value of a variable is data that no function can change. That is so if the
- * script's functions only read the variable, or if they change no object that they have not made.
+ * script's functions only read the variable, or if none of their mutations can apply to such a
+ * value. `reader` is the source of the function that reads it.
  */
-export function isUnchangedData(variable: Variable, value: unknown, script: Script): boolean {
+export function isUnchangedData(
+  variable: Variable,
+  value: unknown,
+  script: Script,
+  reader: string,
+): boolean {
   // The functions around the variable's declaration have run while the program was loading.
-  const loaders = new Set<Node>();
+  const enclosing = new Set<Node>();
   for (let scope: Scope | null = variable.scope; scope !== null; scope = scope.upper)
-    loaders.add(scope.block);
+    enclosing.add(scope.block);
   let mutations: readonly Mutation[] | undefined;
-  const isConstant = (each: unknown, isProtected: boolean): boolean => {
+  const isConstant = (each: unknown, isPrivate: boolean): boolean => {
     if (typeof each !== 'object' || each === null) return typeof each !== 'function';
     if (isDecimal(each)) return true;
     // With these flags, each match moves `lastIndex`.
     if (each instanceof RegExp) return !each.global && !each.sticky;
-    mutations ??= listMutations(script).filter(({ owner }) => !loaders.has(owner));
+    mutations ??= listMutations(script).filter(({ owner }) => !enclosing.has(owner));
     if (each instanceof Date) return mutations.every(({ of }) => of !== 'date');
     const isFrozen = Object.isFrozen(each) && !(each instanceof Set || each instanceof Map);
-    if (!isProtected && !isFrozen && mutations.length > 0) return false;
+    if (!isPrivate && !isFrozen && mutations.some((one) => mayApply(one, each, reader)))
+      return false;
     return elementsOf(each)?.every((element) => isConstant(element, false)) ?? false;
   };
   const isObject = typeof value === 'object' && value !== null;
   return isConstant(value, isObject && isPrivateTable(variable, value, script));
+}
+
+function mayApply({ of }: Mutation, object: object, reader: string): boolean {
+  const isCollection = Symbol.iterator in object;
+  if (typeof of !== 'object') return of === 'properties' || (of === 'collection' && isCollection);
+  // A new property matters only if it is read, or is the index of an array.
+  const { property } = of;
+  return property in object || isIndex(property) || reader.split(/[^\w$]+/).includes(property);
 }
 
 /** A mutation, with the function or the script whose own code has it. */

@@ -14,10 +14,12 @@ export interface Value {
   readonly condition?: Condition | undefined;
   /** The only truthy value that it can have is `true`. */
   readonly isBoolean?: boolean;
-  /** The value is the result of `indexOf`, and at least 0 under this condition. */
-  readonly isFound?: Value;
+  /** The value is the result of `indexOf`, and at least 0 if this value is true. */
+  readonly search?: Value;
   /** The value is a function of the program. This interprets a call of it. */
   readonly call?: (given: readonly Value[]) => Value;
+  /** The value is a computed constant. This records that the part at these properties is used. */
+  readonly onUse?: (properties: readonly string[]) => void;
   /** The value is a function of JavaScript or of Lisping, or an object such as `Math`. */
   readonly isBuiltIn?: boolean | undefined;
 }
@@ -58,7 +60,7 @@ export function toCondition(value: Value): Condition {
   if (value.hasEffect) return { kind: 'effect' };
   const constant = findConstant(value);
   if (constant !== undefined) return { kind: 'constant', isTrue: Boolean(constant.value) };
-  return createTest(value, describe(value, 'truthy', [], false));
+  return createTest(value, toComparison(value, 'truthy', [], false));
 }
 
 /** `value` is that of the whole test. */
@@ -66,9 +68,20 @@ export function createTest(value: Value, comparison: ColumnComparison | undefine
   return { kind: 'test', comparison, run: value.compile?.()?.run };
 }
 
+/**
+ * Returns the value of code that uses its operands in a way that is not followed. It is unknown,
+ * and has their effects, including those of an operand that is a function, since it may be called.
+ */
+export function combine(operands: readonly Value[]): Value {
+  for (const { onUse } of operands) onUse?.([]);
+  const hasEffect = (value: Value): boolean =>
+    value.hasEffect === true || (value.call !== undefined && hasEffect(value.call([])));
+  return operands.some(hasEffect) ? EFFECT : UNKNOWN;
+}
+
 /** Returns the value of `test ? whenTrue : whenFalse`. */
 export function choose(test: Value, whenTrue: Value, whenFalse: Value): Value {
-  const hasEffect = [test, whenTrue, whenFalse].some((each) => each.hasEffect);
+  const hasEffect = combine([test, whenTrue, whenFalse]).hasEffect === true;
   const [a, b] = hasEffect ? [] : [whenTrue.object, whenFalse.object];
   return {
     hasEffect,
@@ -98,20 +111,21 @@ export function sourceOf({ column }: Value): string | null {
 }
 
 /** Keeps the properties that copy the same column in both objects. */
-function intersect(a: ObjectValue, b: ObjectValue): ObjectValue {
+function intersect(a: ObjectValue, b: ObjectValue): ObjectValue | undefined {
+  if (a.hasColumns !== b.hasColumns) return undefined;
   const properties = new Map<string, Value>();
   for (const name of [...a.properties.keys(), ...b.properties.keys()]) {
     const column = sourceOf(propertyOf(a, name));
     const isSame = column !== null && column === sourceOf(propertyOf(b, name));
     properties.set(name, isSame ? { column: { column } } : UNKNOWN);
   }
-  return { properties, hasColumns: a.hasColumns && b.hasColumns };
+  return { properties, hasColumns: a.hasColumns };
 }
 
 const MIRRORED = { '<': '>', '<=': '>=', '>': '<', '>=': '<=' } as const;
 
 /** Returns the comparison that `left OPERATOR right` makes, or for `!==` and `!=` its opposite. */
-export function describeOperator(
+export function toOperatorTest(
   left: Value,
   operator: string,
   right: Value,
@@ -123,15 +137,16 @@ export function describeOperator(
   if (isOrdering(operator)) {
     const bound = value instanceof Date ? value.getTime() : value;
     const ordering = subject === left ? operator : MIRRORED[operator];
-    // A null counts as 0. If it passes for that reason, a guard objects.
+    // JavaScript takes a null for 0, so a null fails `row.n > 5`. It passes `row.n < 5`, for which
+    // a guard stops the run, and so that result is left open.
     const sign = Math.sign(Number(bound));
     const zeroFails = sign !== 0 && sign !== (ordering.startsWith('<') ? 1 : -1);
     const isStrictZero = sign === 0 && !ordering.endsWith('=');
-    return describe(subject, ordering, [bound], zeroFails || isStrictZero ? false : undefined);
+    return toComparison(subject, ordering, [bound], zeroFails || isStrictZero ? false : undefined);
   }
-  if (operator === '===' || operator === '!==') return describeSearch(subject, [value]);
+  if (operator === '===' || operator === '!==') return toMembershipTest(subject, [value]);
   const isNullTest = (operator === '==' || operator === '!=') && (value ?? null) === null;
-  return isNullTest ? describeSearch(subject, [null]) : undefined;
+  return isNullTest ? toMembershipTest(subject, [null]) : undefined;
 }
 
 function isOrdering(operator: string): operator is keyof typeof MIRRORED {
@@ -139,10 +154,10 @@ function isOrdering(operator: string): operator is keyof typeof MIRRORED {
 }
 
 /** Describes the test of whether a column has one of the `values`. */
-export function describeSearch(subject: Value, values: unknown[]): ColumnComparison | undefined {
+export function toMembershipTest(subject: Value, values: unknown[]): ColumnComparison | undefined {
   // `includes` finds NaN, and `===` does not. Only the code itself can tell which is meant.
   if (values.includes(Number.NaN)) return undefined;
-  return describe(
+  return toComparison(
     subject,
     'in',
     values.filter((each) => each !== null),
@@ -150,8 +165,8 @@ export function describeSearch(subject: Value, values: unknown[]): ColumnCompari
   );
 }
 
-/** Returns undefined unless `subject` is a column, and the constants have one simple type. */
-export function describe(
+/** Returns a comparison of a column with constants of one simple type, or else undefined. */
+export function toComparison(
   { column }: Value,
   operator: ColumnComparison['operator'],
   constants: readonly unknown[],

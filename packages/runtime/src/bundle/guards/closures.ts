@@ -54,6 +54,10 @@ export function registerClosures(
         opening: '',
         closing: `;${REGISTER}(${named.name}${closing};`,
       };
+    // A function takes its name from its property, so it stays the value of one.
+    const key = findKey(tree, f);
+    if (key !== undefined)
+      return { node: f, opening: ` ${REGISTER}(({${key}:`, closing: `})[${key}]${closing}` };
     const isAnonymous = ANONYMOUS_PLACES.test(tree.parentOf(f)?.type ?? '');
     return isAnonymous ? { node: f, opening: ` ${REGISTER}(`, closing } : [];
   });
@@ -61,15 +65,22 @@ export function registerClosures(
 
 /** Returns the variable that a statement of a block declares for a function. */
 function findDeclaration(tree: Tree, f: AnyNode): { name: string; statement: AnyNode } | undefined {
-  let holder = f.type === 'FunctionDeclaration' ? f : tree.parentOf(f);
-  // kept-names.ts writes a renamed function as `({ "f": … })["f"]`.
-  const member = holder?.type === 'Property' ? tree.parentOf(tree.parentOf(holder)!) : undefined;
-  if (member?.type === 'MemberExpression') holder = tree.parentOf(member);
-  if (holder?.type !== 'FunctionDeclaration' && holder?.type !== 'VariableDeclarator')
-    return undefined;
+  const holder = f.type === 'FunctionDeclaration' ? f : tree.parentOf(f);
+  if (holder !== f && holder?.type !== 'VariableDeclarator') return undefined;
   const statement = holder === f ? f : tree.parentOf(holder)!;
   const isInBlock = /^(Program|BlockStatement)$/.test(tree.parentOf(statement)?.type ?? '');
-  const isOwn = holder === f || holder.type === 'VariableDeclarator';
-  if (!isInBlock || !isOwn || holder.id?.type !== 'Identifier') return undefined;
-  return { name: holder.id.name, statement };
+  const id = 'id' in holder ? holder.id : undefined;
+  return isInBlock && id?.type === 'Identifier' ? { name: id.name, statement } : undefined;
+}
+
+/** Returns the `"name"` of `{ name: () => … }`, as a literal. */
+function findKey(tree: Tree, f: AnyNode): string | undefined {
+  const property = tree.parentOf(f);
+  if (property?.type !== 'Property' || property.kind !== 'init') return undefined;
+  const { key, method, computed } = property;
+  const name = key.type === 'Identifier' ? key.name : key.type === 'Literal' && key.value;
+  // The name `__proto__` would set a prototype, and others may hold a line separator.
+  const isPlain =
+    !method && !computed && typeof name === 'string' && /^(?!__proto__$)[\w$]+$/.test(name);
+  return isPlain ? `"${name}"` : undefined;
 }

@@ -352,16 +352,14 @@ class InputSearch {
   async #findInput(
     name: string,
     sources: readonly InputSource[],
-    { passes, facts, filterPartitions }: InputProgram,
+    { passes, filterPartitions }: InputProgram,
     finder: InputFinder,
     newTables: NewTables,
   ): Promise<FoundInput> {
     const readers = listReaders(passes, name);
     await finder.prefetch(this.#locationsOf(sources));
     const outline = readers.find(({ partitionFilter }) => partitionFilter)?.partitionFilter;
-    const hasVaryingConstants = facts.usesEvaluationConditions;
-    const filter = filterPartitions &&
-      outline && { ...outline, input: name, filterPartitions, hasVaryingConstants };
+    const filter = filterPartitions && outline && { ...outline, input: name, filterPartitions };
 
     const strays = new StrayFiles();
     const scans = new Map<string, TableScan>();

@@ -44,8 +44,6 @@ export interface InputFilter extends Pick<Program, 'filterPartitions'> {
   readonly comparedColumns: readonly string[];
   /** As in `PartitionFilter`. */
   readonly usesComputedConstants?: boolean;
-  /** True if the job file reads the clock or draws a random number, and so each task does anew. */
-  readonly hasVaryingConstants?: boolean | undefined;
 }
 
 /**
@@ -83,13 +81,10 @@ export class InputJudge {
   /** Returns, for each directory, whether the filters reject all its rows. */
   async rejects(directories: readonly InputDirectory[]): Promise<boolean[]> {
     const verdicts = await this.#ask(directories);
-    const { comparedColumns, usesComputedConstants, hasVaryingConstants } = this.#filter;
+    const { comparedColumns, usesComputedConstants = false } = this.#filter;
     for (const [at, directory] of directories.entries()) {
-      if (verdicts[at] === 'skip' && directory.ranges !== undefined && usesComputedConstants) {
-        if (hasVaryingConstants) verdicts[at] = { cause: 'constants', isRejected: true, site: '' };
-        else this.needsTask = true;
-      }
       const verdict = verdicts[at];
+      if (verdict === 'skip' && directory.ranges) this.needsTask = usesComputedConstants;
       if (verdict !== 'skip' && verdict?.isRejected === true) {
         const rejects: FileFilter['rejects'] = async (items) =>
           (await this.#ask(items)).map((each) => each === 'skip' || each.isRejected === true);
@@ -108,11 +103,11 @@ export class InputJudge {
     return verdicts.map((verdict) => verdict === 'skip');
   }
 
-  async #ask(directories: readonly InputDirectory[]): Promise<PartitionVerdict[]> {
+  async #ask(directories: readonly InputDirectory[]): Promise<readonly PartitionVerdict[]> {
     const { filterPartitions, input } = this.#filter;
     const { verdicts, parametersRead } = await filterPartitions({ input, directories });
     this.parametersRead = parametersRead;
-    return [...verdicts];
+    return verdicts;
   }
 }
 

@@ -24,7 +24,7 @@ const PLACE = /^\d/;
 export function digestCaptured(f: object, path: readonly string[]): string | undefined {
   let value: unknown = f;
   for (const key of path) {
-    const owner: object = Object(value);
+    const owner = Object(value) as object; // a primitive has its wrapper's properties
     if (typeof owner !== 'function') value = Reflect.get(owner, key);
     else if (!PLACE.test(key)) value = findCaptured(inspectFunction(owner), key);
     else if (key in readClosure(owner)) value = readClosure(owner)[key];

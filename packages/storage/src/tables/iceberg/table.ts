@@ -257,8 +257,8 @@ function rangesOf(file: ContentFile, columns: readonly TableColumn[]): Map<strin
 }
 
 /**
- * Decodes a column's minimum or maximum, which is UTF-8 or a little-endian integer. The length of an
- * integer decides how, since the column may have had a narrower type when the file was written.
+ * Decodes a column's minimum or maximum, which is UTF-8 or a little-endian integer. The length of
+ * an integer decides how, since the column may have had a narrower type when the file was written.
  */
 function boundText(type: string, bound: unknown): string | undefined {
   if (!(bound instanceof Uint8Array)) return undefined;
