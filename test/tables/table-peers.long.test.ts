@@ -32,6 +32,9 @@ const sandbox = useSandbox({
   'since.mjs': program(
     "read('rows', parquet({ schema })).filter((row) => row.at !== null && row.at >= parameter('day')).sortBy('id')",
   ),
+  'two-levels.mjs': program(
+    "read('rows', jsonLines({ schema })).write(parquet({ schema }), { partitionBy: ['id', 'shop'] })",
+  ),
   'shop.mjs': program(
     "read('rows', parquet({ schema })).filter((row) => row.shop === parameter('shop'))",
   ),
@@ -190,6 +193,15 @@ for id in range(3): append(rows(f'long{id}'))`);
         });
         expect(await peerReads('quiet')).toEqual([10, 11, 12].map(rowOf));
         expect(await peerReads('quiet', "shop = 'ü'")).toEqual([]);
+      });
+
+      test('the peer reads a table with an empty day of two partition columns', async () => {
+        const table = nameOf('two_levels');
+        await load('two-levels.mjs', 'first', table, ...createFlags);
+        expect(
+          await load('two-levels.mjs', 'complete/none', table, '--overwrite-partitions', 'id=99'),
+        ).toMatchObject({ commit: { addedFiles: 1, addedRows: 0 } });
+        expect(await peerReads('two_levels')).toEqual([10, 11, 12].map(rowOf));
       });
 
       test("the peer reads and maintains Lisping's table, and an append happens once", async () => {

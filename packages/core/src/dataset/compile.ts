@@ -152,13 +152,14 @@ function createPhysicalPlan(
   findings: Findings | undefined,
 ): PhysicalPlan {
   const analysis = analysisOf(plan, host, findings);
-  const { analyzer, parameter, isPreview, searchedInput } = host;
+  const { analyzer, parameter, isPreview, searchedInput, updatedInput = searchedInput } = host;
   const context = {
     analysis: analysis ?? undefined,
     analyzer,
     parameter,
     isPreview,
     searchedInput,
+    updatedInput,
   };
   return {
     block: planPasses(applyRules(plan, context)),

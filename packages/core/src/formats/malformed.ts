@@ -50,8 +50,8 @@ export function skipsMalformed(format: string, { malformed = 'fail' }: Malformed
 export function createMalformedHandler(skips: boolean, context: FormatContext): OnMalformed {
   const { reject } = context;
   if (reject !== undefined) {
-    return ({ problem, detail, record: { offset, text } }) =>
-      reject({ offset, text, reason: withDetail(problem, detail) });
+    return ({ problem, detail, hint, record: { offset, text } }) =>
+      reject({ offset, text, reason: withDetail(problem, detail) }, hint);
   }
   return (malformed) => {
     const { record, hint } = malformed;

@@ -68,6 +68,9 @@ test.each([
   `${BODY},7\n`,
   `${BODY}Gesamtschule,4\nSUM-2041,4\n`,
   'North,30\n,30\n',
+  'Oats,3\nAll-purpose flour,3\nRice,3\nSalt,2\nTea,1\n',
+  'a,2\nb,1\n,6\nc,1\nd,2\n',
+  'a,1\nb,5\nc,2\n,4\n',
   `${BODY}Total,\n`,
   `${BODY}Total,105\n${BODY}Total,105\n`,
   `,\n${BODY}West,\n`,
@@ -100,6 +103,46 @@ test('only a total that holds the sum of all other rows is skipped as malformed'
   const withSubtotal = `${BODY.repeat(2)}Subtotal,210\n${BODY.repeat(3)}Total,525\n`;
   expect(judge(withSubtotal, options)).toMatch(/^A row seems to be a total/);
 });
+
+test('a row without a label is never skipped as a total', () => {
+  expect(judge(`${BODY},105\n`, { malformed: 'skip' })).toMatch(/is a total.*`footerLines: 0`/);
+});
+
+test('a clean file loses no row, and is refused only if a row at its edge holds a sum', async () => {
+  const label = fc.constantFrom('', '', 'Oats', 'Rice', 'Tea', 'All-purpose flour');
+  const quantity = fc.integer({ min: 1, max: 5 });
+  const flag = fc.integer({ min: 0, max: 9 }).map((n) => Number(n === 0));
+  const rowsOf = (amount: fc.Arbitrary<number>) =>
+    fc.array(fc.tuple(label, amount), { minLength: 5, maxLength: 30 });
+  const sum = (numbers: number[]): number => numbers.reduce((a, b) => a + b, 0);
+  /** Returns true if the numbers are runs that each end with their sum. */
+  const hasSubtotals = (numbers: number[]): boolean =>
+    numbers.length === 0 ||
+    numbers.some(
+      (n, at) => at > 0 && n === sum(numbers.slice(0, at)) && hasSubtotals(numbers.slice(at + 1)),
+    );
+  const holdsSum = (edge: number, others: number[]): boolean =>
+    edge === sum(others) ||
+    (2 * edge === sum(others) && hasSubtotals(others)) ||
+    3 * edge === sum(others);
+  const property = fc.property(fc.oneof(rowsOf(quantity), rowsOf(flag)), (rows) => {
+    const verdict = verdictOf(`${HEADER}${rows.join('\n')}\n`, { malformed: 'skip' }, 1000);
+    if (verdict === `${rows.length} rows`) return;
+    const amounts = rows.map(([, amount]) => amount);
+    const isTotal =
+      holdsSum(amounts[0]!, amounts.slice(1)) || holdsSum(amounts.at(-1)!, amounts.slice(0, -1));
+    expect([verdict, isTotal]).toEqual([expect.stringMatching(/^A row .* total/), true]);
+  });
+  await fc.assert(property, { numRuns: caseCount(5000, { quick: 500 }) });
+});
+
+test.each([{}, { malformed: 'skip' }, { schema: { region: 'string' } }] as const)(
+  'a second header in another order fails with %j',
+  (options) => {
+    const body = BODY.repeat(9);
+    expect(judge(`${body}\uFEFFamount,"region"\n${body}`, options)).toContain('another order');
+  },
+);
 
 test('a total is found in a file of any size or encoding', () => {
   const rows = `${'x'.repeat(1000)},1\n`.repeat(1100);

@@ -82,6 +82,7 @@ function resolveExport(
     parametersRead,
     parameter,
     searchedInput: instructionsIn(parameters).searchedInput,
+    updatedInput: instructionsIn(parameters).updatedInput,
     onTask: (context) => void (task = context),
     readBlocks,
     createSpillFile,

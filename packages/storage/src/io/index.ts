@@ -189,7 +189,7 @@ export {
   type CommitRecord,
   type CommitTracker,
 } from './output/tracking.ts';
-export { restrictToTable, sampleFiles } from './table/table-permissions.ts';
+export { restrictLike, restrictToTable, sampleFiles } from './table/table-permissions.ts';
 export { holdsData, listFiles } from './table/tree.ts';
 export { checkFormat } from './stored-format.ts';
 export { isHdfs, isS3, storeIdOf, storeOf, STORES, type StoreId } from './stores.ts';
@@ -200,4 +200,4 @@ export { streamedFile } from './thread/streamed-file.ts';
 export { type FileChannel, portsOf } from './thread/messages.ts';
 export { createFileChannel, serveFiles } from './thread/server.ts';
 export { assertNotViewFs, isViewFs } from './viewfs.ts';
-export { EMPTY_GZIP_BYTES } from './output/replaced-tables.ts';
+export { EMPTY_GZIP_BYTES, findEmptyPartitions } from './output/replaced-tables.ts';

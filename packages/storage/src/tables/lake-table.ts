@@ -112,6 +112,8 @@ export interface DataFile {
   readonly partition: PartitionValues | null;
   /** True if the metadata has the empty string as a partition value. Lisping cannot write one. */
   readonly hasEmptyPartitionValue: boolean;
+  /** Returns true if the file was written without rows, as the record of an empty day is. */
+  isEmpty(): boolean;
   /**
    * Returns the minimum and maximum of each of these top-level columns, by name, if the metadata
    * has them.

@@ -279,6 +279,8 @@ export interface Join {
   readonly asOf?: AsOf | undefined;
   /** For a `merge`: the user's function that decides each change. [default: the change wins] */
   readonly resolve?: Resolve | undefined;
+  /** The side whose rows an update adds by their key. Set by `refuseNullKeys`. */
+  readonly feed?: JoinSide | undefined;
   /** The part of each side's rows that the join and its consumers can observe. [default: all] */
   readonly projections?: Readonly<Record<JoinSide, Projection>>;
 }

@@ -47,6 +47,37 @@ function passedParents(node: Node): readonly Node[] {
 }
 
 /**
+ * Returns the joins that keep an update from adding a row of a feed twice: an `antiJoin` with the
+ * table before a union, or a `deleteMatching` before a union with the same feed.
+ */
+export function listInsertingJoins(node: Node, input: string): Node[] {
+  const path = findPath(node, input);
+  if (path === null) return [];
+  const onPath = new Set([path.read, ...path.steps]);
+  const added = path.steps
+    .flatMap((step) => (step.kind === 'union' ? step.parents : []))
+    .filter((parent) => !onPath.has(parent))
+    .map(findRowSource);
+  const readsTable = (rows: Node): boolean =>
+    nodesOf([rows]).some((each) => each.kind === 'read' && each.name === input);
+  return [
+    ...added.filter(
+      (each) =>
+        each.kind === 'join' && each.type === 'anti' && readsTable(each.other) && !each.isDelete,
+    ),
+    ...path.steps.filter(
+      (step) => step.kind === 'join' && step.isDelete && added.includes(findRowSource(step.other)),
+    ),
+  ];
+}
+
+/** Goes back through the operators that keep a row for each key. A filter might drop the nulls. */
+function findRowSource(node: Node): Node {
+  const keepsKeys = ['map', 'select', 'drop', 'distinct', 'cache', 'expect'].includes(node.kind);
+  return keepsKeys && 'parent' in node ? findRowSource(node.parent) : node;
+}
+
+/**
  * Says for each input of a program with one output what `--update` could do, if that input were its
  * table.
  */
@@ -57,7 +88,14 @@ export function updateFactsOf(plan: Plan): UpdateFacts[] {
   const reads = nodesOf(plan).filter((node) => node.kind === 'read');
   return [...new Set(reads.map(({ name }) => name))].map((input) => {
     const path = findPath(write.parent, input);
-    if (path !== null) return { input, obstacle: findSchemaObstacle(path.read, write) };
+    if (path !== null) {
+      const insertsByKey = listInsertingJoins(write.parent, input).length > 0;
+      return {
+        input,
+        obstacle: findSchemaObstacle(path.read, write),
+        ...(insertsByKey && { insertsByKey }),
+      };
+    }
     const derived = new Set<Node>(reads.filter(({ name }) => name === input));
     for (const node of derived) for (const each of consumers.get(node) ?? []) derived.add(each);
     return { input, obstacle: describeEnd(write.parent, derived) };

@@ -12,6 +12,8 @@ export interface RuleContext {
   readonly parameter?: ProgramHost['parameter'];
   /** The input in which an update searches for the changed files. */
   readonly searchedInput?: string | undefined;
+  /** The input that is the table of an update, with or without that search. */
+  readonly updatedInput?: string | undefined;
   /** Only the first rows of each output are needed, as in `lisping head`. */
   readonly isPreview?: boolean | undefined;
 }

@@ -10,6 +10,7 @@ import { markTestableFilters } from './mark-testable-filters.ts';
 import { pruneColumns } from './prune-columns.ts';
 import { pushFiltersIntoRead } from './push-filters-into-read.ts';
 import { pushSelectIntoRead } from './push-select-into-read.ts';
+import { refuseNullKeys } from './refuse-null-keys.ts';
 import { refuseOversizedPasses } from './refuse-oversized-passes.ts';
 import { removeEmptyLoops } from './remove-empty-loops.ts';
 import { removeUnusedSorts } from './remove-unused-sorts.ts';
@@ -26,6 +27,7 @@ type Rule = (plan: Plan, context: RuleContext) => Plan;
 const RULES: readonly Rule[] = [
   // This numbers the limits as `ProgramFacts.changeColumns` does, so it needs the API's own plan.
   warnOfTiedChanges,
+  refuseNullKeys,
   removeEmptyLoops,
   warnOfDroppedRows,
   addVerdicts,

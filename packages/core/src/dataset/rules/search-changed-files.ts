@@ -96,7 +96,7 @@ function divide(rows: Node, step: Node): Record<'touched' | 'untouched', Node> |
 }
 
 function searchJoin(rows: Node, join: JoinNode, type: 'semi' | 'anti'): Node {
-  const { call, other, keys } = join;
+  const { call, other, keys, feed } = join;
   assert(keys !== null, 'a cross join is on no path');
   return {
     kind: 'join',
@@ -108,6 +108,8 @@ function searchJoin(rows: Node, join: JoinNode, type: 'semi' | 'anti'): Node {
     other,
     keys: { left: 'key', other: keys.other },
     strategy: 'auto',
+    // If no file has a match, the program's own join gets no rows to test.
+    feed,
   };
 }
 

@@ -137,6 +137,15 @@ export class CsvDiagnostics {
     }));
   }
 
+  /** Skipping such a record would give each later row the wrong columns. */
+  reorderedHeaderError(row: CsvFields, offset: number): Error {
+    return malformedError({
+      problem: 'A record is a second header, whose columns are in another order',
+      record: { input: this.#input, offset, text: textOfRow(row, this.#options) },
+      hint: 'The file seems to be joined from several. Pass the original files to --input, which may each have their own order.',
+    });
+  }
+
   warnOfRepeatedHeader(offset: number): void {
     this.#context.warn('LISPING_W_HEADER_ROW', () => ({
       message: `The row in ${this.#input} at byte ${offset} repeats the header`,

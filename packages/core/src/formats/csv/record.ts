@@ -13,7 +13,7 @@ import { hasOnlyFirstField, isBlankRow, looksLikeSeveralRows } from './non-rows.
 import type { CheckedCsvOptions } from './options.ts';
 import { parseRecord, textOfRow } from './parser.ts';
 import type { Preamble } from './preamble.ts';
-import { hasNames, isQuotedAsRow, repeatsHeader } from './repeated-header.ts';
+import { hasNames, isQuotedAsRow, ReorderedHeader, repeatsHeader } from './repeated-header.ts';
 import type { CsvFields } from './rows.ts';
 import type { ScannedRecord } from './scanner.ts';
 import { hasTotalLabel } from './totals.ts';
@@ -48,6 +48,8 @@ export class RecordBuilder implements FileEndListener {
   readonly #layout: Layout | null;
   readonly #preamble: Preamble;
   readonly #edges: Edges;
+  /** Null if the file cannot have been joined from files with headers. */
+  readonly #reordered: ReorderedHeader | null;
   /** False if every valid record is a row, because of the file's name or the options. */
   readonly #doubtsRows: boolean;
   readonly #firstRow: number;
@@ -84,6 +86,8 @@ export class RecordBuilder implements FileEndListener {
       this.#diagnostics.checkDelimiter(names, { number: ++this.#rows, offset: 0 });
     const layout = names && createLayout(names, target);
     this.#layout = layout;
+    const mayBeJoined = header !== null && layout !== null && !this.#isPartFile;
+    this.#reordered = mayBeJoined ? new ReorderedHeader(layout.names) : null;
     const { onMalformed } = this.#diagnostics;
     this.#edges = new Edges({ options, input, context, layout, rescan, onMalformed });
     if (header === null || layout === null) return;
@@ -96,6 +100,7 @@ export class RecordBuilder implements FileEndListener {
   row(row: CsvFields, offset: number, end: number): void {
     const { fields } = row;
     const layout = this.#layout;
+    if (this.#reordered?.matches(fields)) throw this.#diagnostics.reorderedHeaderError(row, offset);
     if (layout !== null && this.#skipsNonRow(layout, row, offset)) return;
     if (++this.#rows <= DELIMITER_ROWS)
       this.#diagnostics.checkDelimiter(fields, { number: this.#rows, offset });
@@ -196,6 +201,7 @@ export class RecordBuilder implements FileEndListener {
     if (unknownColumn !== undefined || row.width !== names.length) return false;
     if (declared.startsTyped && row.startsWithLetter() && hasTotalLabel([row.field(0)]))
       return false;
+    if (this.#reordered?.mayMatch(row)) return false;
     const last = row.width - 1;
     return last > 0 && !row.equals(last, names[last]!) && !row.isBlankFrom(1);
   }

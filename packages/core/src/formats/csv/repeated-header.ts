@@ -3,6 +3,7 @@
 import type { FoundHeader } from './header.ts';
 import { textOfRow } from './parser.ts';
 import type { CsvFields } from './rows.ts';
+import type { ScannedRecord } from './scanner.ts';
 
 const BOM = '\uFEFF';
 
@@ -11,6 +12,36 @@ export function hasNames(fields: readonly string[], names: readonly string[]): b
   const last = names.length - 1;
   if (last !== 0 && fields[last] !== names[last]) return false; // decides most rows
   return names.every((name, at) => fields[at] === name || fields[at] === BOM + name);
+}
+
+/** Recognizes a header whose names are in another order, below which the columns are swapped. */
+export class ReorderedHeader {
+  readonly #names: readonly string[];
+  readonly #sorted: string;
+  /** The number of bytes that each name has in UTF-8, or in an encoding of single bytes. */
+  readonly #lengths: ReadonlySet<number>;
+
+  constructor(names: readonly string[]) {
+    this.#names = names;
+    this.#sorted = JSON.stringify(names.toSorted());
+    this.#lengths = new Set(names.flatMap((name) => [name.length, Buffer.byteLength(name)]));
+  }
+
+  /** Rules out most records by the lengths of their fields. The first may have a byte order mark. */
+  mayMatch(row: ScannedRecord): boolean {
+    for (let at = row.width - 1; at > 0; at--) {
+      const length = row.end(at) - row.start(at) - (row.isQuoted(at) ? 2 : 0);
+      if (!this.#lengths.has(length)) return false;
+    }
+    return this.#names.some((name) => row.equals(row.width - 1, name));
+  }
+
+  matches(fields: readonly string[]): boolean {
+    const names = this.#names;
+    if (fields.length !== names.length || !names.includes(fields.at(-1)!)) return false;
+    const found = fields.map((field) => (field.startsWith(BOM) ? field.slice(1) : field));
+    return !hasNames(fields, names) && JSON.stringify(found.toSorted()) === this.#sorted;
+  }
 }
 
 /** Returns true if a record is spelled as the header is. */

@@ -2,8 +2,9 @@
 // `lisping head` both use this test.
 //
 // A label that is just a term for a total is enough. A weaker label also needs the sum of a column:
-// one with further words, `All`, or an empty one. A label that recurs in its column is a category,
-// as in a table of statistics with the rows `Female`, `Male` and `Total` for each year.
+// one with further words, `All`, or an empty one. It counts only in the first or the last row, or
+// beside a header or another total. A label that recurs in its column is a category, as in a table
+// of statistics with the rows `Female`, `Male` and `Total` for each year.
 //
 // Only the other rows can tell a category from a total. So a split that has such a record near an
 // end of the file reads the whole file again. A total in the middle of a file is not seen.
@@ -31,7 +32,7 @@ const TOLERANCE = 1e-6;
  * Otherwise one empty field could make a task read all of a huge file.
  */
 const SCANNED_ROWS_MIN = 100_000;
-/** With subtotals that have no label, as from SQL's ROLLUP, the rows add up to a multiple. */
+/** With one or two levels of subtotals, as from SQL's ROLLUP, the rows add up to a multiple. */
 const MULTIPLES = [2, 3];
 
 /** How a file spells its numbers and its nulls. */
@@ -90,6 +91,31 @@ class Sums {
   }
 }
 
+/**
+ * Finds the subtotals in one column by their values. A subtotal equals the sum of the run of rows
+ * above it. In `1, 2, 3, 5, 5, 8`, the 3 and the second 5 are subtotals, and the 8 is one of a
+ * second level.
+ */
+class Subtotals {
+  /** The number of levels of which the latest row is the subtotal. */
+  level = 0;
+  #sum = 0;
+  /** For each level, the sums of all rows up to each place where a run may start, in cents. */
+  readonly #starts = MULTIPLES.map(() => new Set([0]));
+
+  add(number = 0): void {
+    const isOfLevel = (at: number): boolean =>
+      number !== 0 && this.#starts[at]!.has(toCents(this.#sum - (at + 1) * number));
+    this.level = this.level > 0 && isOfLevel(1) ? 2 : Number(isOfLevel(0));
+    this.#sum += number;
+    for (const starts of this.#starts.slice(0, this.level)) starts.add(toCents(this.#sum));
+  }
+}
+
+function toCents(amount: number): number {
+  return Math.round(amount * 100) + 0; // turns -0 into 0
+}
+
 /** Compares a suspect record with the other records of its file, which it gets in their order. */
 export class TotalTest {
   readonly #suspect: Fields;
@@ -100,12 +126,19 @@ export class TotalTest {
   readonly #columns: readonly number[];
   readonly #amounts: readonly number[];
   readonly #ofAll = new Sums();
-  readonly #ofUnlabeled = new Sums();
-  /** The rows between the suspect and the total or the header before it. */
-  #ofGroup = new Sums();
+  /** The rows other than the totals that have a label. */
+  readonly #ofDetails = new Sums();
+  readonly #subtotals: readonly Subtotals[];
+  /** The rows since the last total or header. */
+  #ofRun = new Sums();
   #isBelowSuspect = false;
   #hasRowsBelow = false;
   #hasOtherLabels = false;
+  /** Whether a header or a total with a term divides the rows. */
+  #hasDividers = false;
+  /** Whether the record directly above the suspect, and that below it, is a row of data. */
+  #hasDataAbove = false;
+  #hasDataBelow: boolean | undefined;
   #hasNegatives = false;
   /** The fields that the suspect leaves blank, and that all rows without a label fill. */
   #gaps: readonly number[];
@@ -131,12 +164,14 @@ export class TotalTest {
     const positions = [...suspect.keys()];
     this.#columns = positions.filter((at) => this.#readNumber(suspect[at]) !== undefined);
     this.#amounts = this.#columns.map((at) => this.#readNumber(suspect[at])!);
+    this.#subtotals = this.#columns.map(() => new Subtotals());
     this.#gaps = positions.filter((at) => isBlankField(suspect[at]!));
   }
 
   /** True once the suspect is known to be data. Further records then change nothing. */
   get isData(): boolean {
-    const { values, rows } = this.#ofUnlabeled;
+    if (this.#label.kind !== 'term' && this.#hasDataAbove && this.#hasDataBelow) return true;
+    const { values, rows } = this.#ofDetails;
     if (rows < SCANNED_ROWS_MIN) return false;
     if (this.#isCategory) return true;
     if (this.#label.kind === 'term' || this.#hasNegatives) return false;
@@ -158,7 +193,10 @@ export class TotalTest {
 
   addRepeatedHeader(): void {
     if (this.#recurrence !== 'recurs') this.#recurrence = 'after header';
-    if (!this.#isBelowSuspect) this.#ofGroup = new Sums();
+    if (this.#isBelowSuspect) this.#hasDataBelow ??= false;
+    else this.#hasDataAbove = false;
+    this.#hasDividers = true;
+    this.#ofRun = new Sums();
   }
 
   add(fields: Fields): void {
@@ -175,14 +213,19 @@ export class TotalTest {
     this.#hasNegatives ||= numbers.some((number = 0) => number < 0);
     this.#hasRowsBelow ||= this.#isBelowSuspect;
     this.#hasOtherLabels ||= hasSameLabel || (kind !== undefined && kind !== 'empty');
+    // A row such as `All-purpose flour,3` is a total only if it adds up the rows above it.
+    const addsUp = (number: number | undefined, each: number): boolean =>
+      (this.#ofRun.terms[each] ?? 0) > 1 && isClose(this.#ofRun.values[each], number ?? 0, 0);
+    const isTotal = kind === 'term' || (kind === 'words' && numbers.some(addsUp));
+    this.#hasDividers ||= kind === 'term';
     this.#ofAll.add(numbers);
-    if (kind === undefined) {
-      this.#ofUnlabeled.add(numbers);
+    for (const [each, subtotals] of this.#subtotals.entries()) subtotals.add(numbers[each]);
+    if (kind === undefined)
       this.#gaps = this.#gaps.filter((each) => !isBlankField(fields[each] ?? ''));
-    }
-    if (this.#isBelowSuspect) return;
-    if (kind === undefined || kind === 'empty') this.#ofGroup.add(numbers);
-    else this.#ofGroup = new Sums();
+    if (isTotal) this.#ofRun = new Sums();
+    else for (const sums of [this.#ofDetails, this.#ofRun]) sums.add(numbers);
+    if (this.#isBelowSuspect) this.#hasDataBelow ??= !isTotal;
+    else this.#hasDataAbove = !isTotal;
   }
 
   /** Returns the verdict after the last record, or null if the suspect is data. */
@@ -190,39 +233,57 @@ export class TotalTest {
     if (this.#recurrence === 'pending') this.#recurrence = 'recurs';
     if (this.isData) return null;
     const label = this.#label;
-    const isGrandTotal = this.#holds(this.#ofUnlabeled);
+    const isGrandTotal = this.#holds(this.#ofDetails);
     if (this.#isCategory && !isGrandTotal) return null;
     const all = this.#ofAll;
-    const hasSubtotals = all.rows > 3 && MULTIPLES.some((times) => this.#holds(all, times));
+    const multiples = MULTIPLES.filter((times) => all.rows > 3 && this.#holds(all, times));
+    // Between rows that only may be subtotals, a sum is more often chance.
+    const isGrouped =
+      this.#hasDividers ||
+      (this.#ofRun.rows === 0 && !this.#hasRowsBelow) ||
+      label.kind === 'words';
     const holdsAny =
-      isGrandTotal ||
-      hasSubtotals ||
+      (isGrandTotal && isGrouped) ||
+      multiples.some((times) => this.#holds(all, times, times - 1)) ||
       this.#holds(all) ||
-      (!this.#hasRowsBelow && this.#holds(this.#ofGroup));
+      (isGrouped && !this.#hasRowsBelow && this.#holds(this.#ofRun));
     if (label.kind !== 'term' && !holdsAny) return null;
 
     const exact = this.#amounts.flatMap((amount, at) =>
       amount === 0 ? [] : [isClose(all.values[at], amount, 0)],
     );
-    const isProven = exact.includes(true) && (label.kind === 'term' || !exact.includes(false));
+    const isExact = this.#listMainColumns().some((at) =>
+      isClose(all.values[at], this.#amounts[at]!, 0),
+    );
+    const isProven =
+      exact.includes(true) && (label.kind === 'term' ? isExact : !exact.includes(false));
+    const hasSubtotals = multiples.length > 0;
     const needsFilter = this.#hasRowsBelow || (!isProven && (hasSubtotals || this.#hasOtherLabels));
     return { label, isProven, needsFilter };
   }
 
   /**
-   * Returns true if the rows add up to `times` the suspect's last or largest number. Its others are
-   * too often an id or a count, for which 1 + 2 = 3 by chance. So is a single equal number.
+   * Returns the positions of the suspect's last and largest number. Its others are too often an id
+   * or a count, for which 1 + 2 = 3 by chance.
    */
-  #holds({ values, terms, rows }: Sums, times = 1): boolean {
+  #listMainColumns(): number[] {
     const sizes = this.#amounts.map(Math.abs);
-    const largest = sizes.indexOf(sizes.reduce((a, b) => Math.max(a, b)));
-    return [sizes.length - 1, largest].some((at) => {
+    return [sizes.length - 1, sizes.indexOf(sizes.reduce((a, b) => Math.max(a, b)))];
+  }
+
+  /**
+   * Returns true if several rows add up to `times` one of these numbers, in a column that ends with
+   * so many `levels` of subtotals. A single equal number is no evidence.
+   */
+  #holds({ values, terms, rows }: Sums, times = 1, levels = 0): boolean {
+    return this.#listMainColumns().some((at) => {
       // A spreadsheet saves each amount as it shows it, but adds up the unrounded ones.
       const places = /[.,](\d{1,2})\s*$/.exec(this.#suspect[this.#columns[at]!]!)?.[1]?.length;
       const rounding = places === undefined ? 0 : Math.sqrt(rows) / 10 ** places;
       return (
         (terms[at] ?? 0) > 1 &&
-        sizes[at] !== 0 &&
+        this.#amounts[at] !== 0 &&
+        this.#subtotals[at]!.level >= levels &&
         isClose(values[at], times * this.#amounts[at]!, rounding)
       );
     });

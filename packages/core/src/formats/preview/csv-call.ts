@@ -41,7 +41,7 @@ export function guessCsvCall(layout: Layout, sample: Sample, rowCount: number): 
       ...layout.notes,
       ...('skipLines' in skipping ? [] : noteTitles(layout)),
       ...footers.notes,
-      ...noteInnerTotal(tables.flatMap(({ rows }) => rows)),
+      ...noteInnerTotal(tables.map(({ rows }) => rows)),
       ...types.notes,
     ],
     advice,

@@ -106,10 +106,17 @@ function breaksType(field: string, above: Fields): boolean {
   return isPresent(field) && !areTyped([field]) && areMostlyTyped(above.filter(isPresent));
 }
 
-/** Names a total that no option skips, such as one above its rows. `rows` has no footer. */
-export function noteInnerTotal(rows: readonly Fields[]): string[] {
-  const suspects = new Set([rows[0], rows.findLast(hasTotalLabel), rows.at(-1)]);
-  const total = [...suspects].find((fields) => fields && findTotal(fields, rows) !== null);
+/** Names a total that no option skips, such as one above its rows. The `files` have no footer. */
+export function noteInnerTotal(files: readonly (readonly Fields[])[]): string[] {
+  const [total] = files.flatMap((rows) => {
+    // A run tests the first three and the last five rows of each file.
+    const suspects = new Set([
+      ...rows.slice(0, 3),
+      rows.findLast(hasTotalLabel),
+      ...rows.slice(-5),
+    ]);
+    return [...suspects].filter((fields) => fields && findTotal(fields, rows) !== null);
+  });
   if (total === undefined) return [];
   const example = JSON.stringify(shorten(total.join(), EXAMPLE_LENGTH));
   return [

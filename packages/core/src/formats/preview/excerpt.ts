@@ -44,6 +44,7 @@ export interface Excerpt {
 export interface Rejected {
   readonly text: string;
   readonly reason: string;
+  readonly hint?: string | undefined;
 }
 
 /** Reads up to `limit` bytes of a file's text. */
@@ -114,8 +115,8 @@ export function visitExcerpt<R>(
     base: file.base,
     count() {},
     warn,
-    reject(record) {
-      rejected.push(record);
+    reject(record, hint) {
+      rejected.push({ ...record, hint });
     },
   });
   for (let at = 0; at < bytes.length; at += CHUNK_BYTES)

@@ -91,10 +91,13 @@ function checkCall(
   if (first === undefined) return { content };
 
   const misfits = `${formatCount(rejected.length)} of ${plural(records, 'record')}, such as ${describeRejected(first)}`;
+  // The hints for CSV name options, which the guess has already tried.
+  const hints = guessed.format === 'csv' || first.hint === undefined ? [] : [first.hint];
   const maxRejected = LIMITS.find((limit) => rejected.length / records < limit);
   if (maxRejected === undefined)
-    return { problem: [`${guessed.format}() rejects ${misfits}.`, ...advice].join(' ') };
-  const note = `tryRead() rejects ${misfits}. Its \`rows\` lack such records, and its \`rejected\` has them.`;
+    return { problem: [`${guessed.format}() rejects ${misfits}.`, ...hints, ...advice].join(' ') };
+  const effect = 'Its `rows` lack such records, and its `rejected` has them.';
+  const note = [`tryRead() rejects ${misfits}.`, effect, ...hints].join(' ');
   return { content: withNote({ ...content, maxRejected }, note) };
 }
 

@@ -1,5 +1,6 @@
 // What all formats do alike when they read a schema: columns that a file lacks, and invalid values.
 import {
+  adaptParsers,
   formatCount,
   LispingError,
   NUMBER_DIGITS_MAX,
@@ -7,6 +8,7 @@ import {
   shorten,
   type FileBase,
   type FormatContext,
+  type InputFormat,
   type TableColumn,
   type WarningKind,
 } from '@lisping/core';
@@ -23,16 +25,45 @@ import type { Column } from './column.ts';
  * Returns the value that the directories of a file give to a column, or undefined if they give
  * none.
  *
- * @throws `LISPING_E_RECORD` if it does not fit the column.
+ * @throws `LISPING_E_RECORD` if it does not fit the column, unless it is null.
  */
 export function partitionValue(column: Column, file: string, base: FileBase | undefined): unknown {
   const text = lookUpName(partitionsOf(file, base), column)?.text;
-  if (text === undefined) return undefined;
+  if (text === undefined || text === null) return text;
   const value = parsePartitionValue(column, text);
-  if (value !== undefined) return value;
+  if (value === undefined) throw partitionError(column, text, file, base);
+  return value;
+}
+
+/**
+ * Makes a format fail at the first row of a file whose partition is null in a required column. A
+ * file without rows is valid there, since that is how a table records an empty day.
+ */
+export function refusingNullPartitions(
+  format: InputFormat<unknown>,
+  columns: readonly Column[],
+): InputFormat<unknown> {
+  return adaptParsers(format, ({ emit, context }, file) => {
+    const partitions = partitionsOf(file, context.base);
+    const column = columns.find(
+      (each) => !each.isNullable && lookUpName(partitions, each)?.text === null,
+    );
+    const refuse = (): never => {
+      throw partitionError(column!, null, file, context.base);
+    };
+    return { emit: column === undefined ? emit : refuse, context };
+  });
+}
+
+function partitionError(
+  column: Column,
+  text: string | null,
+  file: string,
+  base: FileBase | undefined,
+): LispingError {
   const { problem, hint } = describeMismatch(column, text);
   const where = base?.table ? `in all rows of ${file}` : `in the path ${file}`;
-  throw new LispingError('LISPING_E_RECORD', `${problem} ${where}`, { hint });
+  return new LispingError('LISPING_E_RECORD', `${problem} ${where}`, { hint });
 }
 
 /**

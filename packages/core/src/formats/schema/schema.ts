@@ -19,6 +19,7 @@ import { childrenOf, isScalar, type Field, type ScalarType } from '../types/colu
 import { PRECISION_MAX } from '../types/decimal.ts';
 import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
 import { createRowChecker } from './check-row.ts';
+import { refusingNullPartitions } from './read-row.ts';
 import { createColumnMatcher, type AdaptColumn, type ColumnMatcher } from './column-matcher.ts';
 import type { Column } from './column.ts';
 import { findByName } from './name-index.ts';
@@ -176,7 +177,10 @@ export function inputOf(
     createRowChecker: () => createRowChecker(schema, columns, options),
   };
   const usual = restoringOverridden(
-    reader(createColumnMatcher(columns, skips, adaptColumn, schema)),
+    refusingNullPartitions(
+      reader(createColumnMatcher(columns, skips, adaptColumn, schema)),
+      columns,
+    ),
     columns,
   );
   const own: InputFormat<unknown> = {

@@ -402,6 +402,12 @@ export const VARIANTS = {
     summary: 'The result of an expectation is dropped, so it is not tested',
     hint: 'Continue with the result, as in `const checked = sales.expect(…)`, and write `checked` in place of `sales`.',
   },
+  'LISPING_W_EMPTY_INPUT.file': {
+    code: 'LISPING_W_EMPTY_INPUT',
+    severity: 'stop',
+    summary: 'A file is empty, although its format has a header even without records',
+    hint: 'Check that the export has finished and has succeeded. To mark an export as complete, create a file called _SUCCESS beside it.',
+  },
   'LISPING_W_INPUT_SKIPPED.empty': {
     code: 'LISPING_W_INPUT_SKIPPED',
     severity: 'doubt',

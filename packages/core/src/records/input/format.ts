@@ -59,7 +59,10 @@ export interface FormatContext {
    * @internal Present in `tryRead()`. It takes each record that cannot be parsed, and the parser
    * continues.
    */
-  readonly reject?: (record: { offset: number; text: string; reason: string }) => void;
+  readonly reject?: (
+    record: { offset: number; text: string; reason: string },
+    hint?: string,
+  ) => void;
   /**
    * @internal True if the run replaces the file. The parser then fails at a value that it would
    * otherwise round.

@@ -44,6 +44,8 @@ export interface TaskInstructions {
    * updated table. The program then gets passes that search for those files.
    */
   readonly searchedInput?: string | undefined;
+  /** The same for an `--update` without that search, if the plan depends on it. */
+  readonly updatedInput?: string | undefined;
   /**
    * For a trial, the pass that tries to store one side of a join for a broadcast: the size at which
    * a task stops.
@@ -97,6 +99,7 @@ export interface TrialQuota {
 
 const ANALYSIS = 'lisping.analysis';
 const SEARCHED = 'lisping.searched';
+const UPDATED = 'lisping.updated';
 const QUOTA = 'lisping.quota';
 const SAMPLE = 'lisping.sample';
 const TARGET = 'lisping.target';
@@ -122,6 +125,7 @@ export function withInstructions(
   {
     analysis,
     searchedInput,
+    updatedInput,
     quota,
     sampleSize,
     target,
@@ -140,6 +144,7 @@ export function withInstructions(
     ...parameters,
     ...(analysis !== undefined && { [ANALYSIS]: analysis }),
     ...(searchedInput !== undefined && { [SEARCHED]: searchedInput }),
+    ...(updatedInput !== undefined && { [UPDATED]: updatedInput }),
     ...(sampleSize !== undefined && { [SAMPLE]: JSON.stringify(sampleSize) }),
     ...(quota !== undefined && { [QUOTA]: JSON.stringify(quota) }),
     ...(target !== undefined && { [TARGET]: JSON.stringify(target) }),
@@ -180,6 +185,7 @@ export function instructionsOf(context: {
   return {
     analysis: decode(ANALYSIS, String),
     searchedInput: decode(SEARCHED, String),
+    updatedInput: decode(UPDATED, String),
     // `withInstructions` has written these values.
     quota: decode(QUOTA, (text) => JSON.parse(text) as TrialQuota),
     sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize),

@@ -90,6 +90,8 @@ export interface InputOutline {
    * True if the format can parse lines that another reader, such as Hadoop's, has already split.
    */
   readonly acceptsLines?: boolean;
+  /** True if a file of the format has bytes even without records, such as its header. */
+  readonly alwaysHasBytes?: boolean;
   /** True if the format parses text into columns, as CSV and JSON Lines do. */
   readonly parsesColumns?: boolean;
   /** Present for `hive()`: the columns of its schema. */
@@ -137,6 +139,8 @@ export function isDefaultInput({ alternative }: InputOutline): boolean {
   return (alternative?.choices ?? []).every(({ loaded }) => loaded === 'nothing');
 }
 
+const FORMATS_WITH_BYTES = ['parquet', 'orc', 'avro', 'sequenceFile', 'json'];
+
 /** Describes a pass without its auxiliary passes. */
 export function outlinePass(
   job: CompiledPass,
@@ -166,6 +170,7 @@ export function outlinePass(
       acceptsLines: input === null || input.openNumbered !== undefined,
       needsValidRecords: validRecordsOf(input) !== null,
       hiveColumns: input?.hiveColumns,
+      alwaysHasBytes: input?.csv?.hasHeader ?? FORMATS_WITH_BYTES.includes(input?.name ?? ''),
       parsesColumns: input !== null && ['csv', 'json', 'jsonLines'].includes(input.name),
     };
   });

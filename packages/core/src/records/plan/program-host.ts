@@ -52,6 +52,8 @@ export interface ProgramHost {
    * updated table.
    */
   readonly searchedInput?: string | undefined;
+  /** As in `TaskInstructions`. */
+  readonly updatedInput?: string | undefined;
   /**
    * The name of the only member of `outputs()` to compile. Ignored if the program has no such
    * member.

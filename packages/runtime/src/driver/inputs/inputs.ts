@@ -47,7 +47,7 @@ import { otherTimeZone } from '@lisping/runtime/host';
 import { bindInputs } from './bind-inputs.ts';
 import type { InputRequest, InputSource } from './input-request.ts';
 import { compressedCopyWarnings, outputWarnings, withoutDuplicates } from './input-warnings.ts';
-import { emptyPathWarnings, listInputsWithoutBytes } from './missing-input.ts';
+import { emptyPathWarnings, findEmptyFiles, listInputsWithoutBytes } from './missing-input.ts';
 import { findMixedInput, mixedInputWarnings, type MixedInput } from './mixed-input.ts';
 import { NewTables, type NewTable } from './new-tables.ts';
 import type { Program } from '../program.ts';
@@ -78,6 +78,8 @@ export interface ResolvedInputs {
    * failed. A stream counts as such a file until it has been stored.
    */
   readonly withoutBytes?: readonly string[];
+  /** The result of `findEmptyFiles`, for each input whose format always has bytes. */
+  readonly emptyFiles?: ReadonlyMap<string, ReadonlySet<string>>;
   /** The inputs with a missing path. See `OutputKind.duplicate`. */
   readonly archived?: readonly string[];
   /** Present if the only input is a directory that seems to hold other tables too. */
@@ -91,7 +93,7 @@ export interface ResolvedInputs {
 interface FoundInputs extends Required<
   Omit<
     ResolvedInputs,
-    'sideFiles' | 'mixed' | 'missing' | 'withoutBytes' | 'warnings' | 'asRunInput'
+    'sideFiles' | 'mixed' | 'missing' | 'withoutBytes' | 'emptyFiles' | 'warnings' | 'asRunInput'
   >
 > {
   /** What the search has found, by the name of the input. */
@@ -115,6 +117,8 @@ interface FoundInput {
   readonly obstacle?: SkipObstacle | undefined;
   /** All partitions that have arrived, if the input has filters. */
   readonly arrived?: readonly InputDirectory[];
+  /** The paths of the directories that the filters reject, and that the plan reads nevertheless. */
+  readonly unwanted?: readonly string[];
 }
 
 /** A program whose inputs can be found. Without `filterPartitions`, nothing is skipped. */
@@ -173,6 +177,7 @@ export async function resolveInputs(
     archived,
     missing: await findMissing(byInput, program),
     withoutBytes: await listInputsWithoutBytes(files, fileSystems),
+    emptyFiles: await listEmptyFiles(byInput, program, fileSystems),
     warnings: await listInputWarnings(byInput, program, request),
     asRunInput: {
       paths,
@@ -220,6 +225,23 @@ async function assertClosed(
  */
 function hasFooter({ location, size, blockSize }: FileRef): boolean {
   return location.endsWith('.parquet') && size % (blockSize ?? Infinity) > 0;
+}
+
+async function listEmptyFiles(
+  byInput: FoundInputs['byInput'],
+  { passes }: InputProgram,
+  fileSystems: FileSystems,
+): Promise<Map<string, Set<string>>> {
+  const empty = new Map<string, Set<string>>();
+  for (const [name, { files, unwanted = [] }] of byInput) {
+    if (!listReaders(passes, name).some(({ alwaysHasBytes }) => alwaysHasBytes)) continue;
+    const paths = [...(await findEmptyFiles(files, fileSystems))];
+    empty.set(
+      name,
+      new Set(paths.filter((path) => !unwanted.some((each) => path.startsWith(each)))),
+    );
+  }
+  return empty;
 }
 
 async function findMissing(
@@ -400,13 +422,14 @@ class InputSearch {
     });
 
     if (filter === undefined) return await describe(withoutCopies(await find()));
-    const { unskipped, partitions, obstacle, arrived } = await findUnskipped(filter, {
+    const { unskipped, partitions, obstacle, arrived, unwanted } = await findUnskipped(filter, {
       find,
       withoutCopies,
       finder,
     });
     const found = {
       ...(await describe(unskipped)),
+      unwanted,
       arrived: [...arrived, ...scans.values().flatMap(({ judged }) => judged)],
     };
     const inTables = found.tables.flatMap((scan) => scan.partitions?.skipped ?? []);

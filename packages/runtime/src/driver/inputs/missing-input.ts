@@ -1,9 +1,12 @@
 // Warns of an input whose files may not have arrived. A run on such an input would publish a total
 // of 0, for example, so the warning is a stop.
-import { createWarning, type ProgramOutline, type Warning } from '@lisping/core';
+import { gunzipSync } from 'node:zlib';
+import { createWarning, plural, type ProgramOutline, type Warning } from '@lisping/core';
 import {
   contains,
   EMPTY_GZIP_BYTES,
+  readAll,
+  requestAll,
   unescapeName,
   type FileRef,
   type FileSystems,
@@ -16,7 +19,13 @@ import type { InputRequest } from './input-request.ts';
 interface InputFiles {
   readonly files: ReadonlyMap<string, readonly FileRef[]>;
   readonly withoutBytes?: readonly string[];
+  readonly emptyFiles?: ReadonlyMap<string, ReadonlySet<string>>;
 }
+
+/** The part of a task of Hadoop, Spark or Hive, such as `part-00001` or `000001_0`. */
+const TASK_PART = /(?:^|\/)(?:part-(?:[mr]-)?\d{5}(?!\d)|\d{6}_\d+)[^/]*$/;
+/** `gzip FILE` also stores the name of the file. */
+const NAMED_GZIP_BYTES_MAX = EMPTY_GZIP_BYTES + 256;
 
 /**
  * Warns of each plain path that has no files. `globs` are the locations of these paths. A path may
@@ -84,4 +93,60 @@ export function failedExportWarnings(
       const hint = `Check that the export has finished and has succeeded. To mark an export without records as complete, create a file called ${SUCCESS} beside it. A CSV file with only its header is complete too.`;
       return { ...createWarning('LISPING_W_EMPTY_INPUT', message, hint), input };
     });
+}
+
+/**
+ * Returns the paths of the files that lack even the header of their format, and that nothing marks
+ * as complete. A stream counts as such a file until it has been stored.
+ */
+export async function findEmptyFiles(
+  files: readonly FileRef[],
+  fileSystems: FileSystems,
+): Promise<Set<string>> {
+  const suspects = files.filter(
+    (file) =>
+      mayBeEmpty(file) &&
+      file.base?.table === undefined &&
+      !TASK_PART.test(file.path) &&
+      !fileSystems.memory.holds(file),
+  );
+  const areFailed = await requestAll(suspects, async (file) => {
+    if (file.version === '') return true;
+    const isEmpty = file.size === 0 || isEmptyGzip(await readAll(fileSystems, file));
+    return isEmpty && !(await areComplete([file], fileSystems));
+  });
+  return new Set(suspects.filter((_, at) => areFailed[at]).map(({ path }) => path));
+}
+
+function mayBeEmpty({ path, size }: FileRef): boolean {
+  return size <= (path.endsWith('.gz') ? NAMED_GZIP_BYTES_MAX : 0);
+}
+
+function isEmptyGzip(bytes: Uint8Array): boolean {
+  try {
+    return gunzipSync(bytes).length === 0;
+  } catch {
+    return false; // the reader reports a corrupt file
+  }
+}
+
+/**
+ * Warns of each input that has such a file. Its other files still give rows, so the result would
+ * look complete. `isKnown` can leave out the streams, whose size is not known yet.
+ */
+export function emptyFileWarnings(
+  { files, emptyFiles }: InputFiles,
+  isKnown: (file: FileRef) => boolean = () => true,
+): Warning[] {
+  return [...(emptyFiles ?? [])].flatMap(([input, paths]) => {
+    const [first, ...others] = (files.get(input) ?? []).filter(
+      (file) => paths.has(file.path) && mayBeEmpty(file) && isKnown(file),
+    );
+    if (first === undefined) return [];
+    const more =
+      others.length === 0 ? '' : `. The input has ${plural(others.length, 'more such file')}`;
+    const message = `${first.path} is empty, and lacks even the header of its format, so its export may have failed${more}`;
+    const warning = createWarning('LISPING_W_EMPTY_INPUT.file', message);
+    return input === '' ? warning : { ...warning, input };
+  });
 }

@@ -65,6 +65,8 @@ export class InputJudge {
   readonly accepted: Set<string> = new Set();
   /** The directories that the filters reject. */
   readonly rejected: InputDirectory[] = [];
+  /** The paths of those that they reject, and that the plan needs nevertheless. */
+  readonly unwanted: string[] = [];
   /** All partitions that the filters were asked about. */
   readonly judged: InputDirectory[] = [];
   /** As in `FileFilter`. */
@@ -88,6 +90,7 @@ export class InputJudge {
       if (verdict !== 'skip' && verdict?.isRejected === true) {
         const rejects: FileFilter['rejects'] = async (items) =>
           (await this.#ask(items)).map((each) => each === 'skip' || each.isRejected === true);
+        this.unwanted.push(directory.path);
         this.ignoringPlan ??= { comparedColumns, rejects };
       }
       // A file of a lake table has ranges, and its partition has been judged before.
@@ -132,6 +135,7 @@ export async function findUnskipped(
   obstacle?: SkipObstacle | undefined;
   /** The directories that have arrived, whether they are read or not. */
   arrived: InputDirectory[];
+  unwanted: readonly string[];
 }> {
   const locations = new Set<string>();
   const kept = new Map<string, InputDirectory>();
@@ -143,7 +147,7 @@ export async function findUnskipped(
   });
   const filled = listDirectories(found);
   const empty = await selectEmptyPartitions(kept, filled, finder);
-  const { parametersRead, obstacle } = judge;
+  const { parametersRead, obstacle, unwanted } = judge;
   const partitions = {
     input: filter.input,
     locations: [...locations],
@@ -152,12 +156,12 @@ export async function findUnskipped(
   };
   const arrived = [...filled, ...empty, ...judge.rejected];
   if (locations.size === 0 || !found.some(isBehindLink))
-    return { unskipped: withoutCopies(found), partitions, obstacle, arrived };
+    return { unskipped: withoutCopies(found), partitions, obstacle, arrived, unwanted };
   // If `day=latest` is a link to `day=5`, its files belong to `day=5`, even if `day=5` is skipped.
   // So remove the duplicates from an unfiltered listing first, and then apply the filter.
   const wanted = new Set(found.map(({ location }) => location));
   const unskipped = withoutCopies(await find()).filter(({ location }) => wanted.has(location));
-  return { unskipped, partitions, arrived };
+  return { unskipped, partitions, arrived, unwanted };
 }
 
 /** Lists the directories of the files that belong to no table. */

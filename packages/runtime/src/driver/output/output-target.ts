@@ -2,6 +2,7 @@
 // Hive table, a lake table (Delta Lake or Iceberg), or a lake table for each member of `outputs()`.
 // They commit differently, and this is the only place that tells them apart.
 import {
+  enforceWarnings,
   LispingError,
   shellCommand,
   type ProgramOutline,
@@ -12,6 +13,7 @@ import {
   assertMembersExist,
   childOf,
   createReplacementTest,
+  findEmptyPartitions,
   isLoad,
   isTableName,
   listForRanges,
@@ -39,6 +41,7 @@ import type {
 } from '@lisping/storage/tables';
 import type { OutputKind } from '../inputs/input-request.ts';
 import type { ResolvedInputs } from '../inputs/inputs.ts';
+import { emptyFileWarnings } from '../inputs/missing-input.ts';
 import { hasAllInput, unlessGone } from './append-input.ts';
 import { AppendRun, type AppendOptions } from './append-run.ts';
 import {
@@ -52,7 +55,13 @@ import { loadLayouts, outputLayouts } from '../output-layouts.ts';
 import { digestRun } from './run-digest.ts';
 import type { RunSettings } from '../settings.ts';
 import { isLakeScan } from '../inputs/table-inputs.ts';
-import { ChangedFiles, chooseSearch, updateOfMembersError, type UpdateSummary } from './update.ts';
+import {
+  ChangedFiles,
+  chooseSearch,
+  compileForUpdate,
+  updateOfMembersError,
+  type UpdateSummary,
+} from './update.ts';
 
 /** An output that the run's flags allow it to write. Nothing has been written yet. */
 interface OutputTarget extends OutputKind {
@@ -97,6 +106,8 @@ export interface OutputPlan {
   readonly noteResult?: (emptiness: Emptiness, warnings: readonly Warning[]) => Promise<void>;
   /** The partitions that the flags name. Each table has its own, and a directory has one. */
   readonly named?: readonly NamedPartitions[];
+  /** The empty partitions of a directory, which its update writes again. */
+  readonly keptEmpty?: readonly NamedPartitions[];
   /** Present if an update rewrites only these files, and keeps the table's others. */
   readonly changedFiles?: ChangedFiles;
   /** Present if the output decides the files of each map task, as a compaction does. */
@@ -183,6 +194,9 @@ export async function prepareRun(
   const inputs = asEarlier ?? (await findInputs());
   // An interrupted run must stop here, since planning creates a new Iceberg table in its catalog.
   options.signal?.throwIfAborted();
+  // The stops of the output would otherwise come first, and they do not name the file.
+  const isStored = ({ version }: FileRef): boolean => version !== '';
+  if (!isDuplicate) enforceWarnings(emptyFileWarnings(inputs, isStored), options.settings);
   await inputState.noteFiles(inputs);
   const plan: OutputPlan = {
     ...(await target.plan(inputs)),
@@ -375,7 +389,10 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
   if (mode.kind !== 'update') return plan;
 
   const { input, obstacle } = chooseSearch(program, listKeptInputs(carried), inputs, settings);
-  if (obstacle !== null) return { ...plan, update: { rewritesAll: true, reason: obstacle } };
+  if (obstacle !== null) {
+    compileForUpdate(program, tableInputs, settings);
+    return { ...plan, update: { rewritesAll: true, reason: obstacle } };
+  }
   const changedFiles = new ChangedFiles(
     files,
     scans.find((scan) => scan.input === input),
@@ -387,7 +404,7 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
 async function planDirectory(
   committer: Committer,
   layouts: readonly OutputLayout[],
-  { files, location, mode, program, inputs }: PlanContext,
+  { files, location, mode, settings, program, inputs }: PlanContext,
 ): Promise<OutputPlan> {
   const root = committer.location;
   const named = namedPartitionsOf(mode, layouts, await listForRanges(files, root, mode, layouts));
@@ -404,7 +421,14 @@ async function planDirectory(
     createCommitter: () => committer,
   };
   if (mode.kind !== 'update') return plan;
-  return { ...plan, update: { rewritesAll: true, reason: 'the table is a plain directory' } };
+  compileForUpdate(program, ownInputs, settings);
+  const format = program.passes.find(
+    ({ destination }) => destination.kind === 'output',
+  )?.fileFormat;
+  const emptyBytes = format?.kind === 'binary' ? format.emptyFile.length : undefined;
+  const empty = await findEmptyPartitions(files, root, layouts, emptyBytes);
+  const update = { rewritesAll: true, reason: 'the table is a plain directory' };
+  return { ...plan, keptEmpty: empty === null ? [] : [empty], update };
 }
 
 function inputsWith({ files }: ResolvedInputs, test: (file: FileRef) => boolean): string[] {

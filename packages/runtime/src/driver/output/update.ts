@@ -48,6 +48,22 @@ export function updateOfMembersError(): LispingError {
 }
 
 /**
+ * Restarts a run that has no search, if its tasks must know which input is the table, to refuse a
+ * null in the key of a new row.
+ */
+export function compileForUpdate(
+  { facts }: ProgramOutline,
+  tableInputs: readonly string[],
+  { parameters }: RunSettings,
+): void {
+  const found = facts.updates.find(
+    ({ input, insertsByKey }) => insertsByKey && tableInputs.includes(input),
+  );
+  if (found !== undefined && instructionsIn(parameters).updatedInput === undefined)
+    restartWith({ parameters: withInstructions(parameters, { updatedInput: found.input }) });
+}
+
+/**
  * Chooses the input whose files are searched for changes. If the result has an `obstacle`, no
  * search is possible, and all files must be rewritten.
  *

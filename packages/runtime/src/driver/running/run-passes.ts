@@ -29,7 +29,11 @@ import type {
   RunProgress,
 } from '../engine.ts';
 import { sampleHeaders } from '../inputs/headers.ts';
-import { failedExportWarnings, listFailedExports } from '../inputs/missing-input.ts';
+import {
+  emptyFileWarnings,
+  failedExportWarnings,
+  listFailedExports,
+} from '../inputs/missing-input.ts';
 import { withMixedInputHint } from '../inputs/mixed-input.ts';
 import { skippedInputWarnings } from '../inputs/skipped-input.ts';
 import { CsvScans } from '../planning/csv-scans.ts';
@@ -85,6 +89,7 @@ export async function runPasses(
     ...request.warnings,
     ...(request.output?.warnings ?? []),
     ...(request.inputs.warnings ?? []),
+    ...emptyFileWarnings(request.inputs),
     ...failedExportWarnings(program, request.inputs, request.output?.ownInputs),
     ...skippedInputWarnings(program, request.inputs, request.output?.ownInputs),
     ...program.facts.warnings,
@@ -115,8 +120,10 @@ export async function runPasses(
 
 /** Returns true if an export may have failed, or the user has allowed an input to be late. */
 function mayLackInput({ inputs }: RunRequest, warnings: readonly Warning[]): boolean {
-  const isLate = ({ code, severity }: Warning): boolean =>
-    severity === 'stop' && ['LISPING_W_EMPTY_INPUT', 'LISPING_W_INPUT_SKIPPED'].includes(code);
+  const isLate = ({ code, variant, severity }: Warning): boolean =>
+    severity === 'stop' &&
+    variant !== 'file' &&
+    ['LISPING_W_EMPTY_INPUT', 'LISPING_W_INPUT_SKIPPED'].includes(code);
   return listFailedExports(inputs).length > 0 || warnings.some(isLate);
 }
 
@@ -239,8 +246,8 @@ class Run {
     const step = this.#cursor.step - 1;
     if (destination.kind === 'output') {
       const { directory } = destination;
-      const { targets = {}, named = [] } = this.#request.output ?? {};
-      const arrived = this.#mayLackInput ? [] : named;
+      const { targets = {}, named = [], keptEmpty = [] } = this.#request.output ?? {};
+      const arrived = [...(this.#mayLackInput ? [] : named), ...keptEmpty];
       const emptyFiles = await planEmptyFiles(this.#program, outline, targets[directory], arrived);
       this.outputs.push({ step, directory, writesArchives, parts: result.parts, emptyFiles });
       return undefined;

@@ -156,18 +156,18 @@ export class NamedPartitions {
   }
 
   /**
-   * Lists the partitions of one output that are named with a value for every column, and hold none
-   * of these files. The paths are relative to that output's `directory`.
+   * Lists the partitions of one output that are named without a range, and hold none of these
+   * files. A column that a name leaves out is null. The paths are relative to `directory`.
    */
   listEmpty(directory: string, files: readonly string[], alphabet?: 'ascii' | 'unicode'): string[] {
     const filled = this.#keysOf(files);
     const paths = this.#singles
       .filter(({ output }) => output.directory === directory)
-      .filter(({ output, selectors }) => selectors.length === output.levels.length)
       .filter(({ selectors }) => !filled.has(keyOf(directory, selectors)))
-      .map(({ output, selectors }) =>
-        formatPartition(selectors, { ...output, directory: '' }, alphabet),
-      );
+      .map(({ output, selectors }) => {
+        const values = output.levels.map((_, depth) => selectors[depth] ?? null);
+        return formatPartition(values, { ...output, directory: '' }, alphabet);
+      });
     return [...new Set(paths)];
   }
 

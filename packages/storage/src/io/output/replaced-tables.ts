@@ -9,11 +9,14 @@ import {
   type ListedFile,
   type StagedFile,
 } from '../file-system.ts';
+import { requestAll } from '../in-parallel.ts';
+import { NamedPartitions } from '../load-rules/named-partitions.ts';
 import type { MeasuredFile, ReplacedTable } from '../load-rules/shrink.ts';
 import type { MemberPartitions } from '../load-rules/stale-partitions.ts';
+import { holdsRows } from '../load-rules/stops.ts';
 import { childOf, isWithin } from '../location.ts';
-import { isPartition, tableOf } from '../table/names.ts';
-import { holdsData, type StoredFile } from '../table/tree.ts';
+import { isHidden, isPartition, tableOf } from '../table/names.ts';
+import { holdsData, listFiles, type StoredFile } from '../table/tree.ts';
 import type { CommitRequest } from './commit-request.ts';
 import {
   layoutOf,
@@ -21,6 +24,7 @@ import {
   partitioningOf,
   partitionKey,
   partitionOfFile,
+  type OutputLayout,
 } from './partitions.ts';
 
 /** The size of a gzip file without content, as a task without rows leaves under `--compress`. */
@@ -79,6 +83,39 @@ export function describeTables(
       listAdded: () => list(staged),
     };
   });
+}
+
+/**
+ * Returns the partitions of a directory whose files have no rows, or null if there are none.
+ * `emptyBytes` is the size of a binary file without rows.
+ */
+export async function findEmptyPartitions(
+  files: FileSystem,
+  location: string,
+  [layout]: readonly OutputLayout[],
+  emptyBytes: number | undefined,
+): Promise<NamedPartitions | null> {
+  if (layout === undefined || layout.partitionBy.length === 0) return null;
+  const partitioning = partitioningOf(layout);
+  const isWithoutRows = createEmptinessTest(layout.header);
+  const stored = (await listFiles(files, location)).filter(
+    ({ path }) => !path.split('/').some(isHidden),
+  );
+  const byPartition = [...Map.groupBy(stored, ({ path }) => partitionOfFile(path) ?? '')];
+  const areEmpty = await requestAll(byPartition, async ([path, found]) => {
+    if (parsePartitions([path], partitioning)[0]?.length !== layout.partitionBy.length)
+      return false;
+    const counted = found.filter(holdsData).map((file) => ({
+      size: file.size,
+      rows: isWithoutRows(file) || file.size === emptyBytes ? 0 : null,
+      readRows: async () =>
+        layout.schema?.format === 'parquet' ? await readRows(files, file.ref ?? null) : null,
+    }));
+    return !(await holdsRows(counted));
+  });
+  const paths = byPartition.filter((_, at) => areEmpty[at]).map(([path]) => path);
+  if (paths.length === 0) return null;
+  return new NamedPartitions(paths, [partitioning], () => parsePartitions(paths, partitioning));
 }
 
 /** Returns a test for the text files that have no content, or only the header of an empty day. */

@@ -3,10 +3,11 @@
 // For example, if a table's files have the modes 600 and 640, a new file of mode 644 gets 640. The
 // search stops at the first file that allows all that the new files have, which in most tables is
 // the first one. Otherwise it examines a sample, whose widest file is never wider than the table's.
-import { compareStrings } from '@lisping/core';
+import { compareStrings, isUrl } from '@lisping/core';
 import type { FileSystem, Listing, Permissions } from '../file-system.ts';
 import { inParallel, requestAll } from '../in-parallel.ts';
 import { narrowMode } from '../permissions.ts';
+import { isHdfs } from '../stores.ts';
 import { unlessDenied } from './checks.ts';
 import { isHidden, isPartition, nameOf } from './names.ts';
 import { CONCURRENCY, holdsData, readDirectory } from './tree.ts';
@@ -38,6 +39,22 @@ export async function restrictToTable(
   if (widest === undefined) return;
   const tooWide = staged.filter((file) => exceeds(file, widest));
   await inParallel(CONCURRENCY, tooWide, (file) => restrict(files, file, [widest]));
+}
+
+/** Removes from a new file the access that none of the `older` files of its kind gives. */
+export async function restrictLike(
+  files: FileSystem,
+  location: string,
+  older: readonly string[],
+): Promise<void> {
+  // An object store has no modes, so the requests would be in vain.
+  if (older.length === 0 || (isUrl(location) && !isHdfs(location))) return;
+  const permissions = (await files.status(location))?.permissions;
+  const sample = sampleFiles(
+    files,
+    older.map((each) => ({ location: each })),
+  );
+  if (permissions !== undefined) await restrictToTable(files, [{ location, permissions }], sample);
 }
 
 function exceeds({ permissions }: StagedEntry, limit: Permissions): boolean {

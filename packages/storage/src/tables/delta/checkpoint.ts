@@ -6,10 +6,16 @@
 // state that only those tools use, such as the progress of a stream.
 import { createWarning, errorMessage, type Warning } from '@lisping/core';
 import { mapOf, nullable, parquet, type Schema } from '@lisping/core/formats';
-import { contentOf, type FileSystem } from '@lisping/storage/io';
+import { contentOf, restrictLike, type FileSystem } from '@lisping/storage/io';
 import type { Action } from './actions.ts';
 import { withRowCounts } from './deleted-rows.ts';
-import { checkpointLocation, logDirectoryOf, readVersion, type Snapshot } from './log.ts';
+import {
+  checkpointLocation,
+  commitLocation,
+  logDirectoryOf,
+  readVersion,
+  type Snapshot,
+} from './log.ts';
 import { retentionMsOf } from './retention.ts';
 
 const INTERVAL_DEFAULT = 10;
@@ -85,14 +91,23 @@ export async function writeCheckpointIfDue(
   if (metadata.configuration.get('delta.checkpoint.writeStatsAsJson')?.toLowerCase() === 'false')
     return warn('the table sets delta.checkpoint.writeStatsAsJson to false');
   try {
-    await writeCheckpoint(files, await readVersion(files, root, String(version)));
+    await writeCheckpoint(
+      files,
+      await readVersion(files, root, String(version)),
+      Math.max(0, checkpointVersion),
+    );
     return [];
   } catch (error) {
     return warn(errorMessage(error));
   }
 }
 
-async function writeCheckpoint(files: FileSystem, snapshot: Snapshot): Promise<void> {
+/** `previous` is the version of the last checkpoint, which need not exist. */
+async function writeCheckpoint(
+  files: FileSystem,
+  snapshot: Snapshot,
+  previous: number,
+): Promise<void> {
   const { root, version } = snapshot;
   const actions = actionsOf({
     ...snapshot,
@@ -100,7 +115,10 @@ async function writeCheckpoint(files: FileSystem, snapshot: Snapshot): Promise<v
   });
   // Never overwrite a checkpoint: another writer may have made one of this version, and a reader
   // may be using it.
-  if (!(await files.createExclusive(checkpointLocation(root, version), encode(actions)))) return;
+  const location = checkpointLocation(root, version);
+  if (!(await files.createExclusive(location, encode(actions)))) return;
+  await restrictLike(files, location, [commitLocation(root, version)]);
+  await restrictLike(files, location, [checkpointLocation(root, previous)]);
   const pointer = JSON.stringify({ version, size: actions.length });
   await files.create(`${logDirectoryOf(root)}/_last_checkpoint`, contentOf(pointer));
 }

@@ -1,7 +1,7 @@
 // Commits to a Delta Lake table, by creating the next file of its log. If two writers have both
 // read version 4, both try to create `_delta_log/00000000000000000005.json`. The create is
 // exclusive, so only one of them succeeds.
-import type { FileSystem } from '@lisping/storage/io';
+import { restrictLike, type FileSystem } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { stringifyExactJson } from '../metadata/json.ts';
 import type { Change, CommitMode, PreparedCommit } from '../lake-table.ts';
@@ -17,6 +17,9 @@ const OPERATIONS = {
   restore: 'RESTORE',
   compact: 'OPTIMIZE',
 } as const satisfies Record<CommitMode, string>;
+
+/** The number of recent commits whose permissions limit those of a new one. */
+const SAMPLED_COMMITS = 32;
 
 /** Prepares the commit that follows `snapshot`. */
 export function prepareCommit(
@@ -55,7 +58,17 @@ export function prepareCommit(
       const found = await readActions(files, location);
       return found.some((action) => v.is(OwnInfo, action.commitInfo)) ? String(version) : null;
     },
-    finish: () => writeCheckpointIfDue(files, snapshot, version),
+    async finish() {
+      // The log has values of the rows. The oldest commits may have been cleaned up.
+      const count = Math.min(version, SAMPLED_COMMITS);
+      const older = Array.from({ length: count }, (_, at) => version - count + at);
+      await restrictLike(
+        files,
+        location,
+        older.map((each) => commitLocation(snapshot.root, each)),
+      );
+      return await writeCheckpointIfDue(files, snapshot, version);
+    },
   };
 }
 

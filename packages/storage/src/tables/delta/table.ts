@@ -51,6 +51,7 @@ export function deltaTable(files: ReadableFiles, snapshot: Snapshot): LakeTable 
       partitionColumns: partitionNames,
       partition,
       hasEmptyPartitionValue: [...add.partitionValues.values()].includes(''),
+      isEmpty: () => parseRowCount(stats ?? '{}') === 0,
       rangesOf: (wanted) => parseRanges(stats ?? '{}', wanted),
       async countRows() {
         const stored = parseRowCount(stats ?? '{}');

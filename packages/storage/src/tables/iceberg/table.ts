@@ -230,6 +230,7 @@ function toDataFile(listed: ListedEntry, { root, locate, deletes }: FileContext)
     partitionColumns: levels.flatMap(({ column }) => column?.name ?? []),
     partition: hasDefaultSpec ? values : null,
     hasEmptyPartitionValue: values.includes(''),
+    isEmpty: () => file.record_count === 0,
     rangesOf: (columns) => rangesOf(file, columns),
     async countRows() {
       // Deletes that Lisping cannot read, such as equality deletes, only make the count unknown. A

@@ -6,7 +6,7 @@
 // then asks the catalog to make that snapshot current, provided that the table has not changed.
 import { randomBytes, randomUUID } from 'node:crypto';
 import type { TableColumn } from '@lisping/core';
-import { contentOf, requestAll, type FileSystem } from '@lisping/storage/io';
+import { contentOf, requestAll, restrictLike, type FileSystem } from '@lisping/storage/io';
 import type { CatalogTable, CommitRequest } from '../catalog/catalog.ts';
 import { unsupportedError } from '../errors.ts';
 import type {
@@ -18,6 +18,7 @@ import type {
   TableWriter,
   TypedPartitionField,
 } from '../lake-table.ts';
+import { resolveUrl } from '../metadata/files.ts';
 import { appendNamesOf, takeAppendName } from './append-names.ts';
 import { moveMainTo, requireUnchanged, sendCommit, SUMMARY } from './commit.ts';
 import {
@@ -102,9 +103,13 @@ export class IcebergWriter implements TableWriter {
       files.filter(({ identity }) => identities.has(identity)).map(({ url }) => url),
     );
     const written: string[] = [];
+    const older = manifests.map(({ listed }) => resolveUrl(listed.manifest_path, this.#table.root));
     const store = async (name: string, bytes: Uint8Array): Promise<string> => {
-      written.push(`${this.#table.root}/metadata/${name}`);
-      await this.#files.create(`${this.#table.root}/metadata/${name}`, contentOf(bytes));
+      const location = `${this.#table.root}/metadata/${name}`;
+      written.push(location);
+      await this.#files.create(location, contentOf(bytes));
+      // A manifest has values of the rows, and so has the list of manifests.
+      await restrictLike(this.#files, location, older);
       return `${metadata.location}/metadata/${name}`;
     };
     const storeManifest = async (manifest: NewManifest): Promise<ListedManifest> => {

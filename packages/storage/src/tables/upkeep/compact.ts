@@ -100,7 +100,10 @@ async function mergeSmallFiles(
   const mergeable = small.filter(
     (file) => file.partition !== null && !file.hasEmptyPartitionValue && mayCopy(file.location),
   );
-  const partitions = groupByPartition(mergeable, targetBytes);
+  // Files without rows would be merged into none, and their empty day would be lost.
+  const partitions = groupByPartition(mergeable, targetBytes).filter((groups) =>
+    groups.flat().some((file) => file.partition?.length === 0 || !file.isEmpty()),
+  );
   const groups = partitions.flat();
   const planned: CompactResult = {
     files: groups.flat().map(({ location }) => location),

@@ -170,8 +170,17 @@ export class Replacement {
   /** Returns the files of a version that a commit of `added` removes. */
   removedFiles(table: LakeTable, added: readonly InPartition[]): readonly DataFile[] {
     const files = this.removableFiles(table);
-    if (this.#removal.kind !== 'written-partitions') return files;
     const written = new Set(added.map(partitionKeyOf));
+    if (this.#mode.kind === 'update' && this.hasPartitions) {
+      // The record of an empty day stays, until the update gives the day rows or changes some.
+      const withRows = files.filter((file) => file.partition === null || !file.isEmpty());
+      const changed = written.union(new Set(withRows.map(partitionKeyOf)));
+      const removed = new Set(withRows);
+      return table.files.filter(
+        (file) => removed.has(file) || (changed.has(partitionKeyOf(file)) && file.isEmpty()),
+      );
+    }
+    if (this.#removal.kind !== 'written-partitions') return files;
     return files.filter((file) => written.has(partitionKeyOf(file)));
   }
 

@@ -55,7 +55,8 @@ export function isList(key: JoinKey): key is readonly Selector[] {
 export function keyGetter(operator: Operator, join: Join, side: JoinSide): Getter {
   const selector = keyOfSide(join, side);
   const opposite = keyOfSide(join, oppositeOf(side));
-  const get = keyGetterOf(operator, selector);
+  const getAny = keyGetterOf(operator, selector);
+  const get = join.feed === side ? refusingNull(operator, getAny) : getAny;
   if (typeof selector !== 'string' || !isList(opposite)) return get;
   return (row) => {
     const value = get(row);
@@ -65,6 +66,18 @@ export function keyGetter(operator: Operator, join: Join, side: JoinSide): Gette
       `${operator.name}() compares a list of columns with the column "${selector}", whose type must then be an array, but it holds ${describeValue(value)}`,
       'Pass a list of columns for both datasets, or a single column for both.',
     );
+  };
+}
+
+export const NULL_HINT =
+  'A null matches no row, so each run would add that change again. Give it a key, or filter it out.';
+
+function refusingNull(operator: Operator, get: Getter): Getter {
+  return (row) => {
+    const key = get(row);
+    if (!hasNull(key)) return key;
+    const message = `The update cannot add a row whose key in ${operator.name}() has a null: ${showRow(key)}`;
+    throw operator.error('LISPING_E_KEY', message, NULL_HINT);
   };
 }
 

@@ -13,7 +13,7 @@ import { KeyBuffer } from '../encoding.ts';
 import { getterOf, type Getter } from '../keys.ts';
 import { showRow, type Call, type Operator, type Push } from '../operator.ts';
 import type { Task } from '../task.ts';
-import { isList, keyGetter, keyOfSide } from './matching.ts';
+import { isList, keyGetter, keyOfSide, NULL_HINT } from './matching.ts';
 
 /**
  * Takes the shuffled values of one key after another: `change` and `row` for each value, and then
@@ -99,8 +99,6 @@ export function mergerOf(operator: Operator, join: Join): (push: Push, task: Tas
 
 const RETURN_HINT =
   "Return the new row, or the function's first argument to ignore the change. To delete the row, return `DELETE`, which is imported from 'lisping'.";
-const NULL_HINT =
-  'A null matches no row, so each run would add that change again. Give it a key, or filter it out.';
 const DUPLICATE_HINT =
   "Keep one change for each key. For the newest, write `changes.groupBy('id').sortBy(desc('sequence')).limit(1)`.";
 const OTHER_KEY_HINT =
