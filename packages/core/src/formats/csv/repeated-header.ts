@@ -1,5 +1,6 @@
 // Recognizes the headers within a file that was joined from several. Each of those files may have
 // started with a byte order mark.
+import { compareStrings } from '@lisping/core';
 import type { FoundHeader } from './header.ts';
 import { textOfRow } from './parser.ts';
 import type { CsvFields } from './rows.ts';
@@ -23,11 +24,11 @@ export class ReorderedHeader {
 
   constructor(names: readonly string[]) {
     this.#names = names;
-    this.#sorted = JSON.stringify(names.toSorted());
+    this.#sorted = JSON.stringify(names.toSorted(compareStrings));
     this.#lengths = new Set(names.flatMap((name) => [name.length, Buffer.byteLength(name)]));
   }
 
-  /** Rules out most records by the lengths of their fields. The first may have a byte order mark. */
+  /** Rules out most records by the lengths of their fields. The first may start with a BOM. */
   mayMatch(row: ScannedRecord): boolean {
     for (let at = row.width - 1; at > 0; at--) {
       const length = row.end(at) - row.start(at) - (row.isQuoted(at) ? 2 : 0);
@@ -40,7 +41,9 @@ export class ReorderedHeader {
     const names = this.#names;
     if (fields.length !== names.length || !names.includes(fields.at(-1)!)) return false;
     const found = fields.map((field) => (field.startsWith(BOM) ? field.slice(1) : field));
-    return !hasNames(fields, names) && JSON.stringify(found.toSorted()) === this.#sorted;
+    return (
+      !hasNames(fields, names) && JSON.stringify(found.toSorted(compareStrings)) === this.#sorted
+    );
   }
 }
 
