@@ -45,7 +45,7 @@ test.each<[string, Files, string | null, Program?]>([
   ['in', { 'day=1/a._COPYING_': ROWS, 'day=2/a': ROWS }, null, dayTwo],
   ['in', { 'a.csv': ROWS, 'a.csv.gz': ZIPPED }, 'both in/a.csv and in/a.csv.gz'],
   ['in/*.csv', { 'a.csv': ROWS, 'a.csv.gz': ZIPPED }, null],
-  ['in', { 'a.csv': '', 'a.csv.gz': ZIPPED }, null],
+  ['in', { 'a.csv': '', 'a.csv.gz': ZIPPED, _SUCCESS: '' }, null],
   ['in/*', { 'x/a.csv': ROWS, 'y/a.csv.gz': ZIPPED }, null],
 ])('--input %s with %j fails with: %s', async (input, files, failure, program = ids) => {
   createInput(files);

@@ -34,7 +34,7 @@ const [JAN, SHOP] = ['stop,n\nQuay,1\n', { a: 'id,name\n1,Ada\n', b: 'id,item\n1
 test.each<[string, Parameters<typeof run>[0], Files, RegExp[]]>([
   ['an added column, compressed', whole, { a: JAN, 'b.gz': gzipSync('stop,n,x\nMill,2,3\n') }, [/^HEADER_MISMATCH: .*in.a lacks "x"/]],
   ['a renamed column, in a job that labels rows', table((_, file) => file()), { a: JAN, b: 'stop,N\nMill,2\n' }, [/^HEADER_MISMATCH/]],
-  ['reordered columns', stops, { a: JAN, b: 'n,stop\n2,Mill\n', empty: '' }, []],
+  ['reordered columns', stops, { a: JAN, b: 'n,stop\n2,Mill\n', 'part-00001': '' }, []],
   ['an optional column', table((row) => row['x'], { optional: ['x'] }), { a: JAN, b: 'stop,n,x\nMill,2,3\n' }, []],
   ['a join', joined, SHOP, []],
   ['a column that is tested first', table((row) => ['x' in row, row['x'] ?? 1]), { a: JAN }, []],

@@ -44,7 +44,7 @@ async function findStop(program: Program, options: Options = {}): Promise<string
 /** Checks a run's stop, and that `allow` lifts it. */
 async function expectStop(stop: string | null, program: Program, options: Options = {}) {
   expect(await findStop(program, options)).toBe(stop);
-  const allow = [`LISPING_W_${stop}` as WarningCode];
+  const allow = [...(options.allow ?? []), `LISPING_W_${stop}` as WarningCode];
   if (stop !== null) expect(await findStop(program, { ...options, allow })).toBe(null);
 }
 
@@ -54,11 +54,11 @@ const dayTwo = read('t', csv({ header: true, schema: { ...schema, day: 'int' } }
 
 // prettier-ignore
 test.each<[string, string | null, Files, string, Program?]>([
-  ['a directory without files', 'EMPTY_INPUT:t', { _STARTED: '' }, 'in'],
-  ['one of two paths without files', 'EMPTY_INPUT:t', { 'a/f': GOOD, 'b/': '' }, 'in/a,in/b'],
-  ['a pattern of empty directories', 'EMPTY_INPUT:t', { 'a/': '', 'b/': '' }, 'in/*'],
-  ["only a desktop's file", 'EMPTY_INPUT:t', { 'desktop.ini': 'x' }, 'in'],
-  ['an empty partition of a complete table', 'EMPTY_INPUT:t', { _SUCCESS: '', 'day=1/': '' }, 'in/day=1'],
+  ['a directory without files', 'EMPTY_INPUT.default:t', { _STARTED: '' }, 'in'],
+  ['one of two paths without files', 'EMPTY_INPUT.default:t', { 'a/f': GOOD, 'b/': '' }, 'in/a,in/b'],
+  ['a pattern of empty directories', 'EMPTY_INPUT.default:t', { 'a/': '', 'b/': '' }, 'in/*'],
+  ["only a desktop's file", 'EMPTY_INPUT.default:t', { 'desktop.ini': 'x' }, 'in'],
+  ['an empty partition of a complete table', 'EMPTY_INPUT.default:t', { _SUCCESS: '', 'day=1/': '' }, 'in/day=1'],
   ['a complete directory without files', null, { _SUCCESS: '' }, 'in'],
   ['complete partitions without files', null, { 'day=1/_SUCCESS': '' }, 'in'],
   ['an empty member of a complete output', null, { 'bad/': '', _SUCCESS: '' }, 'in/bad'],
@@ -85,7 +85,7 @@ test.each<[string, string | null, Files, string, Program?]>([
 test('the marker beside a directory counts only if it is not the older of the two', async () => {
   createInput({ _SUCCESS: '', 'today/': '' });
   utimesSync('in/_SUCCESS', 0, 0);
-  expect(await findStop(ids, { input: 'in/today' })).toBe('EMPTY_INPUT:t');
+  expect(await findStop(ids, { input: 'in/today' })).toBe('EMPTY_INPUT.default:t');
 });
 
 describe('an input of 0 bytes beside others', () => {
@@ -94,13 +94,13 @@ describe('an input of 0 bytes beside others', () => {
 
   // prettier-ignore
   test.each<[string, string | null, Program, Files?]>([
-    ['the right side of a join', 'EMPTY_INPUT:t', a.antiJoin(ids, 'id', 'id').union(b)],
-    ['the left side of a join', 'EMPTY_INPUT:t', ids.semiJoin(a, 'id', 'id').union(b)],
-    ['a union on the right side', 'EMPTY_INPUT:t', a.antiJoin(b.union(ids).distinct(), 'id', 'id')],
-    ['a member of its own', 'EMPTY_INPUT:t', outputs({ ids, others: a.union(b) })],
-    ['both a union and a join', 'EMPTY_INPUT:t', a.union(ids).union(b.antiJoin(ids, 'id', 'id'))],
-    ['the rows that a delete keeps', 'EMPTY_INPUT:t', a.deleteMatching(b.antiJoin(ids, 'id', 'id'), 'id', 'id')],
-    ['an empty gzip file', 'EMPTY_INPUT:t', a.union(b).antiJoin(ids, 'id', 'id'), { 't/f.gz': gzipSync('') }],
+    ['the right side of a join', 'EMPTY_INPUT.default:t', a.antiJoin(ids, 'id', 'id').union(b)],
+    ['the left side of a join', 'EMPTY_INPUT.default:t', ids.semiJoin(a, 'id', 'id').union(b)],
+    ['a union on the right side', 'EMPTY_INPUT.default:t', a.antiJoin(b.union(ids).distinct(), 'id', 'id')],
+    ['a member of its own', 'EMPTY_INPUT.default:t', outputs({ ids, others: a.union(b) })],
+    ['both a union and a join', 'EMPTY_INPUT.default:t', a.union(ids).union(b.antiJoin(ids, 'id', 'id'))],
+    ['the rows that a delete keeps', 'EMPTY_INPUT.default:t', a.deleteMatching(b.antiJoin(ids, 'id', 'id'), 'id', 'id')],
+    ['an empty gzip file', 'EMPTY_INPUT.default:t', a.union(b).antiJoin(ids, 'id', 'id'), { 't/f.gz': gzipSync('') }],
     ['a union', null, a.union(ids.distinct()).semiJoin(b, 'id', 'id')],
     ['a union, after a join with itself', null, ids.semiJoin(ids, 'id', 'id').union(a).union(b)],
     ['a union, and its rejected rows', null, outputs({ all: rejecting.rows.union(a).union(b), bad: rejecting.rejected })],
@@ -112,7 +112,8 @@ describe('an input of 0 bytes beside others', () => {
     ['a partition of a complete export', null, a.union(b).antiJoin(ids, 'id', 'id'), { 't/d=1/f': '', 't/_SUCCESS': '' }],
   ])('as %s stops with %s', async (_, stop, program, files = { 't/f': '', 't/g': '' }) => {
     createInput({ a: GOOD, b: GOOD, ...files });
-    await expectStop(stop, program, { input: { a: 'in/a', b: 'in/b', t: 'in/t' } });
+    const allow = ['LISPING_W_EMPTY_INPUT.file'] as const;
+    await expectStop(stop, program, { input: { a: 'in/a', b: 'in/b', t: 'in/t' }, allow });
   });
 });
 
@@ -121,14 +122,14 @@ test('the marker of an earlier export does not vouch for a new file of 0 bytes',
   utimesSync('in/t/_SUCCESS', 0, 0);
   const input = { a: 'in/a', t: 'in/t' };
   expect(await findStop(read('a', format).antiJoin(ids, 'id', 'id'), { input })).toBe(
-    'EMPTY_INPUT:t',
+    'EMPTY_INPUT.file:t',
   );
 });
 
 test.each([
-  ['EMPTY_INPUT', ''],
-  ['MISSING_COLUMN.schema', 'id\n1\n'],
-])('%s can be allowed for one input', async (code, content) => {
+  ['EMPTY_INPUT', '', '.file'],
+  ['MISSING_COLUMN.schema', 'id\n1\n', ''],
+])('%s can be allowed for one input', async (code, content, variant) => {
   createInput({ a: content, b: content });
   const noted = csv({ header: true, schema: { ...schema, note: 'string?' } });
   const program = read('a', noted).join(read('b', noted), 'id', 'id');
@@ -136,7 +137,7 @@ test.each([
     input: { a: 'in/a', b: 'in/b' },
     allow: names.map((name) => `LISPING_W_${code}:${name}` as WarningCode),
   });
-  expect(await findStop(program, allowing('a'))).toBe(`${code}:b`);
+  expect(await findStop(program, allowing('a'))).toBe(`${code}${variant}:b`);
   expect(await findStop(program, allowing('a', 'b'))).toBe(null);
 });
 

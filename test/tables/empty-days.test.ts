@@ -47,12 +47,14 @@ describe('an empty file beside another', () => {
     expect(allowed.inputRecords).toBe(1);
   });
 
-  test.each([{ 'part-00001': '' }, { '000001_0': '' }, { 'us.csv': '', _SUCCESS: '' }])(
-    'is complete as %j',
-    async (files) => {
-      expect((await load(files)).warnings).toEqual([]);
-    },
-  );
+  test.each([
+    { 'part-00001': '' },
+    { '000001_0': '' },
+    { 'us.csv': '', _SUCCESS: '' },
+    { 'eu.done': '' },
+  ])('is complete as %j', async (files) => {
+    expect((await load(files)).warnings).toEqual([]);
+  });
 });
 
 describe.each([
@@ -84,6 +86,10 @@ describe.each([
 
   test.each([
     ['antiJoin', table.union(feed.antiJoin(table, 'id', 'id'))],
+    [
+      'antiJoin and a filter',
+      table.union(feed.antiJoin(table, 'id', 'id').filter((row) => row.shop !== 'z')),
+    ],
     ['deleteMatching', table.deleteMatching(feed, 'id', 'id').union(feed)],
   ])('refuses a null in the key of a row that an update adds after %s', async (_, rows) => {
     const output = await create();
@@ -95,7 +101,7 @@ describe.each([
 
 test('a compaction keeps an empty day that has several files', async () => {
   const output = newPath();
-  const overwritePartitions = ['day=2026-03-02'];
+  const overwritePartitions = ['day=2026-03-02/shop=a'];
   await run(write(feed), {
     input: sandbox.file('2.csv'),
     output,

@@ -33,7 +33,7 @@ const sandbox = useSandbox({
     "read('rows', parquet({ schema })).filter((row) => row.at !== null && row.at >= parameter('day')).sortBy('id')",
   ),
   'two-levels.mjs': program(
-    "read('rows', jsonLines({ schema })).write(parquet({ schema }), { partitionBy: ['id', 'shop'] })",
+    "read('rows', jsonLines({ schema })).write(parquet({ schema: { ...schema, id: parameter('id') } }), { partitionBy: ['shop', 'id'] })",
   ),
   'shop.mjs': program(
     "read('rows', parquet({ schema })).filter((row) => row.shop === parameter('shop'))",
@@ -195,14 +195,21 @@ for id in range(3): append(rows(f'long{id}'))`);
         expect(await peerReads('quiet', "shop = 'ü'")).toEqual([]);
       });
 
-      test('the peer reads a table with an empty day of two partition columns', async () => {
-        const table = nameOf('two_levels');
-        await load('two-levels.mjs', 'first', table, ...createFlags);
-        expect(
-          await load('two-levels.mjs', 'complete/none', table, '--overwrite-partitions', 'id=99'),
-        ).toMatchObject({ commit: { addedFiles: 1, addedRows: 0 } });
-        expect(await peerReads('two_levels')).toEqual([10, 11, 12].map(rowOf));
-      });
+      test.each(['int?', 'int'])(
+        'the peer reads an empty day above a column of %s',
+        async (type) => {
+          const name = `two_levels_${type.length}`;
+          const loadInto = (file: string, ...flags: string[]) =>
+            load('two-levels.mjs', file, nameOf(name), '--param', `id=${type}`, ...flags);
+          await loadInto('first', ...createFlags);
+          expect(await loadInto('complete/none', '--overwrite-partitions', 'shop=ü')).toMatchObject(
+            {
+              commit: { addedFiles: 1, addedRows: 0 },
+            },
+          );
+          expect(await peerReads(name)).toEqual([10, 11, 12].map(rowOf));
+        },
+      );
 
       test("the peer reads and maintains Lisping's table, and an append happens once", async () => {
         const table = nameOf('ours');

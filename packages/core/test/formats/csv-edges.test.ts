@@ -92,6 +92,14 @@ test('an id that is the sum of the others is no evidence, but the sum of a ROLLU
   expect(verdictOf(rollup, { nulls: ['', 'NULL'] }, 1000)).toContain('filter()');
 });
 
+test.each([
+  ',,42\nN,,30\nN,a,10\nN,b,20\nS,,12\nS,c,5\nS,d,7\n',
+  'N,a,10\nN,b,20\nS,a,5\nS,b,7\nN,,30\nS,,12\n,,42\n',
+  'N,a,33.33\nN,b,33.33\nN,c,33.33\nN,*,100.00\nS,d,5.10\nS,e,7.20\nS,*,12.30\n,*,112.30\n',
+])('the subtotals of %j show its total', (rows) => {
+  expect(verdictOf(`region,item,amount\n${rows}`, {}, 1000)).toContain('filter()');
+});
+
 test('what follows a total in the footer is no row', () => {
   expect(judge(`${BODY}Total,105\nAverage,52.5\n`, { footerLines: 2 })).not.toContain('FOOTER_ROW');
 });
@@ -104,8 +112,10 @@ test('only a total that holds the sum of all other rows is skipped as malformed'
   expect(judge(withSubtotal, options)).toMatch(/^A row seems to be a total/);
 });
 
-test('a row without a label is never skipped as a total', () => {
-  expect(judge(`${BODY},105\n`, { malformed: 'skip' })).toMatch(/is a total.*`footerLines: 0`/);
+test.each(['', 'All bran'])('a row with the label %j is never skipped as a total', (label) => {
+  expect(judge(`${BODY}${label},105\n`, { malformed: 'skip' })).toMatch(
+    /is a total.*`footerLines: 0`/,
+  );
 });
 
 test('a clean file loses no row, and is refused only if a row at its edge holds a sum', async () => {

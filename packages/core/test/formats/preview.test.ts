@@ -28,7 +28,7 @@ test.each([
     'csv',
     { a: 'int', a_2: 'int', _7: 'int', 'x\ny': 'int' },
   ],
-  ['short rows', 'a,b,c\n1,2,3\n1,2\n', 'csv', { a: 'int', b: 'int', c: 'int?' }],
+  ['short rows', 'a,b,c\n1,2\n1,2,3\n', 'csv', { a: 'int', b: 'int', c: 'int?' }],
   ['a stray quote', 'a,b\n1,5" nail\n', 'csv', { a: 'int', b: 'string' }],
   ['Latin-1', Buffer.from('é;b\n1;2\n', 'latin1'), 'csv', { é: 'int', b: 'int' }],
 ])('reads every record of a file with %s', async (_, content, format, schema) => {
@@ -38,6 +38,14 @@ test.each([
     schema,
     undefined,
   ]);
+});
+
+test('takes a last line that alone is short for a trailer', async () => {
+  const { options, notes } = await previewSources(
+    createSource('kind,id,cents\nD,1,5\nD,2,7\nT,12\n'),
+  );
+  expect(options).not.toHaveProperty('relaxColumnCount');
+  expect(notes.join()).toMatch(/looks like a trailer.*`footerLines: 1`/);
 });
 
 test.each([

@@ -108,6 +108,7 @@ export {
 } from './load-rules/modes.ts';
 export {
   NamedPartitions,
+  withoutLastNulls,
   parsePartition,
   partitionForm,
   type Partitioning,

@@ -5,6 +5,7 @@
 // lead from the read to the write in this way are the *path*. A `map` ends it, since that may
 // change any row.
 import { isOutputFormat, type DeclaredColumns, type UpdateFacts } from '@lisping/core';
+import type { Selector } from './expressions.ts';
 import type { Node, Plan, ReadNode, WriteNode } from './nodes.ts';
 import { dropsRecords } from './properties.ts';
 import { descend, evaluate, type Recursion } from './recursion.ts';
@@ -56,25 +57,36 @@ export function listInsertingJoins(node: Node, input: string): Node[] {
   const onPath = new Set([path.read, ...path.steps]);
   const added = path.steps
     .flatMap((step) => (step.kind === 'union' ? step.parents : []))
-    .filter((parent) => !onPath.has(parent))
-    .map(findRowSource);
+    .filter((parent) => !onPath.has(parent));
   const readsTable = (rows: Node): boolean =>
     nodesOf([rows]).some((each) => each.kind === 'read' && each.name === input);
-  return [
-    ...added.filter(
-      (each) =>
-        each.kind === 'join' && each.type === 'anti' && readsTable(each.other) && !each.isDelete,
-    ),
-    ...path.steps.filter(
-      (step) => step.kind === 'join' && step.isDelete && added.includes(findRowSource(step.other)),
-    ),
-  ];
+  return nodesOf([node]).filter((join) => {
+    if (join.kind !== 'join' || join.type !== 'anti' || join.keys === null) return false;
+    const key = [join.keys.left, join.keys.other].flat();
+    const sources = added.flatMap((rows) => listRowSources(rows, key));
+    if (join.isDelete !== true) return sources.includes(join) && readsTable(join.other);
+    // The program may delete the rows with a null itself.
+    if (!onPath.has(join) || path.steps.some((step) => mayTestKey(step, key))) return false;
+    return listRowSources(join.other, key).some((feed) => sources.includes(feed));
+  });
 }
 
-/** Goes back through the operators that keep a row for each key. A filter might drop the nulls. */
-function findRowSource(node: Node): Node {
-  const keepsKeys = ['map', 'select', 'drop', 'distinct', 'cache', 'expect'].includes(node.kind);
-  return keepsKeys && 'parent' in node ? findRowSource(node.parent) : node;
+/** Goes back through the operators that would pass on a row whose `key` is null. */
+function listRowSources(node: Node, key: readonly Selector[]): Node[] {
+  if (node.kind === 'union') return node.parents.flatMap((each) => listRowSources(each, key));
+  const isDeduplication = node.kind === 'flatMapGroups' && node.body.kind === 'limit';
+  const passesNulls = isDeduplication || PASSING_KINDS.includes(node.kind);
+  const isEnd = !passesNulls || mayTestKey(node, key) || !('parent' in node);
+  return isEnd ? [node] : listRowSources(node.parent, key);
+}
+
+const PASSING_KINDS = ['map', 'filter', 'select', 'drop', 'distinct', 'cache', 'expect'];
+
+/** Returns true for a filter that names a column of the key, and so may drop its nulls. */
+function mayTestKey(node: Node, key: readonly Selector[]): boolean {
+  if (node.kind !== 'filter') return false;
+  const source = Function.prototype.toString.call(node.f);
+  return key.some((column) => typeof column !== 'string' || source.includes(column));
 }
 
 /**

@@ -49,8 +49,8 @@ export class Edges {
         ? `${footerHint(fileEnd.countLinesFrom(offset))} ${AS_DATA}`
         : `Set \`footerLines: 0\` to read all rows. Then drop this total and any subtotals with filter(), by their labels in the column "${column}". If a total or a note does not fit the schema, set it aside with tryRead().`,
     };
-    // Only its sum says that a row without a label is a total, which may be chance.
-    if (!total.isProven || total.label.kind === 'empty') throw malformedError(malformed);
+    // Only its sum says that a row with a weak label is a total, which may be chance.
+    if (!total.isProven || total.label.kind !== 'term') throw malformedError(malformed);
     onMalformed(malformed);
     return true;
   }

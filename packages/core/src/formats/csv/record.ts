@@ -86,7 +86,9 @@ export class RecordBuilder implements FileEndListener {
       this.#diagnostics.checkDelimiter(names, { number: ++this.#rows, offset: 0 });
     const layout = names && createLayout(names, target);
     this.#layout = layout;
-    const mayBeJoined = header !== null && layout !== null && !this.#isPartFile;
+    // The names `0,1,2`, which pandas writes by default, may well be a row in another order.
+    const hasWords = layout?.names.some((name) => /\p{L}/u.test(name)) === true;
+    const mayBeJoined = header !== null && hasWords && !this.#isPartFile;
     this.#reordered = mayBeJoined ? new ReorderedHeader(layout.names) : null;
     const { onMalformed } = this.#diagnostics;
     this.#edges = new Edges({ options, input, context, layout, rescan, onMalformed });
@@ -100,7 +102,8 @@ export class RecordBuilder implements FileEndListener {
   row(row: CsvFields, offset: number, end: number): void {
     const { fields } = row;
     const layout = this.#layout;
-    if (this.#reordered?.matches(fields)) throw this.#diagnostics.reorderedHeaderError(row, offset);
+    if (this.#reordered?.matches(fields) && !isQuotedAsRow(row, this.#header))
+      throw this.#diagnostics.reorderedHeaderError(row, offset);
     if (layout !== null && this.#skipsNonRow(layout, row, offset)) return;
     if (++this.#rows <= DELIMITER_ROWS)
       this.#diagnostics.checkDelimiter(fields, { number: this.#rows, offset });

@@ -17,14 +17,15 @@ export function hasNames(fields: readonly string[], names: readonly string[]): b
 
 /** Recognizes a header whose names are in another order, below which the columns are swapped. */
 export class ReorderedHeader {
+  /** In lower case. */
   readonly #names: readonly string[];
   readonly #sorted: string;
   /** The number of bytes that each name has in UTF-8, or in an encoding of single bytes. */
   readonly #lengths: ReadonlySet<number>;
 
   constructor(names: readonly string[]) {
-    this.#names = names;
-    this.#sorted = JSON.stringify(names.toSorted(compareStrings));
+    this.#names = names.map((name) => name.toLowerCase());
+    this.#sorted = JSON.stringify(this.#names.toSorted(compareStrings));
     this.#lengths = new Set(names.flatMap((name) => [name.length, Buffer.byteLength(name)]));
   }
 
@@ -34,15 +35,16 @@ export class ReorderedHeader {
       const length = row.end(at) - row.start(at) - (row.isQuoted(at) ? 2 : 0);
       if (!this.#lengths.has(length)) return false;
     }
-    return this.#names.some((name) => row.equals(row.width - 1, name));
+    return this.#names.includes(row.field(row.width - 1).toLowerCase());
   }
 
   matches(fields: readonly string[]): boolean {
     const names = this.#names;
-    if (fields.length !== names.length || !names.includes(fields.at(-1)!)) return false;
-    const found = fields.map((field) => (field.startsWith(BOM) ? field.slice(1) : field));
+    if (fields.length !== names.length || !names.includes(fields.at(-1)!.toLowerCase()))
+      return false;
+    const found = fields.map((field) => field.replace(BOM, '').toLowerCase());
     return (
-      !hasNames(fields, names) && JSON.stringify(found.toSorted(compareStrings)) === this.#sorted
+      !hasNames(found, names) && JSON.stringify(found.toSorted(compareStrings)) === this.#sorted
     );
   }
 }

@@ -1,9 +1,11 @@
 // Joins the fields of a row to a line that a reader takes for that row. Readers skip blank records
-// and repeated headers, and refuse what looks like several rows, so such a row gets more quotes.
+// and repeated headers, and refuse what looks like several rows or like a header in another order.
+// Such a row gets more quotes.
 import { InvalidValueError } from '@lisping/core';
 import { assertNoLeadingBom, type FieldSyntax } from './field-syntax.ts';
 import { isBlankField, looksLikeSeveralRows } from './non-rows.ts';
 import { doubtsLineBreaks, type CheckedCsvOptions } from './options.ts';
+import { ReorderedHeader } from './repeated-header.ts';
 
 /** The fields of a row as they are written, with their quotes or escapes. */
 type Spellings = readonly (string | null)[];
@@ -47,12 +49,19 @@ export function createRowJoiner(
     return join(spellings.map((text, at) => (at === first && isBare(text) ? quoted(text) : text)));
   };
   const isBlank = (text: string | null): boolean => isBlankField(text ?? nullText);
+  const reordered = header && new ReorderedHeader(header.map((name) => name ?? ''));
+  const isReorderedHeader = (line: string, spellings: Spellings): boolean =>
+    line.length === headerText?.length && reordered!.matches(spellings.map((text) => text ?? ''));
   const isSuspectDialect = doubtsLineBreaks(options);
   const looksMerged = (line: string, width: number): boolean =>
     /[\r\n]/.test(line) && looksLikeSeveralRows(line.replaceAll(quote || '', ''), delimiter, width);
   return (spellings) => {
     let line = join(spellings);
-    if (line === headerText || (quotesBlanks && spellings.every(isBlank)))
+    if (
+      line === headerText ||
+      isReorderedHeader(line, spellings) ||
+      (quotesBlanks && spellings.every(isBlank))
+    )
       line = quoteFirst(spellings);
     else if (isSuspectDialect && looksMerged(line, spellings.length))
       line = join(spellings.map((text) => (isBare(text) ? quoted(text) : text)));

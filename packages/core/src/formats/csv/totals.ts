@@ -104,11 +104,18 @@ class Subtotals {
   readonly #starts = MULTIPLES.map(() => new Set([0]));
 
   add(number = 0): void {
-    const isOfLevel = (at: number): boolean =>
-      number !== 0 && this.#starts[at]!.has(toCents(this.#sum - (at + 1) * number));
-    this.level = this.level > 0 && isOfLevel(1) ? 2 : Number(isOfLevel(0));
+    // Above a subtotal of the second level, each amount stands twice.
+    if (this.level > 0 && this.#endsRun(2, number)) this.level = 2;
+    else this.level = this.#endsRun(1, number) ? 1 : 0;
     this.#sum += number;
     for (const starts of this.#starts.slice(0, this.level)) starts.add(toCents(this.#sum));
+  }
+
+  #endsRun(level: number, number: number): boolean {
+    const start = toCents(this.#sum - level * number);
+    // A spreadsheet shows rounded amounts, but adds up the unrounded ones.
+    const errors = Number.isInteger(this.#sum) ? [0] : [0, -1, 1, -2, 2];
+    return number !== 0 && errors.some((error) => this.#starts[level - 1]!.has(start + error));
   }
 }
 
@@ -129,6 +136,8 @@ export class TotalTest {
   /** The rows other than the totals that have a label. */
   readonly #ofDetails = new Sums();
   readonly #subtotals: readonly Subtotals[];
+  /** The rows such as `North,,30` for the suspect `,,105`, which ROLLUP writes in any order. */
+  readonly #ofGaps = new Sums();
   /** The rows since the last total or header. */
   #ofRun = new Sums();
   #isBelowSuspect = false;
@@ -218,6 +227,9 @@ export class TotalTest {
       (this.#ofRun.terms[each] ?? 0) > 1 && isClose(this.#ofRun.values[each], number ?? 0, 0);
     const isTotal = kind === 'term' || (kind === 'words' && numbers.some(addsUp));
     this.#hasDividers ||= kind === 'term';
+    const sharesGap = (field: string, each: number): boolean =>
+      each > 0 && this.#isNull(field) && this.#isNull(this.#suspect[each] ?? '');
+    if (kind === undefined && fields.some(sharesGap)) this.#ofGaps.add(numbers);
     this.#ofAll.add(numbers);
     for (const [each, subtotals] of this.#subtotals.entries()) subtotals.add(numbers[each]);
     if (kind === undefined)
@@ -237,14 +249,18 @@ export class TotalTest {
     if (this.#isCategory && !isGrandTotal) return null;
     const all = this.#ofAll;
     const multiples = MULTIPLES.filter((times) => all.rows > 3 && this.#holds(all, times));
-    // Between rows that only may be subtotals, a sum is more often chance.
+    // Each level of subtotals repeats the sum once.
+    const hasRealSubtotals = multiples.some(
+      (times) => this.#holds(all, times, times - 1) || this.#holds(this.#ofGaps),
+    );
+    // The sum of only some rows is evidence if labels or headers set those rows apart.
     const isGrouped =
       this.#hasDividers ||
       (this.#ofRun.rows === 0 && !this.#hasRowsBelow) ||
       label.kind === 'words';
     const holdsAny =
       (isGrandTotal && isGrouped) ||
-      multiples.some((times) => this.#holds(all, times, times - 1)) ||
+      hasRealSubtotals ||
       this.#holds(all) ||
       (isGrouped && !this.#hasRowsBelow && this.#holds(this.#ofRun));
     if (label.kind !== 'term' && !holdsAny) return null;
@@ -287,6 +303,10 @@ export class TotalTest {
         isClose(values[at], times * this.#amounts[at]!, rounding)
       );
     });
+  }
+
+  #isNull(field: string): boolean {
+    return isBlankField(field) || this.#nulls.includes(field);
   }
 
   #readNumber(field = ''): number | undefined {

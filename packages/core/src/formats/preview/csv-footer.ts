@@ -26,7 +26,7 @@ export interface Footer {
   readonly records: readonly Fields[];
   /** The `footerLines` that skips the footer. */
   readonly lineCount: number;
-  readonly kind: 'proven total' | 'likely total' | 'remark';
+  readonly kind: 'proven total' | 'likely total' | 'remark' | 'trailer';
 }
 
 /** Returns null if the file ends with a row, or its end was not read. */
@@ -57,6 +57,10 @@ export function findFooter(file: CsvFile, rows: readonly Fields[]): Footer | nul
       mayDropData = true;
       continue;
     }
+    // The trailer `T,300,47850` would be read as a row, if `relaxColumnCount` were set for it.
+    const isOnlyShortRow = fields.length < width && above.every(({ length }) => length === width);
+    if (records.length === 1 && fields.length > 1 && isOnlyShortRow)
+      return { ...footer, kind: 'trailer' };
     if (!hasOnlyFirstField(fields) || !/\p{L}/u.test(text)) break;
     // `Source: us,` may be a row with an empty field, so it counts only below a total.
     mayDropData ||=
@@ -146,6 +150,6 @@ export function planFooters(
     const note = `${subject}, ${example}, is a total. ${option} ${effect}, so remove it for files without a total.`;
     return { options: { footerLines: lineCount }, notes: [note] };
   }
-  const note = `${subject}, ${example}, looks like a ${kind === 'remark' ? 'remark' : 'total'}, so the types were guessed without it. If it is not data, add ${option}, which ${effect}.`;
+  const note = `${subject}, ${example}, looks like a ${kind.endsWith('total') ? 'total' : kind}, so the types were guessed without it. If it is not data, add ${option}, which ${effect}.`;
   return { options: {}, notes: [note] };
 }

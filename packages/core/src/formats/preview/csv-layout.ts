@@ -229,14 +229,6 @@ function allowShortRows(layout: Layout): Layout {
   // A line without any delimiter is more likely prose than a row.
   const areShort = uneven.every(({ length, expected }) => length > 1 && length < expected);
   if (!layout.header || uneven.length === 0 || !areShort) return layout;
-  const aboveLast = layout.tables.map((table) =>
-    table.excerpt.isWhole ? { ...table, rows: table.rows.slice(0, -1) } : table,
-  );
-  if (findUnevenRows(aboveLast).length === 0) {
-    const note =
-      'Only the last line is short, as a trailer is. If it is not data, add `footerLines: 1`, which skips the last line of every file.';
-    return { ...layout, notes: [...layout.notes, note] };
-  }
   return {
     ...layout,
     dialect: { ...layout.dialect, relaxColumnCount: true },

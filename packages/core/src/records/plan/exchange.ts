@@ -44,7 +44,7 @@ export interface TaskInstructions {
    * updated table. The program then gets passes that search for those files.
    */
   readonly searchedInput?: string | undefined;
-  /** The same for an `--update` without that search, if the plan depends on it. */
+  /** The input that is the table of an `--update` without a search, if the plan depends on it. */
   readonly updatedInput?: string | undefined;
   /**
    * For a trial, the pass that tries to store one side of a join for a broadcast: the size at which

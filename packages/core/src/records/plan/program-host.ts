@@ -52,7 +52,7 @@ export interface ProgramHost {
    * updated table.
    */
   readonly searchedInput?: string | undefined;
-  /** As in `TaskInstructions`. */
+  /** The input that is the table of an `--update` without a search. */
   readonly updatedInput?: string | undefined;
   /**
    * The name of the only member of `outputs()` to compile. Ignored if the program has no such

@@ -137,7 +137,7 @@ export interface UpdateFacts {
   readonly input: string;
   /** Why every file must be rewritten, or null if a search can find the changed ones. */
   readonly obstacle: string | null;
-  /** True if the program adds the rows of a feed whose key the table lacks, or has just lost. */
+  /** True if the program adds a feed's rows by key, after an `antiJoin` or a `deleteMatching`. */
   readonly insertsByKey?: boolean;
 }
 

@@ -1,5 +1,6 @@
 // Warns of an input whose files may not have arrived. A run on such an input would publish a total
 // of 0, for example, so the warning is a stop.
+import { posix } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { createWarning, plural, type ProgramOutline, type Warning } from '@lisping/core';
 import {
@@ -23,7 +24,8 @@ interface InputFiles {
 }
 
 /** The part of a task of Hadoop, Spark or Hive, such as `part-00001` or `000001_0`. */
-const TASK_PART = /(?:^|\/)(?:part-(?:[mr]-)?\d{5}(?!\d)|\d{6}_\d+)[^/]*$/;
+const TASK_PART = /(?:^|\/)(?:part-(?:[mr]-)?\d{5}(?!\d)|0\d{5}_\d+)[^/]*$/;
+const DATA_EXTENSIONS = ['.csv', '.tsv', '.txt', '.json', '.parquet', '.orc', '.avro'];
 /** `gzip FILE` also stores the name of the file. */
 const NAMED_GZIP_BYTES_MAX = EMPTY_GZIP_BYTES + 256;
 
@@ -103,9 +105,16 @@ export async function findEmptyFiles(
   files: readonly FileRef[],
   fileSystems: FileSystems,
 ): Promise<Set<string>> {
+  // Beside `eu.csv`, a file such as `eu.csv.done` or `READY` is a marker, and was never data.
+  const filled = new Set(files.filter(({ size }) => size > 0).map(extensionOf));
+  const isMarker = (file: FileRef): boolean =>
+    filled.size > 0 &&
+    !filled.has(extensionOf(file)) &&
+    !DATA_EXTENSIONS.includes(extensionOf(file));
   const suspects = files.filter(
     (file) =>
       mayBeEmpty(file) &&
+      (file.version === '' || !isMarker(file)) &&
       file.base?.table === undefined &&
       !TASK_PART.test(file.path) &&
       !fileSystems.memory.holds(file),
@@ -116,6 +125,10 @@ export async function findEmptyFiles(
     return isEmpty && !(await areComplete([file], fileSystems));
   });
   return new Set(suspects.filter((_, at) => areFailed[at]).map(({ path }) => path));
+}
+
+function extensionOf({ path }: FileRef): string {
+  return posix.extname(path.replace(/\.gz$/, '')).toLowerCase();
 }
 
 function mayBeEmpty({ path, size }: FileRef): boolean {
@@ -131,7 +144,7 @@ function isEmptyGzip(bytes: Uint8Array): boolean {
 }
 
 /**
- * Warns of each input that has such a file. Its other files still give rows, so the result would
+ * Warns of each input that has one of the `emptyFiles`. Its other files still give rows, so the result would
  * look complete. `isKnown` can leave out the streams, whose size is not known yet.
  */
 export function emptyFileWarnings(

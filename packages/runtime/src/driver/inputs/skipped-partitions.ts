@@ -65,7 +65,7 @@ export class InputJudge {
   readonly accepted: Set<string> = new Set();
   /** The directories that the filters reject. */
   readonly rejected: InputDirectory[] = [];
-  /** The paths of those that they reject, and that the plan needs nevertheless. */
+  /** The paths of the directories that the filters reject, and that the plan reads anyway. */
   readonly unwanted: string[] = [];
   /** All partitions that the filters were asked about. */
   readonly judged: InputDirectory[] = [];

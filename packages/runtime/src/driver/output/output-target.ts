@@ -58,7 +58,7 @@ import { isLakeScan } from '../inputs/table-inputs.ts';
 import {
   ChangedFiles,
   chooseSearch,
-  compileForUpdate,
+  restartWithUpdatedInput,
   updateOfMembersError,
   type UpdateSummary,
 } from './update.ts';
@@ -390,7 +390,7 @@ async function planLakeTable(table: TableOutput, context: PlanContext): Promise<
 
   const { input, obstacle } = chooseSearch(program, listKeptInputs(carried), inputs, settings);
   if (obstacle !== null) {
-    compileForUpdate(program, tableInputs, settings);
+    restartWithUpdatedInput(program, tableInputs, settings);
     return { ...plan, update: { rewritesAll: true, reason: obstacle } };
   }
   const changedFiles = new ChangedFiles(
@@ -421,7 +421,7 @@ async function planDirectory(
     createCommitter: () => committer,
   };
   if (mode.kind !== 'update') return plan;
-  compileForUpdate(program, ownInputs, settings);
+  restartWithUpdatedInput(program, ownInputs, settings);
   const format = program.passes.find(
     ({ destination }) => destination.kind === 'output',
   )?.fileFormat;

@@ -51,7 +51,7 @@ export function updateOfMembersError(): LispingError {
  * Restarts a run that has no search, if its tasks must know which input is the table, to refuse a
  * null in the key of a new row.
  */
-export function compileForUpdate(
+export function restartWithUpdatedInput(
   { facts }: ProgramOutline,
   tableInputs: readonly string[],
   { parameters }: RunSettings,

@@ -124,7 +124,11 @@ function mayLackInput({ inputs }: RunRequest, warnings: readonly Warning[]): boo
     severity === 'stop' &&
     variant !== 'file' &&
     ['LISPING_W_EMPTY_INPUT', 'LISPING_W_INPUT_SKIPPED'].includes(code);
-  return listFailedExports(inputs).length > 0 || warnings.some(isLate);
+  // A user who allows files without a header has said that they are complete.
+  const complete = emptyFileWarnings(inputs).map(({ input = '' }) => input);
+  return (
+    listFailedExports(inputs).some((name) => !complete.includes(name)) || warnings.some(isLate)
+  );
 }
 
 function applyPolicy(warnings: readonly Warning[], { settings, publishes }: RunRequest): void {

@@ -30,6 +30,8 @@ export interface PartitionLevel {
   readonly name: string;
   /** The type of the values, for errors. */
   readonly type: string;
+  /** True if other readers of the table would fail at a null. */
+  readonly isRequired?: boolean;
   /** Stands for a value in hints. [default: `VALUE`] */
   readonly example?: string;
   /**
@@ -84,6 +86,11 @@ export function formatPartition(
   return childOf(directory, names.join('/'));
 }
 
+/** Returns the name that an empty partition has come from: its values without the last nulls. */
+export function withoutLastNulls(values: PartitionValues): PartitionValues {
+  return values.slice(0, Math.max(1, values.findLastIndex((value) => value !== null) + 1));
+}
+
 /** Returns the values of the innermost partitions that an output has. */
 type ListExisting = (output: Partitioning) => readonly PartitionValues[];
 
@@ -100,6 +107,7 @@ export class NamedPartitions {
   /** The names without a range, as the user has spelled them. */
   readonly paths: string[] = [];
   readonly #outputs: readonly Partitioning[];
+  readonly #listExisting: ListExisting;
   readonly #keys = new Set<string>();
   readonly #singles: (Name & { readonly selectors: PartitionValues })[] = [];
   /** The names with a range in at least one level. */
@@ -117,6 +125,7 @@ export class NamedPartitions {
     listExisting: ListExisting = () => [],
   ) {
     this.#outputs = outputs;
+    this.#listExisting = listExisting;
     for (const name of names) this.#add(name.replace(/\/+$/, ''), listExisting);
   }
 
@@ -157,18 +166,35 @@ export class NamedPartitions {
 
   /**
    * Lists the partitions of one output that are named without a range, and hold none of these
-   * files. A column that a name leaves out is null. The paths are relative to `directory`.
+   * files. The paths are relative to `directory`.
    */
   listEmpty(directory: string, files: readonly string[], alphabet?: 'ascii' | 'unicode'): string[] {
     const filled = this.#keysOf(files);
     const paths = this.#singles
       .filter(({ output }) => output.directory === directory)
       .filter(({ selectors }) => !filled.has(keyOf(directory, selectors)))
-      .map(({ output, selectors }) => {
-        const values = output.levels.map((_, depth) => selectors[depth] ?? null);
-        return formatPartition(values, { ...output, directory: '' }, alphabet);
+      .flatMap(({ output, selectors }) => {
+        const values = this.#complete(selectors, output);
+        return values ? formatPartition(values, { ...output, directory: '' }, alphabet) : [];
       });
     return [...new Set(paths)];
+  }
+
+  /**
+   * Fills the levels that a name leaves out with null. A required level gets the least value that
+   * the table has there instead. The result is null if the table has none.
+   */
+  #complete(named: PartitionValues, output: Partitioning): PartitionValues | null {
+    const values = [...named];
+    for (const { isRequired = false } of output.levels.slice(named.length)) {
+      const existing = isRequired ? this.#listExisting(output) : [];
+      const [least = null] = existing
+        .flatMap((each) => each[values.length] ?? [])
+        .sort(compareStrings);
+      if (isRequired && least === null) return null;
+      values.push(least);
+    }
+    return values;
   }
 
   /** Yields the paths of the partitions in the ranges that hold none of these files. */

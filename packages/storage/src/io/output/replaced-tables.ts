@@ -10,7 +10,12 @@ import {
   type StagedFile,
 } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';
-import { NamedPartitions } from '../load-rules/named-partitions.ts';
+import {
+  formatPartition,
+  NamedPartitions,
+  withoutLastNulls,
+  type PartitionValues,
+} from '../load-rules/named-partitions.ts';
 import type { MeasuredFile, ReplacedTable } from '../load-rules/shrink.ts';
 import type { MemberPartitions } from '../load-rules/stale-partitions.ts';
 import { holdsRows } from '../load-rules/stops.ts';
@@ -113,9 +118,19 @@ export async function findEmptyPartitions(
     }));
     return !(await holdsRows(counted));
   });
-  const paths = byPartition.filter((_, at) => areEmpty[at]).map(([path]) => path);
-  if (paths.length === 0) return null;
-  return new NamedPartitions(paths, [partitioning], () => parsePartitions(paths, partitioning));
+  const valuesOf = (isEmpty: boolean): PartitionValues[] =>
+    parsePartitions(
+      byPartition.filter((_, at) => areEmpty[at] === isEmpty).map(([path]) => path),
+      partitioning,
+    );
+  // The empty `day=2/shop=null` stands for all of `day=2`, so it ends once that day has rows.
+  const filled = valuesOf(false);
+  const names = valuesOf(true)
+    .map(withoutLastNulls)
+    .filter((name) => !filled.some((values) => name.every((value, at) => value === values[at])));
+  if (names.length === 0) return null;
+  const paths = names.map((name) => formatPartition(name, partitioning));
+  return new NamedPartitions(paths, [partitioning], () => names);
 }
 
 /** Returns a test for the text files that have no content, or only the header of an empty day. */

@@ -62,11 +62,9 @@ export function prepareCommit(
       // The log has values of the rows. The oldest commits may have been cleaned up.
       const count = Math.min(version, SAMPLED_COMMITS);
       const older = Array.from({ length: count }, (_, at) => version - count + at);
-      await restrictLike(
-        files,
-        location,
-        older.map((each) => commitLocation(snapshot.root, each)),
-      );
+      const locations = older.map((each) => commitLocation(snapshot.root, each));
+      // The commit has taken effect, so a lost request must not fail the run.
+      await restrictLike(files, location, locations).catch(() => undefined);
       return await writeCheckpointIfDue(files, snapshot, version);
     },
   };

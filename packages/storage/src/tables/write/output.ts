@@ -274,6 +274,7 @@ export class TableOutput {
       table.writer('add').partitions,
       this.#options.member,
       table.files,
+      table.columns,
     );
     replacement.assertAllowed(table);
     // Creating this writer throws if the table forbids removing files, so an overwrite fails before

@@ -8,7 +8,7 @@
 //   --overwrite-partitions all        removes all files
 //
 // The rules for these flags are in `@lisping/storage/io`, since plain directories follow them too.
-import { assert } from '@lisping/core';
+import { assert, type TableColumn } from '@lisping/core';
 import { DEFAULT_PARTITION } from '@lisping/core/formats/partitions';
 import {
   assertMayChange,
@@ -17,6 +17,7 @@ import {
   keepsPartitions,
   NamedPartitions,
   partitionForm,
+  withoutLastNulls,
   type PartitionChanges,
   type PartitionFile,
   type Partitioning,
@@ -72,7 +73,7 @@ export class Replacement {
 
   /**
    * `name` is the output as the user has named it, and `member` its name in `outputs()`. `existing`
-   * are the files of the table.
+   * are the files of the table, and `columns` its columns.
    *
    * @throws `LISPING_E_USAGE` if a named partition is invalid.
    */
@@ -82,10 +83,18 @@ export class Replacement {
     fields: readonly TypedPartitionField[],
     member = '',
     existing: readonly InPartition[] = [],
+    columns: readonly TableColumn[] = [],
   ) {
     this.#name = name;
     this.#mode = mode;
-    this.partitioning = { directory: member, levels: fields.map(toLevel) };
+    const required = new Set(
+      columns.filter((each) => !each.isNullable).map(({ name: each }) => each),
+    );
+    const levels = fields.map((field) => ({
+      ...toLevel(field),
+      isRequired: required.has(field.column),
+    }));
+    this.partitioning = { directory: member, levels };
     this.named =
       mode.kind === 'replace-named'
         ? new NamedPartitions(mode.partitions, [this.partitioning], () => partitionsOf(existing))
@@ -170,17 +179,10 @@ export class Replacement {
   /** Returns the files of a version that a commit of `added` removes. */
   removedFiles(table: LakeTable, added: readonly InPartition[]): readonly DataFile[] {
     const files = this.removableFiles(table);
-    const written = new Set(added.map(partitionKeyOf));
-    if (this.#mode.kind === 'update' && this.hasPartitions) {
-      // The record of an empty day stays, until the update gives the day rows or changes some.
-      const withRows = files.filter((file) => file.partition === null || !file.isEmpty());
-      const changed = written.union(new Set(withRows.map(partitionKeyOf)));
-      const removed = new Set(withRows);
-      return table.files.filter(
-        (file) => removed.has(file) || (changed.has(partitionKeyOf(file)) && file.isEmpty()),
-      );
-    }
+    if (this.#mode.kind === 'update' && this.hasPartitions)
+      return removeWithEmptyDays(table, files, added);
     if (this.#removal.kind !== 'written-partitions') return files;
+    const written = new Set(added.map(partitionKeyOf));
     return files.filter((file) => written.has(partitionKeyOf(file)));
   }
 
@@ -210,6 +212,26 @@ export class Replacement {
       new Set(files.map(partitionKeyOf)).size - new Set(removed.map(partitionKeyOf)).size;
     return countChanges(removed.map(describe), added.map(describe), keptPartitions);
   }
+}
+
+/**
+ * Returns the files that an update removes, given those that it may. The file of an empty day stays
+ * until the update adds or removes rows of that day.
+ */
+function removeWithEmptyDays(
+  table: LakeTable,
+  removable: readonly DataFile[],
+  added: readonly InPartition[],
+): DataFile[] {
+  const withRows = new Set(removable.filter((file) => file.partition === null || !file.isEmpty()));
+  const changed = partitionsOf([...added, ...withRows]);
+  const isChanged = (day: PartitionValues): boolean =>
+    changed.some((values) => day.every((value, at) => value === values[at]));
+  return table.files.filter(
+    (file) =>
+      withRows.has(file) ||
+      (file.partition !== null && file.isEmpty() && isChanged(withoutLastNulls(file.partition))),
+  );
 }
 
 function toLevel({ name, transform, type }: TypedPartitionField): PartitionLevel {

@@ -76,7 +76,7 @@ function refusingNull(operator: Operator, get: Getter): Getter {
   return (row) => {
     const key = get(row);
     if (!hasNull(key)) return key;
-    const message = `The update cannot add a row whose key in ${operator.name}() has a null: ${showRow(key)}`;
+    const message = `The update cannot add a row whose key has a null: ${showRow(key)}`;
     throw operator.error('LISPING_E_KEY', message, NULL_HINT);
   };
 }
