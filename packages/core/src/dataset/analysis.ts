@@ -26,12 +26,13 @@ import type { Node, Plan } from './logical/nodes.ts';
 import { mayShareInstance } from './logical/stateless.ts';
 import { nodesOf } from './logical/traverse.ts';
 import type { Headers } from './logical/written-columns.ts';
+import { listComparedColumns } from './operators/range-probe.ts';
 
 export interface Analysis extends FunctionAnalyzer {
   /** As in `ProgramFacts`. */
   readonly mayShareInstance: boolean;
-  /** In a task: the name of a constant of a filter that has another value than on the client. */
-  readonly otherConstant?: string | undefined;
+  /** In a task: returns the name of a filter's constant that has another value on the client. */
+  readonly findOtherConstant?: () => string | undefined;
   /** The answers so far. */
   readonly recording: Recording;
 }
@@ -172,22 +173,21 @@ function replay(plan: Plan, recording: Recording, host: ProgramHost): Analysis {
   if (shape !== recording.shape || !hasSameFunctions) throw otherProgramError();
   const nextProjection = answerInOrder(recording.answers);
   // A constant that this bundle lacks has been inlined, and so is the same everywhere.
-  const [other] = indexes
-    .entries()
-    .flatMap(([f, index]) =>
-      (recording.filters[index]?.captured ?? []).filter(
-        ({ path, digest }) => (host.digestCaptured?.(f, path) ?? digest) !== digest,
-      ),
-    );
+  const findOther = (f: object): string | undefined =>
+    recording.filters[indexes.get(f) ?? -1]?.captured?.find(
+      ({ path, digest }) => (host.digestCaptured?.(f, path) ?? digest) !== digest,
+    )?.name;
   return {
     mayShareInstance: recording.mayShareInstance === true,
     projectionOf: () => toProjection(nextProjection()),
     mayUseContext: answerInOrder(recording.usesContext),
     assignsOutside: answerInOrder(recording.assignments),
-    otherConstant: other?.name,
+    findOtherConstant: () => indexes.keys().map(findOther).find(Boolean),
     analyzeFilter(f) {
       const found = recording.filters[indexes.get(f) ?? -1];
-      return other === undefined && found?.captured !== null ? found : undefined;
+      if (!found?.captured) return undefined;
+      // The digest of a long list takes time, and such a list is not among the comparisons.
+      return listComparedColumns(found.condition).length > 0 && findOther(f) ? undefined : found;
     },
     analyzeMap: (f) => recording.maps[indexes.get(f) ?? -1],
     recording,

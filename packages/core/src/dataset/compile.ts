@@ -343,7 +343,7 @@ class Linker {
       host: this.#host,
       codec: this.#codec,
       isOptimized: this.#analysis !== null,
-      otherConstant: this.#analysis?.otherConstant,
+      findOtherConstant: this.#analysis?.findOtherConstant,
       sideFileOf,
       isMeasured,
       isCounted,

@@ -6,7 +6,7 @@ import { csv, hive, jsonLines, orc, parquet } from '@lisping/core/formats';
 import { encodeDeletedRows } from '@lisping/core/formats/tables';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { fromRows, outputs, read, tryRead, type Dataset } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 import { runOnTable } from './support/run-on-table.ts';
@@ -211,6 +211,15 @@ test.each([
   const steps = [filterFrom(body)];
   const { answer } = await run('own', steps, { optimize: false });
   expect(await run('own', steps, { optimize: true })).toEqual({ answer, skipped });
+});
+
+test('a task in another time zone does not skip by a time that the client has computed', async () => {
+  const steps = [filterFrom('return (row) => row.id === new Date(0).getHours()')];
+  vi.stubEnv('TZ', 'Asia/Tokyo');
+  const running = run('own', steps, { optimize: true });
+  vi.stubEnv('TZ', 'UTC');
+  expect((await running).answer).toEqual((await run('own', steps, { optimize: false })).answer);
+  vi.unstubAllEnvs();
 });
 
 test.each<[Source, number]>([

@@ -76,7 +76,7 @@ export interface JobOptions extends TaskOptions, CountingOptions {
   /** False with `--no-optimize`. */
   readonly isOptimized: boolean;
   /** As in `Analysis`. */
-  readonly otherConstant: string | undefined;
+  readonly findOtherConstant: (() => string | undefined) | undefined;
   /**
    * Returns true if a join may broadcast the output of `pass` directly. The pass must then measure
    * its rows.
@@ -306,7 +306,7 @@ class JobBuilder {
       readsRows: node === null,
       source: node?.kind === 'rows' ? node.rows : null,
       mapSetup: (context) => {
-        assertSameConstants(this.#options.otherConstant, context);
+        assertSameConstants(this.#options.findOtherConstant, context);
         records = 0;
         dropped = 0;
         this.#rows.beginTask();

@@ -277,8 +277,12 @@ function statefulFilterError({ call }: FilterNode, column: string): Error {
 }
 
 /** Fails a task whose filter may want the rows of files that the driver has skipped. */
-export function assertSameConstants(otherConstant: string | undefined, context: Context): void {
-  if (otherConstant === undefined || instructionsOf(context).needsSameConstants !== true) return;
+export function assertSameConstants(
+  find: (() => string | undefined) | undefined,
+  context: Context,
+): void {
+  const otherConstant = instructionsOf(context).needsSameConstants ? find?.() : undefined;
+  if (otherConstant === undefined) return;
   const message = `The client has skipped files for a filter that uses "${otherConstant}", which has another value in a task`;
   const hint = 'Compute the value in the same way on every machine, or pass it with --param.';
   throw new LispingError('LISPING_E_JOB_SHAPE', message, { hint });

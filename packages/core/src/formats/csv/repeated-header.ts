@@ -1,6 +1,5 @@
 // Recognizes the headers within a file that was joined from several. Each of those files may have
 // started with a byte order mark.
-import { compareStrings } from '@lisping/core';
 import type { FoundHeader } from './header.ts';
 import { textOfRow } from './parser.ts';
 import type { CsvFields } from './rows.ts';
@@ -17,15 +16,13 @@ export function hasNames(fields: readonly string[], names: readonly string[]): b
 
 /** Recognizes a header whose names are in another order, below which the columns are swapped. */
 export class ReorderedHeader {
-  /** In lower case. */
-  readonly #names: readonly string[];
-  readonly #sorted: string;
+  /** The position of each name, in lower case. */
+  readonly #positions: ReadonlyMap<string, number>;
   /** The number of bytes that each name has in UTF-8, or in an encoding of single bytes. */
   readonly #lengths: ReadonlySet<number>;
 
   constructor(names: readonly string[]) {
-    this.#names = names.map((name) => name.toLowerCase());
-    this.#sorted = JSON.stringify(this.#names.toSorted(compareStrings));
+    this.#positions = new Map(names.map((name, at) => [name.toLowerCase(), at]));
     this.#lengths = new Set(names.flatMap((name) => [name.length, Buffer.byteLength(name)]));
   }
 
@@ -35,17 +32,17 @@ export class ReorderedHeader {
       const length = row.end(at) - row.start(at) - (row.isQuoted(at) ? 2 : 0);
       if (!this.#lengths.has(length)) return false;
     }
-    return this.#names.includes(row.field(row.width - 1).toLowerCase());
+    return this.#positions.has(row.field(row.width - 1).toLowerCase());
   }
 
   matches(fields: readonly string[]): boolean {
-    const names = this.#names;
-    if (fields.length !== names.length || !names.includes(fields.at(-1)!.toLowerCase()))
-      return false;
-    const found = fields.map((field) => field.replace(BOM, '').toLowerCase());
-    return (
-      !hasNames(found, names) && JSON.stringify(found.toSorted(compareStrings)) === this.#sorted
-    );
+    const positions = this.#positions;
+    if (fields.length !== positions.size || !this.#lengths.has(fields.at(-1)!.length)) return false;
+    const find = (field: string): number =>
+      positions.get(field.replace(BOM, '').toLowerCase()) ?? -1;
+    if (fields.some((field) => find(field) < 0)) return false;
+    const found = fields.map(find);
+    return new Set(found).size === fields.length && found.some((position, at) => position !== at);
   }
 }
 

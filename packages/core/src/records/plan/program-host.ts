@@ -67,6 +67,7 @@ export interface ProgramHost {
   /**
    * Returns a digest of a value that the function `f` has captured, or undefined if its bundle does
    * not have that value. Each step of `path` is a property, or the key of a function's variable.
+   * An empty path stands for the time zone.
    */
   readonly digestCaptured?:
     ((f: object, path: readonly string[]) => string | undefined) | undefined;

@@ -54,6 +54,7 @@ export class Captures {
     if (variable === undefined || scope === undefined) {
       const isGlobal = variable === undefined && scope === undefined && name.name !== 'console';
       if (!isGlobal || !isStatelessGlobal(name.name, use)) return EFFECT;
+      if (name.name === 'Date') this.addTimeZone();
       return { ...ofConstant(Reflect.get(globalThis, name.name)), isBuiltIn: true };
     }
     const value = scope[name.name];
@@ -70,6 +71,11 @@ export class Captures {
     if (!isUnchangedData(variable, value, script, textOf(closure.f))) return EFFECT;
     if (isLiteral(name, script)) return ofConstant(value);
     return { ...ofConstant(value), onUse: (properties) => this.#add(name.name, paths, properties) };
+  }
+
+  /** A constant such as `new Date(2026, 2)` has another value in a task with another zone. */
+  addTimeZone(): void {
+    this.#add('the time zone', [[]], []);
   }
 
   /** Returns the paths at which a task finds a variable of a closure. */

@@ -49,6 +49,7 @@ const UNROLLED_ITEMS_MAX = 100;
 
 const IMPURE_SYNTAX = /^(This|Import|Await|Yield|Class|TaggedTemplate|Super|MetaProperty)/;
 const BOOLEAN_METHODS = /^(includes|has|startsWith|endsWith|test|some|every)$/;
+const LOCAL_TIME_METHODS = /^get(FullYear|Month|Da|Hours|Minutes|Timezone)|^to(Locale|Date|Time)/;
 const BOOLEAN_OPERATORS = /^([<>]=?|[=!]==?|in|instanceof)$/;
 
 const ROW: Value = {
@@ -360,6 +361,7 @@ class Interpreter {
       if (target.call !== undefined) return target.call(given);
       return target.isBuiltIn ? combine(given) : EFFECT;
     }
+    if (LOCAL_TIME_METHODS.test(method)) this.#captures.addTimeZone();
     const owner = this.#evaluate(callee.object, frame);
     if (owner.hasEffect && this.#readProperty(owner, method).isBuiltIn) return combine(given);
     // Data has no functions, so the method is a built-in one.

@@ -144,8 +144,8 @@ function isEmptyGzip(bytes: Uint8Array): boolean {
 }
 
 /**
- * Warns of each input that has one of the `emptyFiles`. Its other files still give rows, so the result would
- * look complete. `isKnown` can leave out the streams, whose size is not known yet.
+ * Warns of each input that has one of the `emptyFiles`. Its other files still give rows, so the
+ * result would look complete. `isKnown` can leave out the streams, whose size is not known yet.
  */
 export function emptyFileWarnings(
   { files, emptyFiles }: InputFiles,

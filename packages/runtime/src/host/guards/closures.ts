@@ -22,7 +22,7 @@ const PLACE = /^\d/;
 
 /** Implements `ProgramHost.digestCaptured`. */
 export function digestCaptured(f: object, path: readonly string[]): string | undefined {
-  let value: unknown = f;
+  let value: unknown = path.length === 0 ? listZoneOffsets() : f;
   for (const key of path) {
     const owner = Object(value) as object; // a primitive has its wrapper's properties
     if (typeof owner !== 'function') value = Reflect.get(owner, key);
@@ -31,6 +31,11 @@ export function digestCaptured(f: object, path: readonly string[]): string | und
     else return undefined;
   }
   return hash('sha256', JSON.stringify(value, toExactJson), 'base64');
+}
+
+/** Describes the time zone by its offset in each week of a year, since names have aliases. */
+function listZoneOffsets(): number[] {
+  return Array.from({ length: 53 }, (_, week) => new Date(2026, 0, 7 * week).getTimezoneOffset());
 }
 
 /** Keeps apart the values that JSON would confuse or refuse, such as 1n and 1, or two Sets. */

@@ -47,7 +47,7 @@ export async function restrictLike(
   location: string,
   older: readonly string[],
 ): Promise<void> {
-  // An object store has no modes, so the requests would be in vain.
+  // An object store has no modes, so the requests would be wasted.
   if (older.length === 0 || (isUrl(location) && !isHdfs(location))) return;
   const permissions = (await files.status(location))?.permissions;
   const sample = sampleFiles(
