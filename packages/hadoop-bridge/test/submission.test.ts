@@ -111,7 +111,7 @@ describe('a job that succeeds', () => {
     const cluster = await StubCluster.start({
       '/in/a b': 'x,y\n1,2\n3,4\n5,6\n',
       '/in/c.gz': gzipSync('y,x\n8,7\n'),
-      '/in/empty.gz': '',
+      '/in/part-00001.gz': '', // a task without rows writes no header
     });
     const columns = job({
       input: csv({ header: true, quotedNewlines: false }),

@@ -14,7 +14,7 @@ import type { Tree } from './tree.ts';
 
 const REGISTER = nameGuard('closure', '0');
 
-export const CLOSURE_DEFINITION: string = `${REGISTER}=(f,read)=>{if(typeof read==="function")(${HOOK}.closures??=new WeakMap).set(f,read);return f}`;
+export const CLOSURE_DEFINITION: string = `${REGISTER}=(f,read)=>{if(typeof read==="function")${HOOK}.closures.set(f,read);return f}`;
 
 /** Text around a node. */
 export interface Wrapping {

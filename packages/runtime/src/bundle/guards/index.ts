@@ -17,7 +17,7 @@ import { createLocator } from './locator.ts';
 import { planGuards } from './plan.ts';
 
 /** Until a host installs its functions, as when a test calls a helper, the guards do nothing. */
-const HOOK_DEFINITION = `${HOOK}=globalThis["${GUARD_HOOK}"]??={guards:{listener:null},modules:[]}`;
+const HOOK_DEFINITION = `${HOOK}=globalThis["${GUARD_HOOK}"]??={guards:{listener:null},modules:[],closures:new WeakMap}`;
 
 /** A test's expected rows and messages must not count as names that its program defines. */
 const TEST_FILE = /\.(test|spec)\.\w+$/;

@@ -11,7 +11,7 @@ import { findHook } from './site.ts';
 /** Returns the captured variables of a bundle's function, by the places of their declarations. */
 export function readClosure(f: object): Readonly<Record<string, unknown>> {
   try {
-    return findHook().closures?.get(f)?.() ?? {};
+    return findHook().closures.get(f)?.() ?? {};
   } catch {
     return {}; // a variable is declared after a `return`
   }

@@ -21,13 +21,13 @@ interface Hook {
   /** One for each module that has got its guards alone, without knowing the other modules. */
   readonly modules: readonly DefinedNames[];
   /** For each function of a bundle, a function that returns the variables that it has captured. */
-  readonly closures?: WeakMap<object, () => Readonly<Record<string, unknown>>>;
+  readonly closures: WeakMap<object, () => Readonly<Record<string, unknown>>>;
 }
 
 /** Returns the object that the guards call. A guarded module may have created it. */
 export function findHook(): Hook {
   if (!Reflect.has(globalThis, GUARD_HOOK))
-    Reflect.set(globalThis, GUARD_HOOK, { guards, modules: [] });
+    Reflect.set(globalThis, GUARD_HOOK, { guards, modules: [], closures: new WeakMap() });
   return Reflect.get(globalThis, GUARD_HOOK) as Hook; // only Lisping writes it
 }
 
