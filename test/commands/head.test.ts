@@ -35,7 +35,7 @@ const sandbox = useSandbox({
   'events.jsonl':
     '{"id":9007199254740993,"code":"12","tags":[],"any":1}\n{"id":1,"at":"2026-03-02T08:30:00Z","any":"x"}\n',
   'cut.jsonl': 'd":0}\n{"id":1}\n{"id":2}\n{"i\n{"id":3}\n',
-  'avro/a-empty': '',
+  'avro/000000_0': '', // a task without rows
   'avro/b': testdata('avro/sales-snappy.avro'),
   'words.seq': testdata('sequence-file/words-block-gzip.seq'),
   'hive/000000_0': '"a"\x01\x012016-01-15T23:30:00\x01x\x031\x02y\x03\\N\nb\x01c\n',
