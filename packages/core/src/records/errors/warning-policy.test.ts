@@ -56,7 +56,7 @@ test('the hint gives the remedy of several warnings once, and then the flag', ()
   const warnings = ['a', 'b'].map((input) =>
     createWarning('LISPING_W_EMPTY_INPUT', input, 'Fix it.'),
   );
-  const hint = 'Fix it. If this is expected, pass `--allow LISPING_W_EMPTY_INPUT`.';
+  const hint = 'Fix it. If this is expected, pass `--allow LISPING_W_EMPTY_INPUT.default`.';
   expect(() => enforceWarnings(warnings, { strict: false, allow: [] })).toThrow(
     expect.objectContaining({ hint }),
   );
