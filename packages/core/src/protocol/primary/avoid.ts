@@ -1,6 +1,6 @@
 /**
- * Maintains a task's avoid list: the replicas on which it has had trouble. The scheduler runs the
- * task on those only if no other replica is active.
+ * Maintains a task's avoid list: the replicas on which its attempts have failed. The scheduler runs
+ * the task on those only if no other replica is active.
  */
 import type { Microseconds, NodeId } from '../ids.ts';
 import { hasActiveReplica, isActive } from './attempts.ts';

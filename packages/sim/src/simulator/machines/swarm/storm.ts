@@ -58,7 +58,7 @@ const INGREDIENTS: readonly (readonly [draw: (storm: Storm) => BaseFault[], perc
   [partitions, 60],
   [brokenLinks, 25],
   [blockedMessages, 50],
-  [nodeTrouble, 25],
+  [nodeFailure, 25],
   [clockJumps, 30],
 ];
 
@@ -148,7 +148,7 @@ function crashesAtWrites(storm: Storm): BaseFault[] {
 }
 
 /** Pauses, slow computation or full disks. */
-function nodeTrouble(storm: Storm): BaseFault[] {
+function nodeFailure(storm: Storm): BaseFault[] {
   const { choices } = storm;
   const kind = choices.pick('pause', 'pause', 'slow', 'disk-full');
   return drawOutages(storm).map((outage) => {
