@@ -38,7 +38,12 @@ describe('an empty file beside another', () => {
     return run(feed, { input, output: newPath(), ...options });
   };
 
-  test.each([{ 'us.csv': '' }, { 'us.csv.gz': namedGzip }])('stops the run', async (files) => {
+  test.each([
+    { 'us.csv': '' },
+    { 'us.csv.gz': namedGzip },
+    { 'us.csv': '\uFEFF' },
+    { 'us.csv.gz': gzipSync('\uFEFF') },
+  ])('stops the run', async (files) => {
     await expect(load(files)).rejects.toMatchObject({
       message: expect.stringMatching(/us\.csv.* is empty/),
       hint: expect.stringContaining('--allow LISPING_W_EMPTY_INPUT.file'),

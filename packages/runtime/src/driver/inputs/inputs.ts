@@ -79,7 +79,7 @@ export interface ResolvedInputs {
    */
   readonly withoutBytes?: readonly string[];
   /** The result of `findEmptyFiles`, for each input whose format always has bytes. */
-  readonly emptyFiles?: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly emptyFiles?: ReadonlyMap<string, readonly FileRef[]>;
   /** The inputs with a missing path. See `OutputKind.duplicate`. */
   readonly archived?: readonly string[];
   /** Present if the only input is a directory that seems to hold other tables too. */
@@ -231,14 +231,14 @@ async function listEmptyFiles(
   byInput: FoundInputs['byInput'],
   { passes }: InputProgram,
   fileSystems: FileSystems,
-): Promise<Map<string, Set<string>>> {
-  const empty = new Map<string, Set<string>>();
+): Promise<Map<string, FileRef[]>> {
+  const empty = new Map<string, FileRef[]>();
   for (const [name, { files, unwanted = [] }] of byInput) {
     if (!listReaders(passes, name).some(({ alwaysHasBytes }) => alwaysHasBytes)) continue;
-    const paths = [...(await findEmptyFiles(files, fileSystems))];
+    const found = await findEmptyFiles(files, fileSystems);
     empty.set(
       name,
-      new Set(paths.filter((path) => !unwanted.some((each) => path.startsWith(each)))),
+      found.filter(({ path }) => !unwanted.some((each) => path.startsWith(each))),
     );
   }
   return empty;

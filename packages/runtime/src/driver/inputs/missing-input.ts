@@ -20,7 +20,7 @@ import type { InputRequest } from './input-request.ts';
 interface InputFiles {
   readonly files: ReadonlyMap<string, readonly FileRef[]>;
   readonly withoutBytes?: readonly string[];
-  readonly emptyFiles?: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly emptyFiles?: ReadonlyMap<string, readonly FileRef[]>;
 }
 
 /** The part of a task of Hadoop, Spark or Hive, such as `part-00001` or `000001_0`. */
@@ -28,6 +28,8 @@ const TASK_PART = /(?:^|\/)(?:part-(?:[mr]-)?\d{5}(?!\d)|0\d{5}_\d+)[^/]*$/;
 const DATA_EXTENSIONS = ['.csv', '.tsv', '.txt', '.json', '.parquet', '.orc', '.avro'];
 /** `gzip FILE` also stores the name of the file. */
 const NAMED_GZIP_BYTES_MAX = EMPTY_GZIP_BYTES + 256;
+/** In hexadecimal: no bytes, or only the byte order mark that tools on Windows write first. */
+const NO_CONTENT = ['', 'efbbbf', 'fffe', 'feff'];
 
 /**
  * Warns of each plain path that has no files. `globs` are the locations of these paths. A path may
@@ -98,13 +100,13 @@ export function failedExportWarnings(
 }
 
 /**
- * Returns the paths of the files that lack even the header of their format, and that nothing marks
- * as complete. A stream counts as such a file until it has been stored.
+ * Returns the files that lack even the header of their format, and that nothing marks as complete.
+ * It includes each stream, with the size 0, since its real size is not known until it is stored.
  */
 export async function findEmptyFiles(
   files: readonly FileRef[],
   fileSystems: FileSystems,
-): Promise<Set<string>> {
+): Promise<FileRef[]> {
   // Beside `eu.csv`, a file such as `eu.csv.done` or `READY` is a marker, and was never data.
   const filled = new Set(files.filter(({ size }) => size > 0).map(extensionOf));
   const isMarker = (file: FileRef): boolean =>
@@ -121,10 +123,10 @@ export async function findEmptyFiles(
   );
   const areFailed = await requestAll(suspects, async (file) => {
     if (file.version === '') return true;
-    const isEmpty = file.size === 0 || isEmptyGzip(await readAll(fileSystems, file));
+    const isEmpty = file.size === 0 || lacksContent(file, await readAll(fileSystems, file));
     return isEmpty && !(await areComplete([file], fileSystems));
   });
-  return new Set(suspects.filter((_, at) => areFailed[at]).map(({ path }) => path));
+  return suspects.filter((_, at) => areFailed[at]);
 }
 
 function extensionOf({ path }: FileRef): string {
@@ -132,12 +134,12 @@ function extensionOf({ path }: FileRef): string {
 }
 
 function mayBeEmpty({ path, size }: FileRef): boolean {
-  return size <= (path.endsWith('.gz') ? NAMED_GZIP_BYTES_MAX : 0);
+  return size <= (path.endsWith('.gz') ? NAMED_GZIP_BYTES_MAX : 3);
 }
 
-function isEmptyGzip(bytes: Uint8Array): boolean {
+function lacksContent({ path }: FileRef, bytes: Uint8Array): boolean {
   try {
-    return gunzipSync(bytes).length === 0;
+    return NO_CONTENT.includes((path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toHex());
   } catch {
     return false; // the reader reports a corrupt file
   }
@@ -145,15 +147,17 @@ function isEmptyGzip(bytes: Uint8Array): boolean {
 
 /**
  * Warns of each input that has one of the `emptyFiles`. Its other files still give rows, so the
- * result would look complete. `isKnown` can leave out the streams, whose size is not known yet.
+ * result would look complete. A stream that has grown by being stored is not empty. Before it is
+ * stored, `isKnown` must leave it out.
  */
 export function emptyFileWarnings(
   { files, emptyFiles }: InputFiles,
   isKnown: (file: FileRef) => boolean = () => true,
 ): Warning[] {
-  return [...(emptyFiles ?? [])].flatMap(([input, paths]) => {
+  return [...(emptyFiles ?? [])].flatMap(([input, empty]) => {
+    const sizes = new Map(empty.map(({ path, size }) => [path, size]));
     const [first, ...others] = (files.get(input) ?? []).filter(
-      (file) => paths.has(file.path) && mayBeEmpty(file) && isKnown(file),
+      (file) => sizes.get(file.path) === file.size && isKnown(file),
     );
     if (first === undefined) return [];
     const more =
