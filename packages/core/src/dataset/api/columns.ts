@@ -1,7 +1,9 @@
-// The `a` of `aggregate()` and the `w` of `window()`. Their methods only describe columns.
+// The `a` of `aggregate()`, whose methods only describe columns, and the checks that it shares with
+// the `w` of `window()`.
 import { isDecimal, isPlainObject, isStruct } from '@lisping/core';
 import { callError, type MethodCall } from '../logical/call.ts';
-import type { Aggregation, CustomFold, Order, WindowColumn } from '../logical/expressions.ts';
+import type { Order } from '../logical/expressions.ts';
+import type { Aggregation, CustomFold } from '../logical/aggregations.ts';
 import type { Aggregators } from './aggregate-types.ts';
 import {
   asCount,
@@ -11,10 +13,9 @@ import {
   asSelector,
   expectArgument,
 } from './arguments.ts';
-import { asFrame, FRAME_HINT } from './frames.ts';
-import type { WindowFunctions } from './window-types.ts';
+import { FRAME_HINT } from './frames.ts';
 
-type Methods<Names extends string, Column> = Record<Names, (...args: unknown[]) => Column>;
+export type Methods<Names extends string, Column> = Record<Names, (...args: unknown[]) => Column>;
 
 /**
  * Calls the function that the user passed to `aggregate()`, and returns its aggregations by column
@@ -30,22 +31,10 @@ export function asAggregations(
 }
 
 /**
- * Calls the function that the user passed to `window()`, and returns its window columns by name.
- */
-export function asWindowColumns(
-  call: MethodCall,
-  describe: unknown,
-  order: Order | undefined,
-): Record<string, WindowColumn> {
-  const wording = { example: '(w) => ({ n: w.rowNumber() })', column: 'window function' };
-  return describeColumns(call, describe, createWindowFunctions(call, order), wording);
-}
-
-/**
  * Calls `describe` with `methods`, and checks that it returns an object whose values those methods
  * created.
  */
-function describeColumns<Column>(
+export function describeColumns<Column>(
   call: MethodCall,
   describe: unknown,
   methods: Methods<string, Column>,
@@ -96,7 +85,7 @@ function isFrame(value: unknown): boolean {
   return isStruct(value) && ('rows' in value || 'range' in value);
 }
 
-function createAggregators(
+export function createAggregators(
   call: MethodCall,
   groupOrder: Order | undefined,
 ): Methods<keyof Aggregators<unknown, never>, Aggregation> {
@@ -143,46 +132,7 @@ function createAggregators(
   };
 }
 
-function createWindowFunctions(
-  call: MethodCall,
-  order: Order | undefined,
-): Methods<keyof WindowFunctions<unknown>, WindowColumn> {
-  const ofOtherRow =
-    (kind: 'lag' | 'lead') =>
-    (value: unknown, offset: unknown = 1): WindowColumn => ({
-      kind,
-      value: asSelector(call, value),
-      offset: asCount(call, offset),
-    });
-  const over = (aggregation: Aggregation, frame?: unknown): WindowColumn => ({
-    kind: 'aggregate',
-    aggregation,
-    frame: asFrame(call, frame, order),
-  });
-  return {
-    rowNumber: () => ({ kind: 'rowNumber' }),
-    rank: () => ({ kind: 'rank' }),
-    denseRank: () => ({ kind: 'denseRank' }),
-    lag: ofOtherRow('lag'),
-    lead: ofOtherRow('lead'),
-    fill: (value) => ({ kind: 'fill', value: asSelector(call, value) }),
-    sum: (value, zero) => over(asSum(call, value, zero)),
-    aggregate(describe, frame) {
-      const f = asFunction(call, describe, "a function such as `(a) => a.sum('n')` in aggregate()");
-      const wording = {
-        example: "(w) => ({ n: w.aggregate((a) => a.sum('n')) })",
-        column: 'aggregate',
-      };
-      const describeOne = (a: unknown): object => ({ 'w.aggregate()': f(a) });
-      const [aggregation] = Object.values(
-        describeColumns(call, describeOne, createAggregators(call, order), wording),
-      );
-      return over(aggregation!, frame);
-    },
-  };
-}
-
-function asSum(call: MethodCall, value: unknown, zero: unknown): Aggregation {
+export function asSum(call: MethodCall, value: unknown, zero: unknown): Aggregation {
   const isDecimalZero = isDecimal(zero) && zero.compare(0) === 0;
   expectArgument(
     call,

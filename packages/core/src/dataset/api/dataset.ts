@@ -3,25 +3,18 @@
 import {
   assertKnownOptions,
   declarations,
-  describeNonOutput,
   isInOutput,
-  isOutputFormat,
   PASS,
   PROGRAM,
   type CompiledPass,
   type DatasetProgram,
   type ProgramHost,
 } from '@lisping/core';
-import { isCsvWithoutColumns, jsonLines } from '@lisping/core/formats';
+import { jsonLines } from '@lisping/core/formats';
 import { compile, compileOnePass } from '../compile.ts';
 import { callError, currentCall, type MethodCall } from '../logical/call.ts';
-import {
-  isEmptyKey,
-  type Expectation,
-  type GroupBody,
-  type GroupKey,
-  type Order,
-} from '../logical/expressions.ts';
+import { isEmptyKey, type Expectation, type GroupKey, type Order } from '../logical/expressions.ts';
+import type { GroupBody } from '../logical/group-bodies.ts';
 import type { Join, JoinNode, Node, Plan, VariableNode } from '../logical/nodes.ts';
 import {
   asColumns,
@@ -36,10 +29,9 @@ import {
   asOptions,
   asOrder,
   asTimeColumns,
-  asPartitionColumns,
   expectArgument,
 } from './arguments.ts';
-import { asAggregations, asWindowColumns } from './columns.ts';
+import { asAggregations } from './columns.ts';
 import { createNotNullTest } from './not-null.ts';
 import { expecting, rejectionLimitOf, separate } from './rejections.ts';
 import {
@@ -49,6 +41,8 @@ import {
 } from './unused-expectations.ts';
 import type { Descending, OrderedKey } from './key-types.ts';
 import type { Dataset as TypedDataset, Output, RowsByName } from './types.ts';
+import { asWindowColumns } from './window-functions.ts';
+import { asWrite } from './write.ts';
 
 /**
  * Writes several results, which are called its members. Each goes to the subdirectory with its
@@ -399,20 +393,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   }
 
   write(format: unknown, options: { readonly partitionBy?: unknown } = {}): Outputs {
-    const call = currentCall('write');
-    if (!isOutputFormat(format)) {
-      const message = `write() expects an output format, got ${describeNonOutput(format)}`;
-      const hint = 'Use jsonLines(), csv(), parquet(), hive() or lines().';
-      throw callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
-    }
-    assertKnownOptions('write', options, { code: 'LISPING_E_JOB_SHAPE', names: ['partitionBy'] });
-    const partitionBy = asPartitionColumns(call, options.partitionBy);
-    const parent = this.#node;
-    // The columns of a header are found when the program is compiled. Any will do for this test.
-    const complete = isCsvWithoutColumns(format) ? format.withColumns(['column']) : format;
-    const stored = partitionBy.length > 0 ? format.without?.(partitionBy) : undefined;
-    (stored ?? complete).openOutput(); // throws if its options are not for output
-    return new Outputs([{ kind: 'write', call, parent, format, partitionBy, directory: '' }]);
+    return new Outputs([asWrite(currentCall('write'), this.#node, format, options)]);
   }
 
   /**

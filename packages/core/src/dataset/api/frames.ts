@@ -2,7 +2,8 @@
 import { isDecimal, isStruct, recordText } from '@lisping/core';
 import { readDuration, type Duration } from '@lisping/core/formats';
 import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
-import type { Order, RangeFrame, WindowFrame } from '../logical/expressions.ts';
+import type { Order } from '../logical/expressions.ts';
+import type { RangeFrame, WindowFrame } from '../logical/window-columns.ts';
 
 export const FRAME_HINT =
   "Pass a frame as in `w.aggregate((a) => a.mean('x'), { rows: 6 })`. The others are `{ range: { days: 6 } }`, `{ range: 100 }` and 'all'. A frame ends at its row, so to look ahead, sort by desc().";

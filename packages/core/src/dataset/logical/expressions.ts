@@ -1,5 +1,4 @@
 // The arguments of operators, as data. The user's functions are the only code in a plan.
-import type { Duration } from '@lisping/core/formats';
 import type { MethodCall } from './call.ts';
 
 /** A user-defined function of a row. The plan does not know its parameter types. */
@@ -46,77 +45,12 @@ export type JoinKey = Selector | readonly Selector[];
 /** The function of a `merge`. It returns the row that a change leaves, or null for none. */
 export type Resolve = (row: unknown, change: unknown) => unknown;
 
-/** The user's functions in `a.fold()`. */
-export interface CustomFold {
-  readonly start: () => unknown;
-  readonly add: (total: unknown, row: unknown) => unknown;
-  readonly merge: (left: unknown, right: unknown) => unknown;
-}
-
-/** One column of an `aggregate`, such as `a.sum('price')`. */
-export type Aggregation =
-  /** A column counts where it is not null, and a function where it is true. */
-  | { readonly kind: 'count'; readonly where: Selector | null }
-  /** With `isDecimal`, the user has passed `decimal(0)`, so even an empty sum is a Decimal. */
-  | { readonly kind: 'sum'; readonly value: Selector; readonly isDecimal: boolean }
-  | { readonly kind: 'min' | 'max' | 'stddev'; readonly value: Selector }
-  /** `order` is that of the group's rows. Without one, the values themselves are sorted. */
-  | { readonly kind: 'collect'; readonly value: Selector; readonly order: Order | null }
-  /** With `places`, the mean is a Decimal. */
-  | { readonly kind: 'mean'; readonly value: Selector; readonly places: number | null }
-  | { readonly kind: 'countDistinct' | 'approxCountDistinct'; readonly value: Selector }
-  | { readonly kind: 'quantile' | 'approxQuantile'; readonly value: Selector; readonly q: number }
-  | { readonly kind: 'first'; readonly n: number; readonly order: Order }
-  /**
-   * `fold` is bound to the user's object, which hides its source. `unbound` has the functions as
-   * they were passed.
-   */
-  | { readonly kind: 'fold'; readonly fold: CustomFold; readonly unbound: CustomFold };
-
-/** One column of a `window`, such as `w.lag('day')`. */
-export type WindowColumn =
-  | { readonly kind: 'rowNumber' | 'rank' | 'denseRank'; readonly value?: never }
-  | { readonly kind: 'lag' | 'lead'; readonly value: Selector; readonly offset: number }
-  | { readonly kind: 'fill'; readonly value: Selector }
-  | { readonly kind: 'aggregate'; readonly aggregation: Aggregation; readonly frame: WindowFrame };
-
-/** The rows of its group that a window column aggregates for a row. */
-export type WindowFrame =
-  | { readonly kind: 'all' }
-  /** The rows up to this one. With `hasTies`, also the later rows that have its sort key. */
-  | { readonly kind: 'soFar'; readonly hasTies: boolean }
-  | { readonly kind: 'rows'; readonly preceding: number }
-  | RangeFrame;
-
-export interface RangeFrame {
-  readonly kind: 'range';
-  readonly key: SortColumn;
-  /** A duration, or the text of a number, which keeps a bigint or a Decimal exact. */
-  readonly width: Duration | string;
-}
-
 /** The columns of a lookup as of a time. `at` belongs to the row, and the others to its match. */
 export interface AsOf {
   readonly at: string;
   readonly from: string;
   readonly until: string | null;
 }
-
-export type GroupFunction = (key: unknown, rows: Iterable<unknown>, context: unknown) => unknown;
-
-/**
- * The operation applied to the rows of each sorted group: `flatMapGroups`, `limit`, `window` or
- * `expectUnique`.
- */
-export type GroupBody =
-  | { readonly kind: 'function'; readonly f: GroupFunction }
-  /**
-   * `warnOfTiedChanges` sets `changeIndex` if the rows become the changes of a merge. It is the
-   * position of this limit in `ProgramFacts.changeColumns`.
-   */
-  | { readonly kind: 'limit'; readonly n: number; readonly changeIndex?: number }
-  | { readonly kind: 'duplicates' }
-  | { readonly kind: 'window'; readonly columns: Readonly<Record<string, WindowColumn>> };
 
 interface BaseExpectation<Kind extends string> {
   readonly kind: Kind;

@@ -5,7 +5,8 @@
 // order before `f` runs.
 import { createWarning, type Warning } from '@lisping/core';
 import { describeNode, describeOrder } from './describe.ts';
-import type { Aggregation, Order } from './expressions.ts';
+import type { Order } from './expressions.ts';
+import type { Aggregation } from './aggregations.ts';
 import type { Node, Plan } from './nodes.ts';
 import { groupsOf, keepsOrder, sourceOfOrder } from './properties.ts';
 import { nodesOf, parentsOf } from './traverse.ts';

@@ -11,7 +11,7 @@ import {
   type Warning,
 } from '@lisping/core';
 import type { MethodCall } from './call.ts';
-import type { GroupBody } from './expressions.ts';
+import type { GroupBody } from './group-bodies.ts';
 import { hasName } from './names.ts';
 import type { JoinNode, Node, Plan } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';

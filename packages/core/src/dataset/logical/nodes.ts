@@ -11,18 +11,18 @@ import type {
 } from '@lisping/core';
 import type { MethodCall } from './call.ts';
 import type {
-  Aggregation,
   AsOf,
   Expectation,
   LookupColumn,
   Resolve,
   RowExpectation,
-  GroupBody,
   GroupKey,
   JoinKey,
   Order,
   RowFunction,
 } from './expressions.ts';
+import type { Aggregation } from './aggregations.ts';
+import type { GroupBody } from './group-bodies.ts';
 
 /** A logical plan, given by its outputs. Every other node is reachable from them. */
 export type Plan = readonly WriteNode[];

@@ -3,14 +3,9 @@
 //
 // For example, `sales.filter(f)` may drop a row of `sales`, leaves all columns as they are, and
 // gives each row to `f`.
-import type {
-  Aggregation,
-  Expectation,
-  Order,
-  RowFunction,
-  Selector,
-  WindowColumn,
-} from './expressions.ts';
+import type { Expectation, Order, RowFunction, Selector } from './expressions.ts';
+import type { Aggregation } from './aggregations.ts';
+import type { WindowColumn } from './window-columns.ts';
 import type { AttachNode, FlatMapGroupsNode, JoinNode, Node } from './nodes.ts';
 import { hasName } from './names.ts';
 import { isGlobalAggregate, isOneToOne, isStep, streamedParent } from './properties.ts';

@@ -14,7 +14,8 @@ import {
   type FunctionAnalyzer,
   type Projection,
 } from '@lisping/core';
-import type { Aggregation, JoinKey } from './expressions.ts';
+import type { JoinKey } from './expressions.ts';
+import type { Aggregation } from './aggregations.ts';
 import { hasName } from './names.ts';
 import type {
   AttachNode,

@@ -18,7 +18,8 @@ import {
   WHOLE,
   type RowCodec,
 } from '@lisping/core';
-import type { Aggregation, CustomFold, Selector } from '../logical/expressions.ts';
+import type { Selector } from '../logical/expressions.ts';
+import type { Aggregation, CustomFold } from '../logical/aggregations.ts';
 import type { Aggregate, NumericPacking } from './aggregate.ts';
 import { KeyBuffer, SEPARATOR_BYTE, SURROGATE, textBytesOf, textOf } from './encoding.ts';
 import { assertOrdered, getterOf, type Getter } from './keys.ts';

@@ -14,7 +14,7 @@ import {
   type TotalsSink,
 } from '@lisping/core';
 import { createToObject } from '@lisping/core/formats';
-import type { Aggregation } from '../logical/expressions.ts';
+import type { Aggregation } from '../logical/aggregations.ts';
 import type { Aggregate, Totals } from './aggregate.ts';
 import { createAggregate, userFunctionsOf } from './aggregators.ts';
 import { ACCUMULATOR_BYTES, GroupTable } from './group-table.ts';

@@ -28,7 +28,7 @@ import {
   type TotalsSink,
 } from '@lisping/core';
 import { createToObject } from '@lisping/core/formats';
-import type { Aggregation } from '../logical/expressions.ts';
+import type { Aggregation } from '../logical/aggregations.ts';
 import type { Totals } from './aggregate.ts';
 import { createAggregate } from './aggregators.ts';
 import { asWriter, SEPARATOR_BYTE, textOf } from './encoding.ts';

@@ -22,7 +22,7 @@ import {
   type SpillFile,
 } from '@lisping/core';
 import type { RowContext } from '../api/context-types.ts';
-import type { GroupBody, GroupFunction } from '../logical/expressions.ts';
+import type { GroupBody, GroupFunction } from '../logical/group-bodies.ts';
 import { hasColumn } from '../logical/merge-changes.ts';
 import { SEPARATOR_BYTE } from './encoding.ts';
 import { findDuplicates } from './expectations.ts';

@@ -1,5 +1,5 @@
 // The columns of `w.aggregate()`, which decide the rows that enter and leave the frame of each row.
-import type { WindowFrame } from '../../logical/expressions.ts';
+import type { WindowFrame } from '../../logical/window-columns.ts';
 import type { Aggregate } from '../aggregate.ts';
 import type { Operator } from '../operator.ts';
 import { deepCopyOf, GrowingTotal, SlidingTotal, type CheckMemory } from './frame-totals.ts';

@@ -5,7 +5,7 @@
 // The group is streamed. Only as many rows are buffered as the offsets and the frames require. For
 // the frame 'all', the group is read twice, and spills to a file in between if it is large.
 import { describeValue, isStruct, Queue, recordText, type RowCodec } from '@lisping/core';
-import type { WindowColumn } from '../../logical/expressions.ts';
+import type { WindowColumn } from '../../logical/window-columns.ts';
 import { createAggregate } from '../aggregators.ts';
 import { groupTooLargeError } from '../folds.ts';
 import { getterOf, type Getter } from '../keys.ts';

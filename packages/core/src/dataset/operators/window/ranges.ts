@@ -10,7 +10,8 @@ import {
   type Decimal,
 } from '@lisping/core';
 import { countMicroseconds, readDuration } from '@lisping/core/formats';
-import { isDescending, type RangeFrame } from '../../logical/expressions.ts';
+import { isDescending } from '../../logical/expressions.ts';
+import type { RangeFrame } from '../../logical/window-columns.ts';
 import { getterOf } from '../keys.ts';
 import type { Operator } from '../operator.ts';
 import type { SlidingTotal } from './frame-totals.ts';
