@@ -51,6 +51,7 @@ const LEFT_TO_DECLARATIONS = new Set([
   'MaybeFormat',
   'Microseconds',
   'Nodes',
+  'NullsLast',
   'Numeric',
   'OrderedKey',
   'Output',

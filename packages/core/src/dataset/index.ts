@@ -1,5 +1,5 @@
 // The exports of @lisping/core/dataset.
-export { desc, outputs } from './api/dataset.ts';
+export { desc, nullsLast, outputs } from './api/dataset.ts';
 export { fromRows, read, tryRead } from './api/sources.ts';
 export { declareSideFile, type SideFile } from './api/side-file.ts';
 export type { Aggregator, Aggregators, Results } from './api/aggregate-types.ts';
@@ -9,6 +9,7 @@ export type {
   AnyIfUntyped,
   Descending,
   Key,
+  NullsLast,
   OrderedKey,
   SortKey,
   Numeric,
@@ -18,6 +19,7 @@ export type { JobContext, RowContext } from './api/context-types.ts';
 export type {
   Dataset,
   Groups,
+  JoinCondition,
   JoinOptions,
   Output,
   RejectionOptions,

@@ -17,6 +17,7 @@ import {
   tryRead,
   type Aggregators,
   type Dataset,
+  type JoinCondition,
   type JoinOptions,
   type Key,
   type RowContext,
@@ -127,18 +128,24 @@ interface Operands {
   readonly body: (current: Rows) => Rows;
 }
 
+const CONDITIONS: JoinCondition<Row, Row>[] = [
+  {},
+  { where: (row, other) => row.hash <= other.hash },
+  {},
+  { where: ({ n }, other) => isOdd(other) || n === null },
+];
+
 function joining(
   method: 'join' | 'leftJoin' | 'fullJoin' | 'semiJoin' | 'antiJoin' | 'deleteMatching',
 ) {
   return ({ rows, other, pick }: Operands): Rows => {
     const key = pick(['k', 'k', ['k', 's'], ...KEYS]) as KeyFunction;
     const otherKey = key.length === 1 && pick([false, false, true]) ? KEYS[0]! : key;
-    const options =
-      method === 'fullJoin'
-        ? {}
-        : pick<JoinOptions>([{}, { broadcast: true }, {}, { broadcast: false }, {}]);
+    const strategy = pick<JoinOptions>([{}, { broadcast: true }, {}, { broadcast: false }, {}]);
+    const condition = method === 'deleteMatching' ? {} : pick(CONDITIONS);
+    const options = method === 'fullJoin' ? {} : { ...strategy, ...condition };
     if (method === 'semiJoin' || method === 'antiJoin' || method === 'deleteMatching')
-      return rows[method](other, key, otherKey, options);
+      return rows[method as 'semiJoin'](other, key, otherKey, options);
     return rows[method as 'leftJoin'](other, key, otherKey, options).map(
       pick([fromPair, fromSome, merged, fromSome]),
     );
@@ -232,6 +239,8 @@ const OPERATORS = {
   },
   union: ({ rows, other }) => rows.union(other),
   distinct: ({ rows }) => rows.distinct(),
+  intersect: ({ rows, other, pick }) => rows.intersect(pick([other, rows.filter(isOdd)])),
+  except: ({ rows, other, pick }) => rows.except(pick([other, rows.filter(isOdd)])),
   sortBy: ({ rows, pick }) => rows.sortBy(...pick(ORDERS)),
   limit: ({ rows, pick }) => rows.sortBy(...pick(ORDERS)).limit(pick([3, 1, 0, 10])),
   aggregate: ({ rows }) => rows.aggregate(allAggregates).map((row) => rowFrom(row, row)),

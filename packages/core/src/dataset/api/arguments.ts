@@ -1,9 +1,11 @@
 // Checks the arguments of a method, since a job file need not be type-checked, and converts them to
 // the data of a plan.
 import { assertKnownOptions, describeValue, isStruct } from '@lisping/core';
-import { callError, type MethodCall } from '../logical/call.ts';
+import { callError, currentCall, type MethodCall } from '../logical/call.ts';
 import {
   isDescending,
+  isNullsLast,
+  unwrapSortKey,
   type AsOf,
   type GroupKey,
   type JoinKey,
@@ -39,6 +41,8 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   cache: '',
   window: "(w) => ({ n: w.rowNumber(), spent: w.sum('total'), previous: w.lag('day') })",
   union: 'other',
+  intersect: 'other',
+  except: 'other',
   distinct: '',
   groupBy: "'shop', 'day'",
   aggregate:
@@ -66,6 +70,8 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   | 'outputs',
   string
 >;
+
+const VARIADIC = ['select', 'drop', 'dropNulls', 'groupBy', 'sortBy'];
 
 /** @throws `LISPING_E_JOB_SHAPE` unless `isValid`. */
 export function expectArgument(
@@ -161,11 +167,19 @@ export function asSelector(call: MethodCall, selector: unknown): Selector {
 
 export function asOrder(call: MethodCall, order: readonly unknown[]): Order {
   const columns = order.map((part): SortColumn => {
-    if (!isDescending(part)) return { selector: asSelector(call, part), isDescending: false };
-    const { descending: column } = part;
-    const expected = 'a column in desc(), or `(row) => desc(...)`';
-    expectArgument(call, typeof column === 'string', expected, column);
-    return { selector: column, isDescending: true };
+    const column = unwrapSortKey(part);
+    const wrapper = isDescending(part) ? 'desc' : 'nullsLast';
+    const expected = `a column in ${wrapper}(), or \`(row) => ${wrapper}(...)\``;
+    const isNested = isDescending(column) || isNullsLast(column);
+    expectArgument(
+      call,
+      !isNested,
+      'only one desc() or nullsLast(), which both put nulls last',
+      part,
+    );
+    expectArgument(call, Object.is(column, part) || typeof column === 'string', expected, column);
+    const selector = asSelector(call, column);
+    return { selector, isDescending: isDescending(part), isNullsLast: isNullsLast(part) };
   });
   return { call, columns };
 }
@@ -193,22 +207,39 @@ export function asJoinKey(call: MethodCall, key: unknown): JoinKey {
   return Array.isArray(key) ? key.map((each) => asSelector(call, each)) : asSelector(call, key);
 }
 
-export function asJoinStrategy(
+/** Checks the last argument of a join. `names` are the options that the method has. */
+export function asJoinOptions(
   call: MethodCall,
-  type: Join['type'],
   options: unknown,
-): JoinNode['strategy'] {
+  names: readonly ('broadcast' | 'where')[],
+): Pick<JoinNode, 'strategy' | 'where'> {
   const namesType = typeof options === 'string' || 'how' in Object(options);
   const expected = 'no type of join, since leftJoin() and others are methods';
   expectArgument(call, !namesType, expected, options);
-  const names = type === 'full' ? [] : ['broadcast'];
-  assertKnownOptions(call.method, options, { code: 'LISPING_E_JOB_SHAPE', names });
-  const broadcast: unknown = Reflect.get(Object(options), 'broadcast') ?? null;
-  // A full join cannot be broadcast: no single task knows which of the broadcast rows have no match
-  // in any task.
-  if (broadcast === null) return type === 'full' ? 'shuffle' : 'auto';
+  const { broadcast = null, where } = asOptions(call, options, names);
+  const test = where === undefined ? undefined : asFunction(call, where, 'a function in where');
+  if (broadcast === null)
+    return { strategy: names.includes('broadcast') ? 'auto' : 'shuffle', where: test };
   expectArgument(call, typeof broadcast === 'boolean', 'a boolean in broadcast', broadcast);
-  return broadcast ? 'broadcast' : 'shuffle';
+  return { strategy: broadcast ? 'broadcast' : 'shuffle', where: test };
+}
+
+/**
+ * Makes each method of a class fail if it gets more arguments than it declares, since JavaScript
+ * would ignore them. Its parameters must have no defaults, which `length` does not count.
+ */
+export function refuseSurplusArguments(prototype: object): void {
+  for (const name of Object.getOwnPropertyNames(prototype)) {
+    if (!Object.hasOwn(EXAMPLES, name) || VARIADIC.includes(name)) continue;
+    const method = Reflect.get(prototype, name) as (...args: unknown[]) => unknown;
+    const count = method.length;
+    const expected = ['no argument', 'only one argument'][count] ?? `at most ${count} arguments`;
+    Reflect.set(prototype, name, function (this: unknown, ...args: unknown[]): unknown {
+      const surplus = args.slice(count).find((each) => each !== undefined);
+      if (surplus !== undefined) expectArgument(currentCall(name), false, expected, surplus);
+      return method.apply(this, args);
+    });
+  }
 }
 
 export function asPartitionColumns(call: MethodCall, given: unknown = []): string[] {

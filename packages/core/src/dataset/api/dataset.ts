@@ -4,6 +4,7 @@ import {
   assertKnownOptions,
   declarations,
   isInOutput,
+  isStruct,
   PASS,
   PROGRAM,
   type CompiledPass,
@@ -24,12 +25,13 @@ import {
   asGroupKey,
   asJoinKey,
   asJoinKeys,
-  asJoinStrategy,
+  asJoinOptions,
   asLookupColumns,
   asOptions,
   asOrder,
   asTimeColumns,
   expectArgument,
+  refuseSurplusArguments,
 } from './arguments.ts';
 import { asAggregations } from './columns.ts';
 import { createNotNullTest } from './not-null.ts';
@@ -39,7 +41,7 @@ import {
   markExpectationsUsed,
   unusedExpectationWarnings,
 } from './unused-expectations.ts';
-import type { Descending, OrderedKey } from './key-types.ts';
+import type { Descending, NullsLast, OrderedKey } from './key-types.ts';
 import type { Dataset as TypedDataset, Output, RowsByName } from './types.ts';
 import { asWindowColumns } from './window-functions.ts';
 import { asWrite } from './write.ts';
@@ -81,6 +83,18 @@ export function outputs<M extends Record<string, TypedDataset<unknown> | Output>
  */
 export function desc<const K extends OrderedKey>(key: K): Descending<K> {
   return { descending: key };
+}
+
+/**
+ * Sorts a column or a value in ascending order with its nulls at the end, wherever `desc` is
+ * allowed. Without it, nulls come first.
+ *
+ * @example
+ * offers.sortBy(nullsLast('price'), 'shop');
+ * offers.sortBy((offer) => nullsLast(offer.terms.price));
+ */
+export function nullsLast<const K extends OrderedKey>(key: K): NullsLast<K> {
+  return { nullsLast: key };
 }
 
 /** Returns the dataset of a node's rows. */
@@ -182,8 +196,9 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'filter', call, parent: this.#node, f, isDelete: true });
   }
 
-  deleteMatching(...args: unknown[]): Dataset {
-    const join = this.#joinNode(currentCall('deleteMatching'), 'anti', args);
+  deleteMatching(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
+    const args = completeJoinArguments([other, key, otherKey, options]);
+    const join = this.#joinNode(currentCall('deleteMatching'), 'anti', args, ['broadcast']);
     return new Dataset({ ...join, isDelete: true });
   }
 
@@ -208,14 +223,9 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return this.#expecting({ kind: 'test', call, name, f, limit });
   }
 
-  expectUnique(by: unknown, ...surplus: unknown[]): Dataset {
+  expectUnique(by: unknown, surplus: unknown): Dataset {
     const call = currentCall('expectUnique');
-    expectArgument(
-      call,
-      surplus.length === 0,
-      'one key, which may be a list of columns',
-      surplus[0],
-    );
+    expectArgument(call, surplus === undefined, 'one key, which may be a list of columns', surplus);
     const key = asGroupKey(call, [by].flat());
     return this.#expecting({ kind: 'unique', call, key, limit: 0 });
   }
@@ -236,10 +246,9 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset(expecting(this.#node, expectation));
   }
 
-  sample(fraction: unknown, options: Partial<Record<'by' | 'seed', unknown>> = {}): Dataset {
+  sample(fraction: unknown, options?: unknown): Dataset {
     const call = currentCall('sample');
-    assertKnownOptions('sample', options, { code: 'LISPING_E_JOB_SHAPE', names: ['by', 'seed'] });
-    const { by, seed = '' } = options;
+    const { by, seed = '' } = asOptions(call, options, ['by', 'seed']);
     expectArgument(call, by !== undefined, 'a key in `by`, whose hash chooses the rows', by);
     expectArgument(
       call,
@@ -261,17 +270,24 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'cache', call: currentCall('cache'), parent: this.#node });
   }
 
-  union(other: unknown, ...surplus: unknown[]): Dataset {
+  union(other: unknown): Dataset {
     const call = currentCall('union');
-    expectArgument(call, surplus.length === 0, 'only one argument', surplus[0]);
     const parents = [this.#node, Dataset.#nodeOf(call, other)];
     return new Dataset({ kind: 'union', call, parents });
   }
 
-  distinct(...surplus: unknown[]): Dataset {
+  intersect(other: unknown): Dataset {
+    return this.#withoutKeys(currentCall('intersect'), 'semi', other, 'shuffle');
+  }
+
+  except(other: unknown): Dataset {
+    return this.#withoutKeys(currentCall('except'), 'anti', other, 'shuffle');
+  }
+
+  distinct(surplus: unknown): Dataset {
     const call = currentCall('distinct');
     const expected = 'no argument, since it compares whole rows';
-    expectArgument(call, surplus.length === 0, expected, surplus[0]);
+    expectArgument(call, surplus === undefined, expected, surplus);
     return new Dataset({ kind: 'distinct', call, parent: this.#node });
   }
 
@@ -288,24 +304,24 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'aggregate', call, parent, key: null, groupOrders: [], columns });
   }
 
-  join(...args: unknown[]): Dataset {
-    return this.#join(currentCall('join'), 'inner', args);
+  join(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
+    return this.#join(currentCall('join'), 'inner', [other, key, otherKey, options]);
   }
 
-  leftJoin(...args: unknown[]): Dataset {
-    return this.#join(currentCall('leftJoin'), 'left', args);
+  leftJoin(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
+    return this.#join(currentCall('leftJoin'), 'left', [other, key, otherKey, options]);
   }
 
-  fullJoin(...args: unknown[]): Dataset {
-    return this.#join(currentCall('fullJoin'), 'full', args);
+  fullJoin(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
+    return this.#join(currentCall('fullJoin'), 'full', [other, key, otherKey, options]);
   }
 
-  semiJoin(...args: unknown[]): Dataset {
-    return this.#join(currentCall('semiJoin'), 'semi', args);
+  semiJoin(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
+    return this.#join(currentCall('semiJoin'), 'semi', [other, key, otherKey, options]);
   }
 
-  antiJoin(...args: unknown[]): Dataset {
-    return this.#join(currentCall('antiJoin'), 'anti', args);
+  antiJoin(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
+    return this.#join(currentCall('antiJoin'), 'anti', [other, key, otherKey, options]);
   }
 
   lookup(
@@ -322,7 +338,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
       ...ofJoin
     } = asOptions(call, options, ['asOf', 'required', 'broadcast']);
     expectArgument(call, typeof required === 'boolean', 'a boolean in required', required);
-    const join = this.#joinNode(call, 'left', [other, key, otherKey, ofJoin]);
+    const join = this.#joinNode(call, 'left', [other, key, otherKey, ofJoin], ['broadcast']);
     const parent: Node = {
       ...join,
       matches: required ? 'exactly-one' : 'at-most-one',
@@ -334,7 +350,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   merge(changes: unknown, key: unknown, changesKey: unknown, resolve?: unknown): Dataset {
     const call = currentCall('merge');
     return new Dataset({
-      ...this.#joinNode(call, 'full', [changes, key, changesKey]),
+      ...this.#joinNode(call, 'full', [changes, key, changesKey], []),
       type: 'merge',
       resolve:
         resolve === undefined
@@ -344,16 +360,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   }
 
   crossJoin(small: unknown): Dataset {
-    const call = currentCall('crossJoin');
-    return new Dataset({
-      kind: 'join',
-      call,
-      type: 'inner',
-      left: this.#node,
-      other: Dataset.#nodeOf(call, small),
-      keys: null,
-      strategy: 'broadcast',
-    });
+    return this.#withoutKeys(currentCall('crossJoin'), 'inner', small, 'broadcast');
   }
 
   sortBy(...order: unknown[]): Dataset {
@@ -373,9 +380,10 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
 
   iterate(
     step: unknown,
-    stop: Partial<Record<'times' | 'maxIterations' | 'changes', unknown>> = {},
+    given?: Partial<Record<'times' | 'maxIterations' | 'changes', unknown>>,
   ): Dataset {
     const call = currentCall('iterate');
+    const stop = given ?? {};
     const isFixed = stop.maxIterations === undefined && stop.changes === undefined;
     const names = isFixed ? ['times'] : ['maxIterations', 'changes'];
     assertKnownOptions('iterate', stop, { code: 'LISPING_E_JOB_SHAPE', names });
@@ -392,8 +400,8 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'loop', call, variable, initial, next, changes, rounds });
   }
 
-  write(format: unknown, options: { readonly partitionBy?: unknown } = {}): Outputs {
-    return new Outputs([asWrite(currentCall('write'), this.#node, format, options)]);
+  write(format: unknown, options?: { readonly partitionBy?: unknown }): Outputs {
+    return new Outputs([asWrite(currentCall('write'), this.#node, format, options ?? {})]);
   }
 
   /**
@@ -416,13 +424,27 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   }
 
   #join(call: MethodCall, type: Join['type'], args: unknown[]): Dataset {
-    return new Dataset(this.#joinNode(call, type, args));
+    // A full join cannot be broadcast: no single task knows which of the broadcast rows have no
+    // match in any task.
+    const optionNames = type === 'full' ? [] : (['broadcast', 'where'] as const);
+    return new Dataset(this.#joinNode(call, type, completeJoinArguments(args), optionNames));
+  }
+
+  #withoutKeys(
+    call: MethodCall,
+    type: Join['type'],
+    given: unknown,
+    strategy: JoinNode['strategy'],
+  ): Dataset {
+    const other = Dataset.#nodeOf(call, given);
+    return new Dataset({ kind: 'join', call, type, left: this.#node, other, keys: null, strategy });
   }
 
   #joinNode(
     call: MethodCall,
     type: Join['type'],
     [other, key, otherKey, options]: unknown[],
+    optionNames: readonly ('broadcast' | 'where')[],
   ): JoinNode {
     return {
       kind: 'join',
@@ -431,9 +453,16 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
       left: this.#node,
       other: Dataset.#nodeOf(call, other),
       keys: asJoinKeys(call, key, otherKey),
-      strategy: asJoinStrategy(call, type, options),
+      ...asJoinOptions(call, options, optionNames),
     };
   }
+}
+
+/** Repeats the key of a join if the second key is left out, so that the options come last. */
+function completeJoinArguments(args: unknown[]): unknown[] {
+  const [other, key, third, fourth] = args;
+  const hasOneKey = fourth === undefined && (third === undefined || isStruct(third));
+  return hasOneKey ? [other, key, key, third] : args;
 }
 
 class Grouped {
@@ -496,3 +525,6 @@ class Grouped {
     );
   }
 }
+
+refuseSurplusArguments(Dataset.prototype);
+refuseSurplusArguments(Grouped.prototype);

@@ -95,11 +95,19 @@ export interface Descending<K = OrderedKey> {
   /** The column or the value whose order is reversed. */
   readonly descending: K;
 }
-/** A key in which any part may be reversed by `desc()`. */
-export type SortKey = Scalar | Descending | readonly SortKey[];
+/** The result of `nullsLast()`. */
+export interface NullsLast<K = OrderedKey> {
+  /** The column or the value whose nulls come last. */
+  readonly nullsLast: K;
+}
+/** A key in which any part may be wrapped in `desc()` or `nullsLast()`. */
+export type SortKey = Scalar | Descending | NullsLast | readonly SortKey[];
 /** Each part breaks the ties of those before it. */
 export type Order<T> = (
-  Column<T, OrderedKey> | Descending<Column<T, OrderedKey>> | ((row: T) => SortKey)
+  | Column<T, OrderedKey>
+  | Descending<Column<T, OrderedKey>>
+  | NullsLast<Column<T, OrderedKey>>
+  | ((row: T) => SortKey)
 )[];
 
 /**

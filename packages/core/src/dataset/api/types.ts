@@ -60,6 +60,15 @@ export interface JoinOptions {
   broadcast?: boolean;
 }
 
+/** The options of `join`, `leftJoin`, `semiJoin` and `antiJoin`. */
+export interface JoinCondition<T, U> extends JoinOptions {
+  /**
+   * Two rows with equal keys match only if they pass this test, as with SQL's `ON`. It runs for
+   * each such pair.
+   */
+  where?: (row: T, other: U) => Condition;
+}
+
 /** The last argument of `tryRead()` and `tryMap()`. */
 export interface RejectionOptions {
   /**
@@ -97,6 +106,8 @@ type JoinKey<T> = Listed<Name<T> | ((row: T) => Key) | readonly Name<T>[] | Pair
 type PairHint<T> = T extends readonly [unknown, unknown]
   ? 'The rows are pairs, which have no columns: use lookup(), which gives flat rows, or map() them first'
   : never;
+/** `Result` if the rows `U` have the key `K` too, so that a join may leave out its second key. */
+type IfShared<U, T, K, Result> = [K] extends [OtherKey<U, T, K>] ? Result : never;
 /** The columns of a row, or none if the row may have any. */
 type KnownColumns<R> = string extends keyof R ? never : keyof R;
 
@@ -191,8 +202,13 @@ export interface Dataset<out T> {
   deleteMatching<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K>,
+    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinOptions>,
     options?: JoinOptions,
+  ): Dataset<T>;
+  /** For a key that both datasets have. */
+  deleteMatching<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K & NoInfer<OtherKey<U, T, K>>,
   ): Dataset<T>;
   /**
    * Replaces each row by any number of rows. `f` returns an array, or is a generator.
@@ -354,6 +370,26 @@ export interface Dataset<out T> {
    * // => 'Rome'
    */
   distinct(): Dataset<T>;
+  /**
+   * The distinct rows that `other` has too. Rows are compared as by `distinct`, so null equals
+   * null. Both datasets must have the same columns, in any order.
+   *
+   * @example
+   * fromRows(['Oslo', 'Rome', 'Oslo']).intersect(fromRows(['Oslo', 'Lyon']));
+   * // => 'Oslo'
+   */
+  intersect<U>(other: Dataset<U>): Dataset<T>;
+  /**
+   * The distinct rows that `other` lacks, compared as by `intersect`. For two versions of a table,
+   * `today.except(yesterday)` gives the new and the changed rows.
+   *
+   * @example
+   * const today = fromRows([{ id: 1, tip: null }, { id: 2, tip: 3 }]);
+   * const yesterday = fromRows([{ id: 1, tip: null }, { id: 2, tip: 0 }]);
+   * today.except(yesterday);
+   * // => { id: 2, tip: 3 }
+   */
+  except<U>(other: Dataset<U>): Dataset<T>;
 
   /**
    * Groups by an object with these columns, or by the result of a function, which may be any `Key`.
@@ -415,8 +451,13 @@ export interface Dataset<out T> {
   join<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K>,
-    options?: JoinOptions,
+    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinCondition<T, U>>,
+    options?: JoinCondition<T, U>,
+  ): Dataset<[T, U]>;
+  /** For a key that both datasets have. */
+  join<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K & NoInfer<OtherKey<U, T, K>>,
   ): Dataset<[T, U]>;
   /**
    * Like `join`, and also gives `[row, null]` for a row without a match.
@@ -431,8 +472,13 @@ export interface Dataset<out T> {
   leftJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K>,
-    options?: JoinOptions,
+    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinCondition<T, U>>,
+    options?: JoinCondition<T, U>,
+  ): Dataset<[T, U | null]>;
+  /** For a key that both datasets have. */
+  leftJoin<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K & NoInfer<OtherKey<U, T, K>>,
   ): Dataset<[T, U | null]>;
   /**
    * Like `leftJoin`, and also gives `[null, otherRow]` for a row of `other` without a match.
@@ -450,6 +496,11 @@ export interface Dataset<out T> {
     key: K,
     otherKey: OtherKey<U, T, K>,
   ): Dataset<[T | null, U | null]>;
+  /** For a key that both datasets have. */
+  fullJoin<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K & NoInfer<OtherKey<U, T, K>>,
+  ): Dataset<[T | null, U | null]>;
   /**
    * Keeps the rows that have a match, once each.
    *
@@ -462,8 +513,13 @@ export interface Dataset<out T> {
   semiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K>,
-    options?: JoinOptions,
+    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinCondition<T, U>>,
+    options?: JoinCondition<T, U>,
+  ): Dataset<T>;
+  /** For a key that both datasets have. */
+  semiJoin<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K & NoInfer<OtherKey<U, T, K>>,
   ): Dataset<T>;
   /**
    * Keeps the rows that have no match. A row whose key is or contains null matches nothing, so it
@@ -486,8 +542,13 @@ export interface Dataset<out T> {
   antiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K>,
-    options?: JoinOptions,
+    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinCondition<T, U>>,
+    options?: JoinCondition<T, U>,
+  ): Dataset<T>;
+  /** For a key that both datasets have. */
+  antiJoin<U, const K extends JoinKey<T>>(
+    other: Dataset<U>,
+    key: K & NoInfer<OtherKey<U, T, K>>,
   ): Dataset<T>;
   /**
    * The many-to-one join. Every row stays exactly once, and gains the listed columns of its match

@@ -124,13 +124,16 @@ function describeBounds({ min, max }: CountExpectation): string {
 
 export function describeOrder({ columns }: Order): string {
   return columns
-    .map(({ selector, isDescending }) => describeKey(selector) + (isDescending ? ' desc' : ''))
+    .map(({ selector, isDescending, isNullsLast }) => {
+      const nulls = isNullsLast === true ? ' nulls last' : '';
+      return describeKey(selector) + (isDescending ? ' desc' : nulls);
+    })
     .join(', ');
 }
 
 /** A join is named by its two datasets, and by its key if that consists of columns. */
 function describeJoin(
-  { left, other, keys, asOf }: Join,
+  { left, other, keys, asOf, where }: Join,
   { isBroadcast }: { readonly isBroadcast: boolean },
 ): string {
   const datasets = `${nameOfRows(left)} with ${nameOfRows(other)}`;
@@ -138,7 +141,8 @@ function describeJoin(
   const hasColumns = [keys.left].flat().every((selector) => typeof selector === 'string');
   const key = hasColumns ? ` on ${describeKey(keys.left)}` : '';
   const time = asOf === undefined ? '' : ` as of ${asOf.at}`;
-  return `${datasets}${key}${time}${isBroadcast ? ' (broadcast)' : ''}`;
+  const test = where === undefined ? '' : ' with a condition';
+  return `${datasets}${key}${time}${test}${isBroadcast ? ' (broadcast)' : ''}`;
 }
 
 const namesOfRows = new WeakMap<Node, string>();

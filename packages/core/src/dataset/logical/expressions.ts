@@ -12,9 +12,22 @@ export function isDescending(value: unknown): value is { readonly descending: un
   return typeof value === 'object' && value !== null && 'descending' in value;
 }
 
+/** Returns true if `value` is the result of `nullsLast()`. */
+export function isNullsLast(value: unknown): value is { readonly nullsLast: unknown } {
+  return typeof value === 'object' && value !== null && 'nullsLast' in value;
+}
+
+/** Returns the argument of `desc()` or `nullsLast()`, or any other value as it is. */
+export function unwrapSortKey(value: unknown): unknown {
+  if (isDescending(value)) return value.descending;
+  return isNullsLast(value) ? value.nullsLast : value;
+}
+
 export interface SortColumn {
   readonly selector: Selector;
   readonly isDescending: boolean;
+  /** Set for an ascending column whose nulls come last. */
+  readonly isNullsLast?: boolean;
 }
 
 /**
@@ -42,8 +55,8 @@ export function isEmptyKey({ by }: GroupKey): boolean {
 /** Selects the join key of a row. A list of selectors produces an array key. */
 export type JoinKey = Selector | readonly Selector[];
 
-/** The function of a `merge`. It returns the row that a change leaves, or null for none. */
-export type Resolve = (row: unknown, change: unknown) => unknown;
+/** A user-defined function of a row from each side of a join. */
+export type PairFunction = (row: unknown, other: unknown) => unknown;
 
 /** The columns of a lookup as of a time. `at` belongs to the row, and the others to its match. */
 export interface AsOf {

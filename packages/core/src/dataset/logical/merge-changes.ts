@@ -90,7 +90,7 @@ class Needs {
 
   #ofJoin(join: JoinNode, parent: Node, result: ColumnSet): ColumnSet {
     const { keys, left, other, resolve, asOf } = join;
-    if (keys === null || left === other) return ALL;
+    if (keys === null || left === other || join.where !== undefined) return ALL;
     if (join.type === 'merge' && parent === other) {
       const ofChange = resolve === undefined ? result : this.#ofFunction(resolve, 1, result);
       return unite(ofChange, this.#ofKey(keys.other));

@@ -14,7 +14,7 @@ import type {
   AsOf,
   Expectation,
   LookupColumn,
-  Resolve,
+  PairFunction,
   RowExpectation,
   GroupKey,
   JoinKey,
@@ -269,7 +269,7 @@ export interface Join {
   readonly type: 'inner' | 'left' | 'full' | 'semi' | 'anti' | 'merge';
   readonly left: Node;
   readonly other: Node;
-  /** The key of each side. Null means a cross join. */
+  /** The key of each side. Null for a cross join, and for a set operation. */
   readonly keys: { readonly left: JoinKey; readonly other: JoinKey } | null;
   /** For a `lookup`: the number of matches that a left row may have. */
   readonly matches?: 'at-most-one' | 'exactly-one';
@@ -278,7 +278,9 @@ export interface Join {
    */
   readonly asOf?: AsOf | undefined;
   /** For a `merge`: the user's function that decides each change. [default: the change wins] */
-  readonly resolve?: Resolve | undefined;
+  readonly resolve?: PairFunction | undefined;
+  /** Of the pairs with equal keys, only those that pass this test match. */
+  readonly where?: PairFunction | undefined;
   /** The side whose rows an update adds by their key. Set by `refuseNullKeys`. */
   readonly feed?: JoinSide | undefined;
   /** The part of each side's rows that the join and its consumers can observe. [default: all] */

@@ -203,11 +203,13 @@ function useOfGroups({ parent, key, groupOrders, body }: FlatMapGroupsNode): Par
   }
 }
 
-function usesOfJoin({ type, left, other, keys, resolve, isDelete }: JoinNode): ParentUse[] {
+function usesOfJoin(join: JoinNode): ParentUse[] {
+  const { type, left, other, keys, isDelete, resolve } = join;
+  const ofPair = resolve ?? join.where;
   const ofLeft = (effect: Effect, trace = sideOfPair('0')): ParentUse =>
-    use(left, effect, trace, keys?.left, resolve);
+    use(left, effect, trace, keys?.left, ofPair);
   const ofOther = (effect: Effect, trace = sideOfPair('1')): ParentUse =>
-    use(other, effect, trace, keys?.other, resolve && { f: resolve, rowAt: 1 });
+    use(other, effect, trace, keys?.other, ofPair && { f: ofPair, rowAt: 1 });
   switch (type) {
     case 'left':
       return [ofLeft('keeps'), ofOther('consults')];

@@ -5,7 +5,14 @@ import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';
 import type { Expectation } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
-import { groupsOf, isListed, isShuffle, isStep, streamedParent } from './properties.ts';
+import {
+  groupsOf,
+  isListed,
+  isSetOperation,
+  isShuffle,
+  isStep,
+  streamedParent,
+} from './properties.ts';
 import { listRejectionUses } from './rejection-uses.ts';
 import { nodesOf } from './traverse.ts';
 
@@ -50,7 +57,10 @@ function describeOperator(
   if (node.kind === 'join') {
     const isSymmetric = node.keys !== null && ['inner', 'full', 'merge'].includes(node.type);
     const sides = (isSymmetric ? [node.left, node.other] : [node.left]).map(nameOfRows);
-    return { kind: 'join', name: nameOfJoin(node), sides };
+    // A set operation combines equal rows before it matches them. An inner join counts the matches
+    // of the side in memory by key, and so does not know which of those rows have failed `where`.
+    const isUncounted = isSetOperation(node) || (isSymmetric && node.where !== undefined);
+    return { kind: 'join', name: nameOfJoin(node), ...(!isUncounted && { sides }) };
   }
   if (node.kind === 'expect') {
     const tolerant = node.expectations.find(toleratesFailures);

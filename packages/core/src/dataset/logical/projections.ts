@@ -26,7 +26,13 @@ import type {
   SearchNode,
   TotalSortNode,
 } from './nodes.ts';
-import { isAdaptiveJoin, isStep, streamedParent, isSemiOrAntiJoin } from './properties.ts';
+import {
+  isAdaptiveJoin,
+  isStep,
+  streamedParent,
+  isSemiOrAntiJoin,
+  isSetOperation,
+} from './properties.ts';
 import { descend, evaluate, type Recursion } from './recursion.ts';
 import { readBeneathFilters, sampledPartOf } from './sampled-part.ts';
 import { listConsumers, nodesOf, parentsOf } from './traverse.ts';
@@ -226,13 +232,16 @@ export class Projections {
   }
 
   #ofSides(join: JoinNode | BroadcastJoinNode, result: Projection): Projection[] {
-    if (join.type === 'merge') return [WHOLE, WHOLE];
-    const { keys, asOf } = join;
-    const leftKey = this.#ofKey([keys?.left ?? [], asOf?.at ?? []].flat(), join.left);
-    const otherKey = this.#ofKey(
-      [keys?.other ?? [], asOf?.from ?? [], asOf?.until ?? []].flat(),
-      join.other,
-    );
+    if (join.type === 'merge' || isSetOperation(join)) return [WHOLE, WHOLE];
+    const { keys, asOf, where } = join;
+    const comparedOf = (key: JoinKey, parent: Node, rowAt: number): Projection =>
+      unionOf(
+        this.#ofKey(key, parent),
+        where ? this.#projectionOf(where, NOTHING, rowAt) : NOTHING,
+      );
+    const leftKey = comparedOf([keys?.left ?? [], asOf?.at ?? []].flat(), join.left, 0);
+    const otherColumns = [keys?.other ?? [], asOf?.from ?? [], asOf?.until ?? []].flat();
+    const otherKey = comparedOf(otherColumns, join.other, 1);
     // A join sorts each shuffled or broadcast side by the bytes of its rows. If an output shows
     // that order, the side must stay whole, because pruning would change the order.
     const isOrdered = this.#orderedByWrite.has(join) && !isAdaptiveJoin(join);

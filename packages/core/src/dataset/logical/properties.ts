@@ -98,12 +98,22 @@ export function isAdaptiveJoin(node: Node): node is JoinNode & { readonly strate
   return node.kind === 'join' && node.strategy === 'auto';
 }
 
-/**
- * Returns true for a semi or anti join, which needs only the keys of `other`, and produces left
- * rows, not pairs.
- */
+/** Returns true for a semi or anti join, which produces left rows, not pairs. */
 export function isSemiOrAntiJoin({ type }: Join): boolean {
   return type === 'semi' || type === 'anti';
+}
+
+/** Returns true if a join only asks whether `other` has a key, and so needs none of its rows. */
+export function needsOnlyKeys(join: Join): boolean {
+  return isSemiOrAntiJoin(join) && join.where === undefined;
+}
+
+/**
+ * Returns true for `intersect` and `except`. They are a semi and an anti join that compare whole
+ * rows as `distinct` does, and give each row once.
+ */
+export function isSetOperation(join: Join): boolean {
+  return isSemiOrAntiJoin(join) && join.keys === null;
 }
 
 /** Returns true if a join outputs the rows of `side` that have no match. */

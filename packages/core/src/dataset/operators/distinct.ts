@@ -1,4 +1,4 @@
-// Implements `distinct()`, as a grouping whose key is the whole row.
+// Implements `distinct()`, `intersect()` and `except()`, as groupings whose key is the whole row.
 //
 // The rows `{ a: 1, b: 2 }` and `{ b: 2n, a: 1 }` are equal. So the key is a canonical encoding, in
 // which properties are sorted and equal numeric values have one type. A row's "form" is what that
@@ -13,11 +13,12 @@ import {
   setProperty,
   type RowCodec,
 } from '@lisping/core';
+import type { Join } from '../logical/nodes.ts';
 import type { Aggregate } from './aggregate.ts';
 import { MIN_PACKING } from './aggregators.ts';
 import { textBytesOf } from './encoding.ts';
 import { folded } from './folds.ts';
-import { createLayouts } from './grouping.ts';
+import { createLayouts, type Grouping } from './grouping.ts';
 import { canonicalScalar } from './keys.ts';
 import type { Operator } from './operator.ts';
 import type { Shuffle } from './task.ts';
@@ -43,23 +44,52 @@ interface CanonicalRow {
 
 export function distinct(operator: Operator, codec: RowCodec): Shuffle {
   const restore = createRestorer(codec);
-  const writeCanonical = createCanonicalWriter(codec);
-  const current: CanonicalRow = { bytes: new ByteWriter(), form: 0 };
-  return folded<CanonicalRow>(operator, {
-    grouping: {
-      keyOf(row) {
-        current.bytes.length = 0;
-        current.form = writeCanonical(current.bytes, row);
-        return current;
-      },
-      encode: ({ bytes }) => ({ key: bytes, form: '' }),
-      identify: ({ bytes }, words) => words.appendBytes(bytes),
-      decode: (key) => codec.fromText(key),
-    },
+  return folded(operator, {
+    grouping: groupingByRow(codec),
     inputOf: (_, { form }) => form,
     aggregates: [SMALLEST_FORM],
     finish: ({ key }, [form], push) => push(restore(key, form as Form)),
   });
+}
+
+/**
+ * Returns the shuffle of `intersect` or `except`. It is that of `distinct` on the rows of both
+ * datasets, with one smallest form for each. That form is null if the dataset lacks the row.
+ */
+export function setOperation(operator: Operator, codec: RowCodec, { type }: Join): Shuffle {
+  const restore = createRestorer(codec);
+  const shuffleOf = (inputOf: (row: unknown, key: CanonicalRow) => Form | null): Shuffle =>
+    folded(operator, {
+      grouping: groupingByRow(codec),
+      inputOf,
+      aggregates: [
+        SMALLEST_FORM,
+        { ...SMALLEST_FORM, select: (form) => (form === null ? 0 : null) },
+      ],
+      finish({ key }, [form, formInOther], push) {
+        const isKept = form !== null && (formInOther !== null) === (type === 'semi');
+        if (isKept) push(restore(key, form as Form));
+      },
+    });
+  const left = shuffleOf((_, { form }) => form);
+  // No row of `other` is output, so its form does not matter. A null marks such a row.
+  const other = shuffleOf(() => null);
+  return { ...left, mapSides: [...left.mapSides, ...other.mapSides] };
+}
+
+function groupingByRow(codec: RowCodec): Grouping<CanonicalRow> {
+  const writeCanonical = createCanonicalWriter(codec);
+  const current: CanonicalRow = { bytes: new ByteWriter(), form: 0 };
+  return {
+    keyOf(row) {
+      current.bytes.length = 0;
+      current.form = writeCanonical(current.bytes, row);
+      return current;
+    },
+    encode: ({ bytes }) => ({ key: bytes, form: '' }),
+    identify: ({ bytes }, words) => words.appendBytes(bytes),
+    decode: (key) => codec.fromText(key),
+  };
 }
 
 /** Returns the function that appends the canonical encoding of a row, and returns its form. */

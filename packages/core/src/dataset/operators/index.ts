@@ -3,8 +3,9 @@
 import type { RowCodec } from '@lisping/core';
 import type { GroupKey, Order } from '../logical/expressions.ts';
 import type { ShuffleNode, StepNode } from '../logical/nodes.ts';
+import { isSetOperation } from '../logical/properties.ts';
 import { sampledPartOf } from '../logical/sampled-part.ts';
-import { distinct } from './distinct.ts';
+import { distinct, setOperation } from './distinct.ts';
 import { findings, verdict } from './expectations.ts';
 import { aggregate } from './folds.ts';
 import { createGrouping, ONE_GROUP } from './grouping.ts';
@@ -102,6 +103,7 @@ export function createShuffle(
       );
     }
     case 'join':
+      if (isSetOperation(node)) return setOperation(operator, codec, node);
       return shuffleJoin(operator, node);
     case 'exactTrial':
       return exactTrial(operator, node);

@@ -18,12 +18,14 @@ import {
 import { specialize } from '@lisping/core/formats';
 import type { RowContext } from '../api/context-types.ts';
 import { callError, restateInvalid, type MethodCall } from '../logical/call.ts';
-import type { RowFunction } from '../logical/expressions.ts';
+import type { PairFunction, RowFunction } from '../logical/expressions.ts';
 import type { AnyFunction, FunctionDetails, FunctionRegistry, Watch } from './function-registry.ts';
 
 export type Call = (row: unknown, context?: RowContext) => unknown;
 /** Passes a row to the next operator. */
 export type Push = (row: unknown) => void;
+
+export type Pair = readonly [row: unknown, other: unknown];
 
 const SHOWN_LENGTH = 200;
 
@@ -63,6 +65,18 @@ export class Operator {
     return watch === undefined
       ? call
       : (row, context) => watch({ row, context }, () => call(row, context));
+  }
+
+  /**
+   * Like `bind`, for a function of two rows. The result takes them as one pair, since errors and
+   * `lisping check` show a single value as a function's input.
+   */
+  bindPair(f: PairFunction): (pair: Pair) => unknown {
+    const spread = specialize(
+      String(f),
+      (own: PairFunction) => (pair: Pair) => own(pair[0], pair[1]),
+    );
+    return this.bind(f, this.#specialize(spread(f), `pair ${String(f)}`));
   }
 
   /** Like `bind`, for a function that returns an iterable of rows. */
@@ -109,9 +123,9 @@ export class Operator {
   /**
    * Returns the equivalent of `call` for `f` alone, compiled separately so that V8 can inline `f`.
    */
-  #specialize(f: RowFunction): Call {
+  #specialize(f: RowFunction, source = String(f)): Call {
     const createCall = specialize(
-      String(f),
+      source,
       (operator: Operator, own: RowFunction): Call =>
         (row, context) => {
           let result: unknown;

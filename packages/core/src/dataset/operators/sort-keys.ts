@@ -15,7 +15,7 @@ import {
   type RowWriter,
   type Span,
 } from '@lisping/core';
-import { isDescending, type SortColumn } from '../logical/expressions.ts';
+import { isDescending, isNullsLast, type SortColumn } from '../logical/expressions.ts';
 import { SEPARATOR, SEPARATOR_BYTE } from './encoding.ts';
 import { assertOrdered, getterOf } from './keys.ts';
 import type { Operator } from './operator.ts';
@@ -30,6 +30,9 @@ export const NO_SORT_KEY: WriteSortKey = () => {};
 
 /** The tag of a value in descending order. */
 const DESCENDING = ')'.charCodeAt(0);
+/** The encoding of a null in `nullsLast()`. It is greater than every tag. */
+const LAST_NULL = '*'.charCodeAt(0);
+const DESC_HINT = 'Remove nullsLast(), since desc() already puts nulls last.';
 /** `MIRROR - byte` inverts the sort order of the bytes from 0x10 to 0x7f. */
 const MIRROR = 0x10 + 0x7f;
 /** U+0080, which sorts after all of ASCII. */
@@ -38,7 +41,7 @@ const AFTER_ASCII = Uint8Array.of(0xc2, 0x80);
 export function createSortKey(operator: Operator, columns: readonly SortColumn[]): WriteSortKey {
   const parts = columns.map((column) => ({
     get: getterOf(operator, column.selector),
-    write: column.isDescending ? writeDescending : writeAscending,
+    write: writerOf(column),
   }));
   return (out, row) => {
     try {
@@ -49,22 +52,36 @@ export function createSortKey(operator: Operator, columns: readonly SortColumn[]
   };
 }
 
+function writerOf(column: SortColumn): (out: ByteWriter, value: unknown) => void {
+  if (column.isNullsLast === true) return (out, value) => writeAscending(out, value, 0, true);
+  return column.isDescending ? writeDescending : writeAscending;
+}
+
 /**
- * Appends a value in ascending order. Unlike other keys, a sort key may contain `desc()` at any
- * depth.
+ * Appends a value in ascending order. Unlike other keys, a sort key may contain `desc()` and
+ * `nullsLast()` at any depth.
  */
-export function writeAscending(out: ByteWriter, value: unknown, depth = 0): void {
+export function writeAscending(
+  out: ByteWriter,
+  value: unknown,
+  depth = 0,
+  putsNullsLast = false,
+): void {
   if (Array.isArray(value)) {
     checkNesting(value, depth);
     out.writeByte(KEY_TAGS.array);
     try {
-      for (const item of value) writeAscending(out, item, depth + 1);
+      for (const item of value) writeAscending(out, item, depth + 1, putsNullsLast);
     } catch (error) {
       throw depth === 0 ? withPath(error, value) : error;
     }
     out.writeByte(KEY_PART_END);
   } else if (isDescending(value)) {
     writeDescending(out, value.descending, depth);
+  } else if (isNullsLast(value)) {
+    writeAscending(out, value.nullsLast, depth, true);
+  } else if (value === null && putsNullsLast) {
+    out.writeByte(LAST_NULL);
   } else {
     assertOrdered(value);
     writeKeyPart(out, value);
@@ -73,6 +90,7 @@ export function writeAscending(out: ByteWriter, value: unknown, depth = 0): void
 
 function writeDescending(out: ByteWriter, value: unknown, depth = 0): void {
   if (isDescending(value)) throw new InvalidValueError('desc() is nested', 'Remove both calls.');
+  if (isNullsLast(value)) throw new InvalidValueError('nullsLast() is in desc()', DESC_HINT);
   out.writeByte(DESCENDING);
   const start = out.length;
   writeAscending(out, value, depth);

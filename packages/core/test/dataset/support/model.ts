@@ -340,6 +340,8 @@ export class Model {
     this.#derive([], (rows) =>
       grouped(sorted(rows, [preferenceOf]), (row) => row).map(([row]) => row),
     );
+  intersect = (other: Model) => this.#comparedWith(other, true);
+  except = (other: Model) => this.#comparedWith(other, false);
 
   join = this.#joining((row, found) => found.map((other) => [row, other]));
   leftJoin = this.#joining((row, found) => (found[0] ? found : [null]).map((each) => [row, each]));
@@ -467,10 +469,24 @@ export class Model {
   }
 
   #joining(f: (row: unknown, found: unknown[]) => unknown[]) {
-    return (other: Model, key: Selector, otherKey: Selector): Model =>
+    type Options = { where?: (row: unknown, other: unknown) => boolean };
+    return (other: Model, key: Selector, otherKey: Selector, { where }: Options = {}): Model =>
       this.#derive([other], (rows) => {
         const others = other.rows();
-        return rows.flatMap((row) => f(row, matches(row, others, key, otherKey)));
+        return rows.flatMap((row) => {
+          const ofKey = matches(row, others, key, otherKey);
+          return f(
+            row,
+            ofKey.filter((each) => where?.(row, each) ?? true),
+          );
+        });
       });
+  }
+
+  #comparedWith(other: Model, keepsShared: boolean): Model {
+    return this.distinct().#derive([other], (rows) => {
+      const others = new Set(other.rows().map((row) => encode(normal(row, true))));
+      return rows.filter((row) => others.has(encode(normal(row, true))) === keepsShared);
+    });
   }
 }

@@ -7,7 +7,7 @@
 // 2010).
 import { estimateBytes, formatCount, oppositeOf } from '@lisping/core';
 import type { BroadcastJoinNode, Join, Node } from '../../logical/nodes.ts';
-import { isSemiOrAntiJoin, isStep, streamedParent } from '../../logical/properties.ts';
+import { needsOnlyKeys, isStep, streamedParent } from '../../logical/properties.ts';
 import { BloomFilter } from '../hashing/bloom-filter.ts';
 import { IntList } from '../hashing/int-list.ts';
 import type { Getter } from '../keys.ts';
@@ -32,6 +32,7 @@ export function broadcastJoin(operator: Operator, join: BroadcastJoinNode): Step
   const keyOfBuildSide = keyGetter(operator, join, buildSideOf(join));
   const typeKey = createKeyTyper(operator);
   const openMatch = matcherOf(operator, join);
+  const test = join.where && operator.bindPair(join.where);
   return (push, task) => {
     const match = openMatch(push, task);
     const types = keyTypesOf(join);
@@ -57,7 +58,10 @@ export function broadcastJoin(operator: Operator, join: BroadcastJoinNode): Step
       if (streamed === 'left') match(row, lastMatches);
       else if (lastMatches !== null) {
         rows.secondMatched++;
-        for (const left of lastMatches) push([left, row]);
+        for (const left of lastMatches) {
+          const pair = [left, row] as const;
+          if (test === undefined || test(pair)) push(pair);
+        }
       }
     };
   };
@@ -75,7 +79,7 @@ function buildBroadcastTable(
   { readSide, codec, memoryBytes, offerTests, rows }: Task,
 ): BroadcastTable {
   const side = buildSideOf(join);
-  const holdsRows = !isSemiOrAntiJoin(join);
+  const holdsRows = !needsOnlyKeys(join);
   const typeKey = createKeyTyper(operator);
   const table = new BroadcastTable(codec);
   const codes = new IntList();

@@ -3,9 +3,10 @@
 import { describeValue, isStruct, oppositeOf, type JoinSide } from '@lisping/core';
 import type { AsOf, JoinKey, Selector } from '../../logical/expressions.ts';
 import type { BroadcastJoinNode, Join } from '../../logical/nodes.ts';
+import { isSemiOrAntiJoin } from '../../logical/properties.ts';
 import { TypedKey } from '../hashing/typed-key.ts';
 import { getterOf, keyGetterOf, type Getter } from '../keys.ts';
-import { showRow, type Operator, type Push } from '../operator.ts';
+import { showRow, type Operator, type Pair, type Push } from '../operator.ts';
 import type { Task } from '../task.ts';
 import { JoinKeyTypes } from './key-types.ts';
 import { PeriodFinder } from './periods.ts';
@@ -96,6 +97,7 @@ export type Match = (row: unknown, matches: Iterable<unknown> | null) => void;
 export function matcherOf(operator: Operator, join: Join): (push: Push, task: Task) => Match {
   const { type } = join;
   if (join.matches !== undefined) return lookupMatcher(operator, join);
+  if (join.where !== undefined) return conditionMatcher(operator.bindPair(join.where), join);
   return (push, { rows }) =>
     (row, matches) => {
       if (matches !== null) rows.matched++;
@@ -103,6 +105,31 @@ export function matcherOf(operator: Operator, join: Join): (push: Push, task: Ta
         if ((matches !== null) === (type === 'semi')) push(row);
       } else if (matches !== null) for (const other of matches) push([row, other]);
       else if (type !== 'inner') push([row, null]);
+    };
+}
+
+/**
+ * The `Match` of a join with `where`. A semi or anti join also tests the pairs after the first
+ * match. Their order depends on the strategy, and a test that throws must fail under each.
+ */
+function conditionMatcher(
+  test: (pair: Pair) => unknown,
+  join: Join,
+): (push: Push, task: Task) => Match {
+  const { type } = join;
+  const makesPairs = !isSemiOrAntiJoin(join);
+  return (push, { rows }) =>
+    (row, ofKey) => {
+      let isMatched = false;
+      for (const other of ofKey ?? []) {
+        const pair = [row, other] as const;
+        if (!test(pair)) continue;
+        isMatched = true;
+        if (makesPairs) push(pair);
+      }
+      if (isMatched) rows.matched++;
+      if (type === (isMatched ? 'semi' : 'anti')) push(row);
+      else if (type === 'left' && !isMatched) push([row, null]);
     };
 }
 

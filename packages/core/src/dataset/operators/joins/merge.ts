@@ -11,7 +11,7 @@ import { DELETE, type Selector } from '../../logical/expressions.ts';
 import type { Join } from '../../logical/nodes.ts';
 import { KeyBuffer } from '../encoding.ts';
 import { getterOf, type Getter } from '../keys.ts';
-import { showRow, type Call, type Operator, type Push } from '../operator.ts';
+import { showRow, type Operator, type Pair, type Push } from '../operator.ts';
 import type { Task } from '../task.ts';
 import { isList, keyGetter, keyOfSide, NULL_HINT } from './matching.ts';
 
@@ -28,7 +28,7 @@ export interface Merger {
 /** Returns the function that opens the `Merger` of a task. */
 export function mergerOf(operator: Operator, join: Join): (push: Push, task: Task) => Merger {
   const keyOf = keyGetter(operator, join, 'other');
-  const resolve = resolverOf(operator, join);
+  const resolve = join.resolve ? operator.bindPair(join.resolve) : ([, change]: Pair) => change;
   const findOtherKey = createOtherKeyFinder(operator, join, keyOf);
   const mergeError = (problem: string, change: unknown, hint: string): Error =>
     operator.error('LISPING_E_MERGE', `${problem} ${showRow(keyOf(change))}`, hint);
@@ -142,17 +142,4 @@ function createInsertedKeyGetter(operator: Operator, join: Join): Getter {
   if (!isList(key)) return createGetter(key);
   const getters = key.map(createGetter);
   return (row) => getters.map((get) => get(row));
-}
-
-type RowAndChange = readonly [row: unknown, change: unknown];
-
-/**
- * Wraps `resolve` to take one pair, since errors and `lisping check` show a single value as a
- * function's input.
- */
-function resolverOf(operator: Operator, { resolve }: Join): (pair: RowAndChange) => unknown {
-  if (resolve === undefined) return ([, change]) => change;
-  const ofPair = ([row, change]: RowAndChange): unknown => resolve(row, change);
-  const call: Call = (pair) => operator.call(ofPair, pair);
-  return operator.bind(resolve, call);
 }

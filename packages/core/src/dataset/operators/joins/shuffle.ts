@@ -16,7 +16,7 @@ import {
   type Span,
 } from '@lisping/core';
 import type { Join } from '../../logical/nodes.ts';
-import { isSemiOrAntiJoin, keepsUnmatched } from '../../logical/properties.ts';
+import { needsOnlyKeys, keepsUnmatched } from '../../logical/properties.ts';
 import { hashOf, SEPARATOR, textOf } from '../encoding.ts';
 import { createKeyEncoder } from '../keys.ts';
 import type { Operator, Push } from '../operator.ts';
@@ -74,7 +74,7 @@ function tagRows(operator: Operator, join: Join, side: JoinSide): MapSide {
   const keyOf = keyGetter(operator, join, side);
   const encodeKey = createKeyEncoder(operator);
   const tag = side === 'left' ? LEFT : OTHER;
-  const isKeyOnly = side === 'other' && isSemiOrAntiJoin(join);
+  const isKeyOnly = side === 'other' && needsOnlyKeys(join);
   const keepsNullKeys = keepsUnmatched(join, side);
   const open: MapSide['open'] = (emit, { codec }, projection) => {
     const writer = codec.createWriter({ projection });
@@ -150,7 +150,7 @@ function joinGroup(
         match(codec.read(block, start + 1), others.isEmpty ? null : others);
       } else if (key.startsWith(UNMATCHED)) {
         push([null, codec.read(block, start + 1)]);
-      } else if (!isSemiOrAntiJoin(join)) {
+      } else if (!needsOnlyKeys(join)) {
         others.add(codec.read(block, start + 1));
         otherRows++;
       } else if (others.isEmpty) {

@@ -8,7 +8,7 @@
 // little.
 import type { JoinSide, Span } from '@lisping/core';
 import type { ExactTrialNode, Join, TrialNode } from '../../logical/nodes.ts';
-import { isSemiOrAntiJoin } from '../../logical/properties.ts';
+import { needsOnlyKeys } from '../../logical/properties.ts';
 import type { Operator, Push } from '../operator.ts';
 import type { MapSide, Shuffle, Step, Task } from '../task.ts';
 import { keyGetter } from './matching.ts';
@@ -80,7 +80,7 @@ function createMeter(
   side: JoinSide,
 ): (push: Push, task: Task) => Meter {
   const keyOf = keyGetter(operator, join, side);
-  const holdsRows = !isSemiOrAntiJoin(join) && (side === 'other' || join.type === 'inner');
+  const holdsRows = !needsOnlyKeys(join) && (side === 'other' || join.type === 'inner');
   const measureKey = createKeyMeasure(operator);
   return (push, { instructions: { quota }, report, skipRest, atEnd, bytesRead }) => {
     const { bytes: quotaBytes = Infinity, rate } = quota ?? {};
