@@ -36,7 +36,15 @@ export {
   type Duration,
   type Interval,
 } from './types/time-arithmetic.ts';
-export { addTime, datetime, day, startOf, timeBetween, timestamp } from './types/time-functions.ts';
+export {
+  addTime,
+  datetime,
+  day,
+  startOf,
+  timeBetween,
+  timeSeries,
+  timestamp,
+} from './types/time-functions.ts';
 export type { Time } from './types/time-values.ts';
 export type { ZoneOptions } from './types/time-zones.ts';
 export { listOffsetChanges, listUsedZones } from './types/zone-offsets.ts';

@@ -21,6 +21,7 @@ const NOT_FORMATS = [
   'nullable',
   'startOf',
   'timeBetween',
+  'timeSeries',
   'timestamp',
 ];
 const NAMES = new Set([

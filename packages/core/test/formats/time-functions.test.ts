@@ -6,6 +6,7 @@ import {
   listOffsetChanges,
   startOf,
   timeBetween,
+  timeSeries,
   timestamp,
 } from '@lisping/core/formats';
 import { caseCount } from '@lisping/test-support/cases';
@@ -93,6 +94,82 @@ test('in a zone, periods and sums are those of Temporal', needsTemporal, () =>
   ),
 );
 
+/** A step that is not zero, and whose fields have one sign. */
+const steps = fc
+  .record({
+    sign: fc.constantFrom(1, -1),
+    months: fc.oneof(fc.constant(0), fc.nat(14)),
+    days: fc.oneof(fc.constant(0), fc.nat(9)),
+    minutes: fc.oneof(fc.constant(0), fc.nat(90)),
+  })
+  .filter(({ months, days, minutes }) => months + days + minutes > 0)
+  .map(({ sign, months, days, minutes }) => ({
+    months: sign * months,
+    days: sign * days,
+    minutes: sign * minutes,
+  }));
+
+type Step = { months: number; days: number; minutes: number };
+
+function multiply({ months, days, minutes }: Step, n: number): Step {
+  return { months: n * months, days: n * days, minutes: n * minutes };
+}
+
+/** The end of a series: a number of steps, and a small distance from there. */
+const ends = fc.record({ n: fc.integer({ min: -2, max: 30 }), off: fc.constantFrom(-1, 0, 1) });
+
+test('a series is that of DuckDB', () =>
+  fc.assert(
+    fc.asyncProperty(zonedTime, steps, ends, async ({ at }, step, { n, off }) => {
+      const from = datetime(at);
+      const to = addTime(from, { ...multiply(step, n), microseconds: off });
+      const { months, days, minutes } = step;
+      const interval = `(to_months(${months}) + to_days(${days}) + to_minutes(${minutes}))`;
+      const first = `timestamp '${from}'`;
+      const isWithin = months + days + minutes > 0 ? '<=' : '>=';
+      // DuckDB adds each step to the time before it, so its months drift.
+      const series =
+        months === 0
+          ? `select t from generate_series(${first}, timestamp '${to}', ${interval}) s(t)`
+          : `select ${first} + ${interval} * n::int t from range(40) s(n)
+             where t ${isWithin} timestamp '${to}' order by n`;
+      const expected = await duckdb(`select ${spelled('t')} from (${series})`);
+      expect(timeSeries(from, to, step)).toEqual(expected.flat());
+    }),
+    { numRuns: caseCount(600, { quick: 60 }) },
+  ));
+
+test('in a zone, a series is that of Temporal', needsTemporal, () =>
+  fc.assert(
+    fc.property(zonedTime, steps, ends, ({ at, zone }, step, { n, off }) => {
+      const start = Temporal.Instant.from(at).toZonedDateTimeISO(zone);
+      const end = start.add(multiply(step, n)).add({ microseconds: off });
+      const direction = Temporal.Duration.from(step).sign;
+      const expected = Array.from({ length: 40 }, (_, each) => start.add(multiply(step, each)))
+        .filter((time) => direction * Temporal.ZonedDateTime.compare(time, end) <= 0)
+        .map(timestamp);
+      expect(timeSeries(at, timestamp(end), step, { zone })).toEqual(expected);
+      expect(timeSeries(start, end, step)).toEqual(expected);
+    }),
+    { numRuns: caseCount(2000, { quick: 100 }) },
+  ),
+);
+
+test.each(['months', 'years'] as const)('%s are the total of Temporal', needsTemporal, (unit) =>
+  fc.assert(
+    fc.property(zonedTime, durations, ({ at, zone }, duration) => {
+      const later = addTime(at, duration, { zone });
+      const start = Temporal.Instant.from(at).toZonedDateTimeISO(zone);
+      const total = start.toInstant().until(later).total({ unit, relativeTo: start });
+      expect(timeBetween(at, later, unit, { zone })).toBeCloseTo(total, 13);
+      const relativeTo = start.toPlainDate();
+      const ofDays = relativeTo.until(day(later)).total({ unit, relativeTo });
+      expect(timeBetween(relativeTo, day(later), unit)).toBeCloseTo(ofDays, 13);
+    }),
+    { numRuns: caseCount(5000, { quick: 300 }) },
+  ),
+);
+
 test.each(ZONES)('the clocks of %s change when Temporal says so', needsTemporal, (zone) => {
   const expected: number[] = [];
   let time = Temporal.ZonedDateTime.from(`1800-01-01[${zone}]`).getTimeZoneTransition('next');
@@ -152,6 +229,39 @@ test.each<[string, () => unknown, unknown]>([
   ['an offset', () => day('2026-03-01T00:30Z', { zone: '+23:45' }), '2026-03-02'],
   ['local times in a zone', () => timeBetween('2026-03-08', '2026-03-09', 'hours', { zone }), 23],
   ['a fraction', () => timeBetween('2026-03-02', new Date('2026-03-01T12:00Z'), 'days'), -0.5],
+  ['a part of February', () => timeBetween('2026-01-01', '2026-02-15', 'months'), 1.5],
+  ['a month that ends early', () => timeBetween('2026-01-31', '2026-02-28', 'months'), 1],
+  ['a month backward', () => timeBetween('2026-03-31', '2026-02-28', 'months'), -1],
+  ['no months', () => timeBetween('2026-03-31', '2026-03-31', 'months'), 0],
+  ['a birthday in a leap year', () => timeBetween('2000-02-29', '2026-02-28', 'years'), 26],
+  ['all years', () => timeBetween('0000-12-31', '9999-12-31', 'years', { zone }), 9999],
+  ['all years backward', () => timeBetween('9999-01-01', '0000-01-01', 'years', { zone }), -9999],
+  [
+    'months do not drift',
+    () => timeSeries('2026-01-31', '2026-04-29', { months: 1 }),
+    ['2026-01-31', '2026-02-28', '2026-03-31'],
+  ],
+  [
+    'a series of Dates',
+    () => timeSeries(new Date(0), '1970-01-02', { days: 1 }),
+    [new Date(0), new Date('1970-01-02')],
+  ],
+  [
+    'a series of days ends in its zone',
+    () => timeSeries('2026-03-01', '2026-03-03T01:00Z', { days: 1 }, { zone }),
+    ['2026-03-01', '2026-03-02'],
+  ],
+  [
+    'a series ends with the calendar',
+    () => timeSeries('9999-12-30', '9999-12-31', { days: 1 }, { zone }),
+    ['9999-12-30', '9999-12-31'],
+  ],
+  ['a huge step', () => timeSeries('2026-03-01', '2027-01-01', { years: 1e9 }), ['2026-03-01']],
+  [
+    'the longest series',
+    () => timeSeries(new Date(1), new Date(1e6), { milliseconds: 1 }).length,
+    1e6,
+  ],
 ])('%s', (_, compute, expected) => {
   expect(compute()).toEqual(expected);
 });
@@ -159,7 +269,12 @@ test.each<[string, () => unknown, unknown]>([
 test.each<[() => unknown, string]>([
   [() => startOf(null as never, 'day'), 'startOf() cannot convert null'],
   [() => startOf('2026-03-01', 'days' as never), 'does not know the unit "days"'],
-  [() => timeBetween('2026-03-01', '2026-04-01', 'months' as never), 'does not know the unit'],
+  [() => timeBetween('2026-03-01', '2026-04-01', 'weeks' as never), 'does not know the unit'],
+  [() => timeSeries('2026-03-01', '2026-04-01', { days: 0 }), 'a step that is zero'],
+  [() => timeSeries('2026-03-01', '2026-04-01', { months: 1, days: -1 }), 'of both signs'],
+  [() => timeSeries('2026-03-01', '2026-04-01', { hours: 1 }), 'cannot add a part of a day'],
+  [() => timeSeries('2026-03-01', null as never, { days: 1 }), 'cannot convert null'],
+  [() => timeSeries(new Date(0), new Date(1e6), { milliseconds: 1 }), 'more than 1,000,000 times'],
   [() => day('2026-03-01', { zone: 'Oslo' }), 'does not know the zone "Oslo"'],
   [() => day('2026-03-01', { zone: null as never }), 'does not know the zone null'],
   [() => day('2026-03-01', { timeZone: zone } as never), 'has no option "timeZone"'],

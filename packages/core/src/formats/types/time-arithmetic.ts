@@ -50,6 +50,16 @@ export function readDuration(name: string, value: unknown, sign: 1 | -1 = 1): In
   };
 }
 
+/** Returns an interval that is `factor` times as long. */
+export function multiplyInterval(interval: Interval, factor: number): Interval {
+  return {
+    months: factor * interval.months,
+    days: factor * interval.days,
+    milliseconds: factor * interval.milliseconds,
+    microseconds: factor * interval.microseconds,
+  };
+}
+
 function isDuration(value: unknown): value is Duration {
   if (typeof value !== 'object' || value === null) return false;
   const fields: Duration = value;

@@ -5,8 +5,10 @@ import {
   addInterval,
   findStart,
   PERIOD_STARTS,
+  multiplyInterval,
   readDuration,
   type Duration,
+  type Interval,
 } from './time-arithmetic.ts';
 import { DAY_MS } from './time-text.ts';
 import {
@@ -128,18 +130,88 @@ export function addTime(value: unknown, duration: unknown, options?: unknown): u
   const time = readTime('addTime', value);
   const interval = readDuration('addTime', duration);
   const sum = addInterval(time, interval, readZone('addTime', options, time.zone));
-  const result = toValue('addTime', sum);
+  return toExactValue('addTime', sum, value);
+}
+
+/** Like `toValue`, but refuses a sum that is finer than the type of the time `given`. */
+function toExactValue(name: string, sum: ParsedTime, given: unknown): string | Date {
+  const result = toValue(name, sum);
   const isTooFine =
     (sum.type === 'day' && sum.milliseconds % DAY_MS !== 0) ||
     ((sum.type === 'day' || sum.type === 'date') && sum.microseconds !== 0);
   if (!isTooFine) return result;
   throw new InvalidValueError(
-    `addTime() cannot add a part of a ${sum.type === 'day' ? 'day' : 'millisecond'} to ${describeValue(value)}`,
+    `${name}() cannot add a part of a ${sum.type === 'day' ? 'day' : 'millisecond'} to ${describeValue(given)}`,
     'Convert it with datetime() or timestamp() first.',
   );
 }
 
+/** Bounds the memory of a series. A year has about half as many minutes. */
+const SERIES_LENGTH_MAX = 1_000_000;
+
+/**
+ * Returns the times from `from` to `to`, with both ends, like SQL's `generate_series`. The n-th is
+ * `from` plus n steps, as `addTime` adds them, so months do not drift. A negative step counts down.
+ * The series is empty if the step leads away from `to`. Its times have the type of `from`, and are
+ * text for a Temporal value.
+ *
+ * @throws `LISPING_E_VALUE` for anything but two times and a duration, for a step that is zero or
+ * has fields of both signs, if the type of `from` cannot hold a time of the series, and for more
+ * than 1,000,000 times.
+ * @example
+ * timeSeries('2026-01-31', '2026-03-31', { months: 1 });
+ * // ['2026-01-31', '2026-02-28', '2026-03-31']
+ */
+export function timeSeries<T extends Time>(
+  from: T,
+  to: Time,
+  step: Duration,
+  options?: ZoneOptions,
+): SameType<T>[];
+export function timeSeries(
+  from: unknown,
+  to: unknown,
+  step: unknown,
+  options?: unknown,
+): unknown[] {
+  const start = readTime('timeSeries', from);
+  const end = readTime('timeSeries', to);
+  const interval = readDuration('timeSeries', step);
+  const direction = findDirection(interval);
+  const zone = readZone('timeSeries', options, start.zone);
+  // Local times are compared as they are, since the clocks of the zone may skip some.
+  const localEnd = isInstant(end) ? zone.toLocal(end.milliseconds) : end.milliseconds;
+  const last = isInstant(start) ? toInstant(end, zone) : localEnd;
+  const times: unknown[] = [];
+  for (let time = start; ;) {
+    const remaining = 1000 * (last - time.milliseconds) + (end.microseconds - time.microseconds);
+    // A step that leaves the calendar gives NaN.
+    if (direction * remaining < 0 || Number.isNaN(remaining)) return times;
+    if (times.length === SERIES_LENGTH_MAX)
+      throw new InvalidValueError(
+        `timeSeries() from ${describeValue(from)} to ${describeValue(to)} has more than 1,000,000 times`,
+        "Use a larger step, or make a series of days and expand each with flatMap(). If the end is a placeholder such as '9999-12-31', replace it first.",
+      );
+    times.push(toExactValue('timeSeries', time, from));
+    time = addInterval(start, multiplyInterval(interval, times.length), zone);
+  }
+}
+
+/** Returns 1 for a step forward, and -1 for a step backward. */
+function findDirection({ months, days, milliseconds, microseconds }: Interval): number {
+  const parts = [months, days, 1000 * milliseconds + microseconds];
+  const isForward = parts.some((part) => part > 0);
+  if (isForward !== parts.some((part) => part < 0)) return isForward ? 1 : -1;
+  throw new InvalidValueError(
+    `timeSeries() got a step that ${isForward ? 'has fields of both signs' : 'is zero'}`,
+    'Pass a step such as `{ days: 1 }`, or `{ days: -1 }` to count down.',
+  );
+}
+
+/** The lengths of years and months are the means of the Gregorian calendar. */
 const UNIT_MICROSECONDS = {
+  years: 31_556_952e6,
+  months: 2_629_746e6,
   days: 86_400e6,
   hours: 3600e6,
   minutes: 60e6,
@@ -152,22 +224,55 @@ const UNIT_MICROSECONDS = {
  * Returns the time that elapses between two times, with a fraction. It is negative if `to` is
  * earlier. The unit `days` is 24 hours. A day or a datetime is taken as local to the zone.
  *
+ * Months and years follow the calendar, as in Temporal's `total`. The whole ones are those that
+ * `addTime` can add to `from` without passing `to`. The fraction is the elapsed part of the next.
+ *
  * @throws `LISPING_E_VALUE` for anything but a time, and for one that is finer than a microsecond.
  * @example
  * timeBetween('2026-03-01T08:30Z', '2026-03-01T10:00Z', 'hours'); // 1.5
+ * timeBetween('2026-01-01', '2026-02-15', 'months'); // 1.5
  */
 export function timeBetween(
   from: Time,
   to: Time,
-  unit: 'days' | 'hours' | 'minutes' | 'seconds' | 'milliseconds' | 'microseconds',
+  unit:
+    'years' | 'months' | 'days' | 'hours' | 'minutes' | 'seconds' | 'milliseconds' | 'microseconds',
   options?: ZoneOptions,
 ): number {
   assertUnit('timeBetween', unit, UNIT_MICROSECONDS);
   const start = readTime('timeBetween', from);
   const end = readTime('timeBetween', to);
-  const zone = readZone('timeBetween', options);
+  if (unit === 'years' || unit === 'months')
+    return countPeriods(start, end, unit, readZone('timeBetween', options, start.zone));
+  return measureElapsed(start, end, readZone('timeBetween', options)) / UNIT_MICROSECONDS[unit];
+}
+
+/** Returns the microseconds from `start` to `end`. */
+function measureElapsed(start: ParsedTime, end: ParsedTime, zone: Zone): number {
   const milliseconds = toInstant(end, zone) - toInstant(start, zone);
-  return (1000 * milliseconds + (end.microseconds - start.microseconds)) / UNIT_MICROSECONDS[unit];
+  return 1000 * milliseconds + (end.microseconds - start.microseconds);
+}
+
+/** Estimates the whole periods from their mean length, and corrects that with the calendar. */
+function countPeriods(
+  start: ParsedTime,
+  end: ParsedTime,
+  unit: 'years' | 'months',
+  zone: Zone,
+): number {
+  const elapsed = measureElapsed(start, end, zone);
+  const sign = elapsed < 0 ? -1 : 1;
+  const remainingAfter = (count: number): number => {
+    const months = sign * count * (unit === 'years' ? 12 : 1);
+    const interval = { months, days: 0, milliseconds: 0, microseconds: 0 };
+    return sign * measureElapsed(addInterval(start, interval, zone), end, zone);
+  };
+  // The estimate is wrong by less than a period, so this count is never too low.
+  let whole = Math.floor(Math.abs(elapsed) / UNIT_MICROSECONDS[unit]) + 1;
+  while (remainingAfter(whole) < 0) whole--;
+  const remaining = remainingAfter(whole);
+  const length = remaining - remainingAfter(whole + 1);
+  return (sign * (whole * length + remaining)) / length; // rounds only once
 }
 
 function assertUnit(name: string, unit: string, units: object): void {
@@ -182,5 +287,5 @@ function assertUnit(name: string, unit: string, units: object): void {
 // spells a time. The analyzer can then stop a run that compares a column with the wrong spelling.
 for (const convert of [timestamp, datetime, day])
   Object.defineProperty(convert, EXAMPLE_RESULT, { get: () => convert('2026-03-02') });
-for (const compute of [startOf, addTime, timeBetween])
+for (const compute of [startOf, addTime, timeBetween, timeSeries])
   Object.defineProperty(compute, EXAMPLE_RESULT, { value: undefined });
