@@ -32,6 +32,14 @@ const MISTAKES = [
     "sales.aggregate((a) => ({ n: a.quantile('price', 0.5) }))",
     'price holds Decimals or bigints: convert them, as in (row) => row.price.toNumber()',
   ],
+  [
+    'sales.aggregate((a) => ({ n: a.count((sale) => (sale.id > 1 ? sale.id : null)) }))',
+    'count() takes a test: write (row) => row.paid && row.points !== null',
+  ],
+  [
+    'sales.aggregate((a) => ({ n: a.countDistinct((sale) => sale.id > 1 && sale.price) }))',
+    'false would count as a value: write (row) => (row.paid ? row.user : null)',
+  ],
   ['sales.map((sale) => ({ ...sale, extra: 1 })).write(format)', 'extra'],
   [
     "sales.map(({ id }) => ({ agent: { vendor: ['a'].at(id) } }))",

@@ -45,6 +45,13 @@ test('it is a stop only if nothing uses the order, and the next step depends on 
   expect(await warningsOf(counted)).toMatchObject([{ severity: 'doubt' }]);
 });
 
+test('a pivot uses or needs an order if its aggregate does', async () => {
+  const listed = groups.aggregate((a) => ({ v: a.pivot('n', (a) => a.collect('n')) }));
+  expect(await warningsOf(listed)).toEqual([]);
+  const first = sorted.aggregate((a) => ({ v: a.pivot('n', (a) => a.first(1)) }));
+  expect(await warningsOf(first)).toMatchObject([{ severity: 'stop' }]);
+});
+
 test('counts the calls', async () => {
   expect(await warningsOf(sorted.sortBy('id').distinct())).toMatchObject([{ count: 2 }]);
 });

@@ -49,6 +49,12 @@ test.each<[string, unknown]>([
       .aggregate((a) => ({ n: a.count() }))
       .filter((e) => e.on > '2026-03'),
   ],
+  [
+    'the value of the best row in a pivot',
+    events
+      .aggregate((a) => ({ last: a.pivot('note', (a) => a.maxBy('on', 'at')) }))
+      .filter((e) => e.last.lamp! > '2026-03'),
+  ],
   ['a merged row', events.merge(events, 'note', 'note').filter((e) => e.at > '2026-03')],
   ['a side of a join', events.join(events, 'note', 'note').filter(([, b]) => b.at > '2026-03')],
 ])('warns of %s', (_, program) => {

@@ -29,6 +29,14 @@ test('the values of a job wait only if an analyzer finds no shared state in its 
   expect(mayValuesWait(job({ map() {}, combine: sum, reduce() {} }))).toBe(false);
 });
 
+test('the key and the fold of a pivot count', () => {
+  const waits = (key: () => number, fold: typeof counting): boolean =>
+    mayValuesWait(fromRows([1]).aggregate((a) => ({ n: a.pivot(key, (a) => a.fold(fold)) })));
+  expect(waits(() => 1, counting)).toBe(true);
+  expect(waits(() => 1, timing)).toBe(false);
+  expect(waits(now, counting)).toBe(false);
+});
+
 test.each([true, false])('in a dataset, all aggregates count, with optimize: %s', (optimize) => {
   const waits = (fold: typeof counting, select: () => number): boolean => {
     const program = fromRows([1]).aggregate((a) => ({ n: a.fold(fold), most: a.max(select) }));

@@ -67,6 +67,44 @@ type QuantileRemedy =
   'holds Decimals or bigints: convert them, as in (row) => row.price.toNumber()';
 
 /**
+ * What the function of `count` may return. Other numbers and strings are refused, because SQL
+ * counts the values 0 and '', whereas a test fails for them. These literals remain, since they are
+ * what `row.price && row.isPaid` and `row.isPaid ? 1 : null` give. The sentence appears in the
+ * compiler's error.
+ */
+type CountTest = Listed<
+  | Exclude<Condition, string | number | bigint>
+  | 0
+  | 1
+  | 0n
+  | ''
+  | 'count() takes a test: write (row) => row.paid && row.points !== null'
+>;
+
+/**
+ * Refuses a function that gives a value or `false`, as `row.paid && row.user` does, because `false`
+ * would count as a value. It is indexed by `verdict` so that a generic function can use it.
+ */
+type WithoutFalse<V> = NoInfer<
+  (V extends (row: never) => infer R ? FalseVerdict<R> : { verdict: unknown })['verdict']
+>;
+type FalseVerdict<R> = true extends R
+  ? { verdict: unknown }
+  : false extends R
+    ? { verdict: 'false would count as a value: write (row) => (row.paid ? row.user : null)' }
+    : { verdict: unknown };
+
+/** Checks the result of a function. A column is part of a row already. */
+type ValidResult<T, V> = ValidRow<V extends (row: never) => infer R ? R : never, T>;
+
+/** The result of a pivot with the keys `K`. If their type lists them, each may be absent. */
+type Pivoted<K, R> = [K] extends [string | boolean]
+  ? string extends K
+    ? Record<string, R>
+    : { [Name in `${K}`]?: R }
+  : Record<string, R>;
+
+/**
  * What `aggregate()` can compute. A `value` is the name of a column or a function of the row. As in
  * SQL, nulls are ignored. No result depends on the order in which the rows arrive.
  *
@@ -81,7 +119,8 @@ type QuantileRemedy =
 export interface Aggregators<T, Empty, Collected = OrderedKey> {
   /**
    * The number of rows. With the name of a column, it counts the values that are not null. With a
-   * function, it counts the rows for which that is true.
+   * function, it counts the rows for which that is true. To count the values of some rows, write
+   * the test `row.paid && row.points !== null`. A function that gives the values is a type error.
    *
    * @example
    * fromRows([5, 8, 15]).aggregate((a) => ({
@@ -90,7 +129,7 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
    * }));
    * // => { all: 3, large: 1 }
    */
-  count(where?: Column<T, unknown> | ((row: T) => Condition)): Aggregator<number>;
+  count(where?: Column<T, unknown> | ((row: T) => CountTest)): Aggregator<number>;
   /**
    * The exact sum, in the type of the values, or the number 0 if there are none. A sum of
    * fractional numbers is rounded once. A sum of safe integers that would be rounded fails the run
@@ -187,8 +226,38 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
    */
   max<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /**
+   * The `value` of the row with the smallest `by`, which may be a null value. Rows whose `by` is
+   * null are ignored, and the result is null if no row remains. Ties are broken as in `first`, so
+   * several calls with the same `by` choose the same row.
+   *
+   * @example
+   * fromRows([{ id: 1, x: 8 }, { id: 2, x: 5 }, { id: 3, x: null }]).aggregate((a) => ({
+   *   cheapest: a.minBy('id', 'x'),
+   * }));
+   * // => { cheapest: 2 }
+   */
+  minBy<V extends Value<T, unknown>, By extends Value<T, OrderedKey>>(
+    value: V & ValidResult<T, V>,
+    by: By,
+  ): Aggregator<TypeOf<T, V> | (TypeOf<T, By> & null) | Empty>;
+  /**
+   * The `value` of the row with the largest `by`. Nulls and ties are treated as in `minBy`. To
+   * decide the ties yourself, return an array from `by`, as in `(row) => [row.x, row.id]`.
+   *
+   * @example
+   * fromRows([{ id: 1, x: 8 }, { id: 2, x: 5 }, { id: 3, x: null }]).aggregate((a) => ({
+   *   dearest: a.maxBy('id', 'x'),
+   * }));
+   * // => { dearest: 1 }
+   */
+  maxBy<V extends Value<T, unknown>, By extends Value<T, OrderedKey>>(
+    value: V & ValidResult<T, V>,
+    by: By,
+  ): Aggregator<TypeOf<T, V> | (TypeOf<T, By> & null) | Empty>;
+  /**
    * The number of distinct values, which are equal as keys are. Those of one group must fit in
-   * memory, or the run fails with `LISPING_E_GROUP_MEMORY`.
+   * memory, or the run fails with `LISPING_E_GROUP_MEMORY`. To leave a row out, return null, as in
+   * `row.paid ? row.user : null`. `row.paid && row.user` is a type error, since `false` is a value.
    *
    * @example
    * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }, { x: null }]).aggregate((a) => ({
@@ -196,7 +265,7 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
    * }));
    * // => { n: 2 }
    */
-  countDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
+  countDistinct<V extends Value<T, Key>>(value: V & WithoutFalse<V>): Aggregator<number>;
   /**
    * An estimate of `countDistinct` from a HyperLogLog sketch of at most 16 KiB. The standard error
    * is 0.8%, so 99 of 100 results are within 2.1%. Up to 1,024 distinct values are counted exactly.
@@ -207,7 +276,7 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
    * }));
    * // => { n: 2 }
    */
-  approxCountDistinct<V extends Value<T, Key>>(value: V): Aggregator<number>;
+  approxCountDistinct<V extends Value<T, Key>>(value: V & WithoutFalse<V>): Aggregator<number>;
   /**
    * The value below which the share `q` of the numbers lie, or null if there are none. 0.5 gives
    * the median. Between two values it interpolates, as `quantile_cont` does in DuckDB. The numbers
@@ -248,6 +317,28 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
    * // => { top: [{ x: 15 }, { x: 8 }] }
    */
   first<O extends Order<T>>(n: number, ...order: O): Aggregator<T[]>;
+  /**
+   * An object with one property for each `key` that the group has. Its value is the aggregate that
+   * `f` describes, over the rows with that key. Rows whose key is null are ignored.
+   *
+   * A property's name is the text of its key, so 1 and '1' share a property. The names are sorted
+   * as strings, except that JavaScript puts names such as '9' and '10' first, in numeric order. The
+   * keys of one group must fit in memory, or the run fails with `LISPING_E_GROUP_MEMORY`.
+   *
+   * @example
+   * fromRows([
+   *   { item: 'rope', x: 5 },
+   *   { item: 'lamp', x: 8 },
+   *   { item: 'rope', x: 2 },
+   * ]).aggregate((a) => ({
+   *   sold: a.pivot('item', (a) => a.sum('x')),
+   * }));
+   * // => { sold: { lamp: 8, rope: 7 } }
+   */
+  pivot<K extends Value<T, Exclude<Scalar, Date>>, R>(
+    key: K,
+    f: (a: Aggregators<T, never, Collected>) => Aggregator<R>,
+  ): Aggregator<Pivoted<NonNullable<TypeOf<T, K>>, R>>;
   /**
    * A fold of your own, such as a sketch. Its accumulator must be a valid row. `add` and `merge`
    * may modify their first argument. The order and grouping of rows must not matter, which

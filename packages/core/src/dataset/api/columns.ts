@@ -18,6 +18,12 @@ import { FRAME_HINT } from './frames.ts';
 export type Methods<Names extends string, Column> = Record<Names, (...args: unknown[]) => Column>;
 
 /**
+ * The columns that each set of methods has created. A pivot shares the methods of its aggregate, so
+ * its function may also use the outer `a`.
+ */
+const createdColumns = new WeakMap<object, Set<unknown>>();
+
+/**
  * Calls the function that the user passed to `aggregate()`, and returns its aggregations by column
  * name. `order` is that of the rows in each group.
  */
@@ -40,7 +46,7 @@ export function describeColumns<Column>(
   methods: Methods<string, Column>,
   wording: { readonly example: string; readonly column: string },
 ): Record<string, Column> {
-  const created = new Set<unknown>();
+  const created = createdColumns.getOrInsertComputed(methods, () => new Set());
   const isColumn = (value: unknown): value is Column => created.has(value);
   const recording = Object.entries(methods).map(([name, method]) => {
     const record = (...args: unknown[]): Column => {
@@ -99,7 +105,14 @@ export function createAggregators(
       value: asSelector(call, value),
       q: asFraction(call, q, 'a quantile'),
     });
-  return {
+  const ofExtremeRow =
+    (kind: 'minBy' | 'maxBy') =>
+    (value: unknown, by: unknown): Aggregation => ({
+      kind,
+      value: asSelector(call, value),
+      by: asSelector(call, by),
+    });
+  const methods: Methods<keyof Aggregators<unknown, never>, Aggregation> = {
     count: (where) => ({
       kind: 'count',
       where: where === undefined ? null : asSelector(call, where),
@@ -119,6 +132,8 @@ export function createAggregators(
     }),
     min: ofValue('min'),
     max: ofValue('max'),
+    minBy: ofExtremeRow('minBy'),
+    maxBy: ofExtremeRow('maxBy'),
     countDistinct: ofValue('countDistinct'),
     approxCountDistinct: ofValue('approxCountDistinct'),
     quantile: ofQuantile('quantile'),
@@ -128,8 +143,18 @@ export function createAggregators(
       n: asCount(call, n),
       order: (order.length === 0 ? groupOrder : undefined) ?? asOrder(call, order),
     }),
+    pivot(key, describe) {
+      const f = asFunction(call, describe, 'a function such as `(a) => a.count()` in pivot()');
+      const example = "(a) => ({ n: a.pivot('item', (a) => a.count()) })";
+      const describeOne = (a: unknown): object => ({ 'a.pivot()': f(a) });
+      const [inner] = Object.values(
+        describeColumns(call, describeOne, methods, { example, column: 'aggregate' }),
+      );
+      return { kind: 'pivot', key: asSelector(call, key), inner: inner! };
+    },
     fold: (fold) => asFold(call, fold),
   };
+  return methods;
 }
 
 export function asSum(call: MethodCall, value: unknown, zero: unknown): Aggregation {

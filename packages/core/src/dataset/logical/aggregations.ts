@@ -8,6 +8,13 @@ export interface CustomFold {
   readonly merge: (left: unknown, right: unknown) => unknown;
 }
 
+/** The `value` of the row with the smallest or the largest `by`. */
+export interface ExtremeBy {
+  readonly kind: 'minBy' | 'maxBy';
+  readonly value: Selector;
+  readonly by: Selector;
+}
+
 /** One column of an `aggregate`, such as `a.sum('price')`. */
 export type Aggregation =
   /** A column counts where it is not null, and a function where it is true. */
@@ -22,6 +29,9 @@ export type Aggregation =
   | { readonly kind: 'countDistinct' | 'approxCountDistinct'; readonly value: Selector }
   | { readonly kind: 'quantile' | 'approxQuantile'; readonly value: Selector; readonly q: number }
   | { readonly kind: 'first'; readonly n: number; readonly order: Order }
+  | ExtremeBy
+  /** `inner` is computed for the rows of each key. */
+  | { readonly kind: 'pivot'; readonly key: Selector; readonly inner: Aggregation }
   /**
    * `fold` is bound to the user's object, which hides its source. `unbound` has the functions as
    * they were passed.

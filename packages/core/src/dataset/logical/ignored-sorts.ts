@@ -58,10 +58,13 @@ function ordersUsedBy(node: Node): readonly Order[] {
   if (groupsOf(node) === 'streamed') return groupOrdersOf(node).slice(-1);
   // A fold does not follow the order, so it must still stop the run beside a `collect` that does.
   if (node.kind === 'aggregate' && !mayDependOnOrder(node))
-    return Object.values(node.columns).flatMap(
-      (each) => ('order' in each ? each.order : null) ?? [],
-    );
+    return Object.values(node.columns).flatMap((each) => orderOf(each) ?? []);
   return usesOrderOfRows(node) ? ordersReceivedBy(node) : [];
+}
+
+function orderOf(aggregation: Aggregation): Order | null {
+  if (aggregation.kind === 'pivot') return orderOf(aggregation.inner);
+  return 'order' in aggregation ? aggregation.order : null;
 }
 
 function ordersLostAt(node: Node): LostOrder[] {
@@ -95,6 +98,7 @@ function mayDependOnOrder(node: Node): boolean {
  * without an order.
  */
 function lacksOrder(aggregation: Aggregation): boolean {
+  if (aggregation.kind === 'pivot') return lacksOrder(aggregation.inner);
   if (aggregation.kind === 'first') return aggregation.order.columns.length === 0;
   return aggregation.kind === 'fold';
 }

@@ -52,7 +52,7 @@ const ALL_COLUMNS: Trace = (path) => path;
 const NO_COLUMNS: Trace = () => null;
 
 /** The aggregations and window columns whose result has the type of their values. */
-const KEEP_TYPE: readonly string[] = ['min', 'max', 'sum', 'lag', 'lead', 'fill'];
+const KEEP_TYPE: readonly string[] = ['min', 'max', 'minBy', 'maxBy', 'sum', 'lag', 'lead', 'fill'];
 
 type NodeByKind = { [Each in Node as Each['kind']]: Each };
 
@@ -146,10 +146,16 @@ function withComputedColumns(
   return ([name = '', ...rest]) => {
     const added = columns[name];
     if (added === undefined) return others([name, ...rest]);
-    const column = added.kind === 'aggregate' ? added.aggregation : added;
-    const keepsType = 'value' in column && KEEP_TYPE.includes(column.kind);
-    return keepsType && column.value !== undefined ? placeIn(column.value, rest) : null;
+    return traceColumn(added.kind === 'aggregate' ? added.aggregation : added, rest);
   };
+}
+
+function traceColumn(column: Aggregation | WindowColumn, path: readonly string[]): Place | null {
+  // The path into a pivot starts with a key.
+  if (column.kind === 'pivot')
+    return path.length === 0 ? null : traceColumn(column.inner, path.slice(1));
+  const keepsType = 'value' in column && KEEP_TYPE.includes(column.kind);
+  return keepsType && column.value !== undefined ? placeIn(column.value, path) : null;
 }
 
 /**
@@ -180,6 +186,8 @@ function inAggregation(aggregation: Aggregation): Argument {
   if (aggregation.kind === 'first') return inOrder(aggregation.order);
   if (aggregation.kind === 'collect')
     return [aggregation.value, aggregation.order && inOrder(aggregation.order)];
+  if (aggregation.kind === 'pivot') return [aggregation.key, inAggregation(aggregation.inner)];
+  if ('by' in aggregation) return [aggregation.value, aggregation.by];
   if (aggregation.kind !== 'fold') return aggregation.value;
   const { start, add, merge } = aggregation.unbound;
   return [{ f: start }, { f: add, rowAt: 1 }, { f: merge }];

@@ -275,6 +275,14 @@ export class Projections {
       case 'fold':
         // All of the accumulator counts as observed, so a row that `add` returns stays whole.
         return this.#projectionOf(aggregation.unbound.add, WHOLE, 1);
+      case 'pivot':
+        return unionOf(
+          this.#ofKey(aggregation.key, parent),
+          this.#ofAggregation(aggregation.inner, parent),
+        );
+      // The bytes of the whole row break the ties of `minBy` and `maxBy`, as they do for `first`.
+      case 'minBy':
+      case 'maxBy':
       case 'first':
         return WHOLE;
     }

@@ -1,5 +1,5 @@
-// Creates the aggregates of `aggregate()`, and implements count, min, max, first, collect and
-// user-defined folds.
+// Creates the aggregates of `aggregate()`, and implements count, min, max, minBy, maxBy, first,
+// collect and user-defined folds.
 //
 // Rows arrive in any order, and no result may depend on that order. For example, `collect` gives
 // [1, 2, 3] for the values 3, 1 and 2. To that end, `collect` and `first` keep "sortable rows":
@@ -19,11 +19,12 @@ import {
   type RowCodec,
 } from '@lisping/core';
 import type { Selector } from '../logical/expressions.ts';
-import type { Aggregation, CustomFold } from '../logical/aggregations.ts';
+import type { Aggregation, CustomFold, ExtremeBy } from '../logical/aggregations.ts';
 import type { Aggregate, NumericPacking } from './aggregate.ts';
 import { KeyBuffer, SEPARATOR_BYTE, SURROGATE, textBytesOf, textOf } from './encoding.ts';
 import { assertOrdered, getterOf, type Getter } from './keys.ts';
 import type { Operator } from './operator.ts';
+import { pivot } from './pivot.ts';
 import {
   createSortKey,
   rowOfSortable,
@@ -68,6 +69,9 @@ export function createAggregate(
       return extreme(getterOf(operator, aggregation.value), -1);
     case 'max':
       return extreme(getterOf(operator, aggregation.value), 1);
+    case 'minBy':
+    case 'maxBy':
+      return extremeBy(operator, codec, aggregation);
     case 'countDistinct':
       return countDistinct(getterOf(operator, aggregation.value));
     case 'approxCountDistinct':
@@ -78,6 +82,11 @@ export function createAggregate(
       return approxQuantile(getterOf(operator, aggregation.value), aggregation.q);
     case 'first':
       return first(codec, aggregation.n, createSortKey(operator, aggregation.order.columns));
+    case 'pivot':
+      return pivot(
+        getterOf(operator, aggregation.key),
+        createAggregate(operator, codec, aggregation.inner),
+      );
     case 'fold':
       return custom(operator, aggregation.fold);
   }
@@ -85,11 +94,13 @@ export function createAggregate(
 
 /** Returns the user's functions that an aggregate calls to start a group, or to add a row. */
 export function userFunctionsOf(aggregation: Aggregation): object[] {
-  if (aggregation.kind === 'fold') return [aggregation.unbound.start, aggregation.unbound.add];
   return selectorsOf(aggregation).filter((selector) => typeof selector === 'function');
 }
 
-function selectorsOf(aggregation: Exclude<Aggregation, { kind: 'fold' }>): unknown[] {
+function selectorsOf(aggregation: Aggregation): unknown[] {
+  if (aggregation.kind === 'fold') return [aggregation.unbound.start, aggregation.unbound.add];
+  if (aggregation.kind === 'pivot') return [aggregation.key, ...selectorsOf(aggregation.inner)];
+  if ('by' in aggregation) return [aggregation.by];
   if (aggregation.kind === 'count') return [aggregation.where];
   if (aggregation.kind === 'first')
     return aggregation.order.columns.map(({ selector }) => selector);
@@ -253,6 +264,41 @@ export function first(codec: RowCodec, n: number, sortKey: WriteSortKey): Aggreg
     merge: ([left], [right]) => trimmed(left.concat(right)),
     result: ([rows]) => trimmed(rows)[0].map((row) => rowOfSortable(codec, row)),
     bytesOf: ([, , bytes]) => bytes,
+  };
+}
+
+/**
+ * Returns the aggregate `minBy` or `maxBy`. Its accumulator is the best row so far, as a sortable
+ * row. Which rows are the best for a while depends on the splits, so `value` gets only the final
+ * one. Otherwise the splits could decide whether `value` fails.
+ */
+function extremeBy(
+  operator: Operator,
+  codec: RowCodec,
+  { kind, value, by }: ExtremeBy,
+): Aggregate<string | null> {
+  const getValue = getterOf(operator, value);
+  const getKey = getterOf(operator, by);
+  const writer = codec.createWriter();
+  const out = new ByteWriter();
+  const merge = (best: string | null, other: string | null): string | null =>
+    best === null || (other !== null && compareUtf8(other, best) < 0) ? other : best;
+  return {
+    select: (row) => row,
+    start: () => null,
+    add(best, row) {
+      const key = getKey(row);
+      if (key === null) return best;
+      out.length = 0;
+      writeAscending(out, kind === 'minBy' ? key : { descending: key });
+      if (best !== null && isAfter(out, best)) return best;
+      out.writeByte(SEPARATOR_BYTE);
+      writer.write(out, row);
+      return merge(best, textOf(out));
+    },
+    merge,
+    result: (best) => (best === null ? null : getValue(rowOfSortable(codec, best))),
+    bytesOf: extremeBytesOf,
   };
 }
 

@@ -128,7 +128,7 @@ export function groupTooLargeError(
   operator: Operator,
   key: string,
   memoryBytes: number,
-  purpose = 'collect(), or an exact countDistinct() or quantile()',
+  purpose = 'collect(), pivot(), or an exact countDistinct() or quantile()',
   hint?: string,
 ): Error {
   const message = `The values of the group ${key} need more than the ${Math.round(memoryBytes / 2 ** 20)} MiB of a task, for ${purpose}`;

@@ -61,6 +61,7 @@ const RIGHT = [
   "const schema: Record<string, string> = {}; read('t', csv({ header: true, schema })).map((r) => r.a + 1);",
   "const schema: Schema = { a: 'int' }; read('t', jsonLines({ schema })).map((r) => ({ ...r, n: 1 })).map((r) => r.a + 1);",
   // Tests that give no boolean.
+  'events.aggregate((a) => ({ n: a.count((e) => e.n), m: a.countDistinct((e) => e.n > 1 && e.k) }));',
   'orders.filter((o) => o.status.match(/a/)).aggregate((a) => ({ n: a.count((o) => o.price && o.at) }));',
   "orders.filter((o) => o.note).filter((o) => o.price).filter((o) => o.note?.includes('a'));",
 ];
@@ -89,6 +90,8 @@ const WRONG = [
   "read('t', csv({ header: true, schema: { at: 'timestamp' } })).map((r) => r.at - r.at);",
   "read('t', csv({ header: true, schema: { at: 'integer' } }));",
   'orders.filter(async (o) => o.id > 1);',
+  'orders.aggregate((a) => ({ n: a.count((o) => (o.note ? o.price : null)) }));',
+  'orders.aggregate((a) => ({ n: a.countDistinct((o) => o.id > 1 && o.note) }));',
 ];
 
 const SNIPPETS = [...RIGHT, ...WRONG];
