@@ -1,10 +1,10 @@
 // The frames of `w.aggregate()`, and the other uses of a group's order.
 import { decimal } from '@lisping/core';
-import { jsonLines } from '@lisping/core/formats';
+import { addTime, jsonLines } from '@lisping/core/formats';
 import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, expectTypeOf, test } from 'vitest';
 import { desc, fromRows, read, type Frame } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
@@ -31,11 +31,41 @@ const tables = fc
     }),
   );
 
+type FrameCase = [frame: Frame | undefined, key: 'id' | 'k' | 'at', sql: string];
+
+/** Returns a frame that looks both ways. `unit` is that of a duration. */
+function between(key: FrameCase[1], before: number, after: number, unit?: string): FrameCase {
+  const toExtent = (n: number) => (unit && n !== 0 && n !== Infinity ? { [unit]: n } : n);
+  const toSql = (n: number, side: string, otherSide: string): string => {
+    if (n === 0) return 'current row';
+    if (n === Infinity) return `unbounded ${side}`;
+    const size = unit ? `interval ${Math.abs(n)} ${unit}` : Math.abs(n);
+    return `${size} ${n > 0 ? side : otherSide}`;
+  };
+  const bounds = `between ${toSql(before, 'preceding', 'following')} and ${toSql(after, 'following', 'preceding')}`;
+  if (key === 'id') return [{ rows: [before, after] }, key, `rows ${bounds}`];
+  return [{ range: [toExtent(before), toExtent(after)] }, key, `range ${bounds}`];
+}
+
+const extentPairs = (max: number) => {
+  const extent = fc.option(fc.integer({ min: -max, max }), { nil: Infinity });
+  return fc
+    .tuple(extent, extent)
+    .filter(([before, after]) => before + after >= (before < 0 ? 1 : 0));
+};
+
+const twoSidedFrames = fc.oneof(
+  extentPairs(6).map((pair) => between('id', ...pair)),
+  extentPairs(6).map((pair) => between('k', ...pair)),
+  extentPairs(12).map((pair) => between('at', ...pair, 'days')),
+  extentPairs(2).map((pair) => between('at', ...pair, 'months')),
+);
+
 /** A frame, its sort key, and its SQL. The frames of rows need a key without ties. */
-const frames = fc
+const backwardFrames = fc
   .nat(12)
   .chain((n) =>
-    fc.constantFrom<[Frame | undefined, 'id' | 'k' | 'at', string]>(
+    fc.constantFrom<FrameCase>(
       [undefined, 'id', 'rows unbounded preceding'],
       [{ rows: n }, 'id', `rows ${n} preceding`],
       [{ range: n }, 'k', `range ${n} preceding`],
@@ -61,7 +91,10 @@ const tally = {
   },
 };
 
-test('every frame gives the results of DuckDB', () =>
+test.each([
+  ['ends at its row', backwardFrames],
+  ['looks both ways', twoSidedFrames],
+])('a frame that %s gives the results of DuckDB', (_, frames) =>
   fc.assert(
     fc.asyncProperty(
       tables,
@@ -92,7 +125,7 @@ test('every frame gives the results of DuckDB', () =>
             r.kinds,
             r.roughly,
             r.median,
-            r.own.inner?.total ?? null,
+            r.own.inner?.total ?? 0,
           ]);
         const lines = rows.map((row) => JSON.stringify(row));
         const engine = { optimize: true, splitBytes: 700, memoryBytes: 2000, parallelism: 2 };
@@ -124,7 +157,8 @@ test('every frame gives the results of DuckDB', () =>
       },
     ),
     { numRuns: caseCount(400, { quick: 30 }) },
-  ));
+  ),
+);
 
 test('a range of Decimals is exact, and one of months follows the calendar', async () => {
   const count = (keys: readonly (string | ReturnType<typeof decimal>)[], frame: Frame) =>
@@ -166,6 +200,138 @@ test('a row returns to a frame of months at the end of a longer month', async ()
   expect(await rowsOf(program)).toEqual(['0: 0', '0: 0,1', '2: 2', '1: 1,2,3', '2: 2,3,4']);
 });
 
+test('a frame of months agrees with a search of all rows, where its bounds move back', () => {
+  const hours = fc.uniqueArray(fc.nat(24 * 5), { minLength: 1, maxLength: 12, size: 'max' });
+  const addMonths = (time: number, months: number): number =>
+    Math.abs(months) === Infinity ? months : addTime(new Date(time), { months }).getTime();
+  return fc.assert(
+    fc.asyncProperty(hours, extentPairs(2), fc.boolean(), async (offsets, pair, isDescending) => {
+      // The last days of five months.
+      const times = [0, 1, 2, 3, 4].flatMap((month) =>
+        offsets.map((hour) => Date.UTC(2026, month, -3, hour + month)),
+      );
+      const [frame] = between('at', ...pair, 'months');
+      const program = fromRows(times.map((time) => ({ time, at: new Date(time) })))
+        .groupBy()
+        .sortBy(isDescending ? desc('at') : 'at')
+        .window((w) => ({
+          rows: w.aggregate((a) => a.count(), frame),
+          kinds: w.aggregate((a) => a.countDistinct('time'), frame),
+          all: w.aggregate((a) => a.collect('time'), frame),
+        }))
+        .sortBy('time')
+        .map(({ rows, kinds, all }) => [rows, kinds, all.toSorted((a, b) => a - b)]);
+      const [earlier, later] = isDescending ? pair.toReversed() : pair;
+      const sorted = times.toSorted((a, b) => a - b);
+      const expected = sorted.map((time) => {
+        const from = addMonths(time, -earlier!);
+        const to = addMonths(time, later!);
+        const all = sorted.filter((other) => other >= from && other <= to);
+        return [all.length, all.length, all];
+      });
+      expect(await rowsOf(program)).toEqual(expected);
+    }),
+    { numRuns: caseCount(300, { quick: 30 }) },
+  );
+});
+
+test('a range of 0 and Infinity needs no number as its sort key', async () => {
+  const program = fromRows(['a', 'b', 'b', 'c'].map((name) => ({ name, n: 1 })))
+    .groupBy()
+    .sortBy('name', 'n')
+    .window((w) => ({
+      ties: w.aggregate((a) => a.count(), { range: [0, 0] }),
+      rest: w.aggregate((a) => a.count(), { range: [0, Infinity] }),
+    }))
+    .map(({ ties, rest }) => `${ties} ${rest}`);
+  expect(await rowsOf(program)).toEqual(['1 4', '2 3', '2 3', '1 1']);
+});
+
+test('ntile and percentRank give the results of DuckDB, also if the group spills', () =>
+  fc.assert(
+    fc.asyncProperty(
+      tables,
+      fc.integer({ min: 1, max: 50 }),
+      fc.boolean(),
+      async (rows, n, isDescending) => {
+        const program = readings
+          .groupBy('site')
+          .sortBy(isDescending ? desc('n') : 'n')
+          .window((w) => ({ row: w.rowNumber(), tile: w.ntile(n), share: w.percentRank() }))
+          .sortBy('site', 'row')
+          .map(({ tile, share }) => [tile, share]);
+        const t = [rows.map((row) => JSON.stringify(row)).join('\n')];
+        const engine = { optimize: true, splitBytes: 700, hostMemoryBytes: 4000 };
+        const values = rows.map((row) => `(${row.site}::int, ${row.n}::int)`);
+        const order = isDescending ? 'desc nulls last' : 'asc nulls first';
+        expect(await rowsOf(program, { t }, engine)).toEqual(
+          await duckdb(`select (ntile(${n}) over w)::double, percent_rank() over w
+          from (values ${values.join()}) t(site, n) window w as (partition by site order by n ${order})
+          order by site nulls first, row_number() over w`),
+        );
+      },
+    ),
+    { numRuns: caseCount(200, { quick: 20 }) },
+  ));
+
+test('only what a frame must hold counts against the memory', async () => {
+  const groups = fromRows(Array.from({ length: 3000 }, (_, id) => ({ id, kind: id % 7 })))
+    .groupBy()
+    .sortBy('id');
+  const small = { hostMemoryBytes: 20_000 };
+  const count = (column: 'id' | 'kind', frame?: Frame) =>
+    runInMemory(
+      groups.window((w) => ({ n: w.aggregate((a) => a.countDistinct(column), frame) })),
+      {},
+      small,
+    );
+  await count('kind');
+  await count('kind', { rows: [Infinity, -5] });
+  await count('kind', { range: [Infinity, 5] });
+  await count('id', { range: [-5, 10] });
+  const tooLarge = { code: 'LISPING_E_GROUP_MEMORY' };
+  await expect(count('id')).rejects.toMatchObject(tooLarge);
+  await expect(count('kind', { rows: [0, Infinity] })).rejects.toMatchObject(tooLarge);
+  await expect(count('kind', { rows: [Infinity, 2000] })).rejects.toMatchObject(tooLarge);
+  const tiles = groups.window((w) => ({ tile: w.ntile(4), share: w.percentRank() }));
+  expect((await runInMemory(tiles, {}, small)).spilledRows).toBeGreaterThan(2000);
+});
+
+test('countDistinct takes linear time in a running and in a sliding frame', async () => {
+  const program = fromRows(
+    Array.from({ length: 40_000 }, (_, id) => ({ id, user: `u${id % 30_000}` })),
+  )
+    .groupBy()
+    .sortBy('id')
+    .window((w) => ({
+      soFar: w.aggregate((a) => a.countDistinct('user')),
+      near: w.aggregate((a) => a.countDistinct('user'), { rows: [5000, 5000] }),
+    }))
+    .aggregate((a) => ({ soFar: a.max('soFar'), near: a.max('near') }));
+  // In quadratic time, this would take minutes, and exceed the timeout of the test.
+  expect(await rowsOf(program)).toEqual([{ soFar: 30_000, near: 10_001 }]);
+});
+
+test('ntile needs at least one bucket', () => {
+  const groups = readings.groupBy('site').sortBy('at');
+  for (const n of [0, 1.5])
+    expect(() => groups.window((w) => ({ tile: w.ntile(n) }))).toThrow('at least 1');
+});
+
+test('the types of frames, ntile and percentRank are checked', () => {
+  const groups = readings.groupBy('site').sortBy('k');
+  groups
+    .window((w) => ({ tile: w.ntile(4), share: w.percentRank() }))
+    .map(({ tile, share }) => {
+      expectTypeOf([tile, share]).toEqualTypeOf<number[]>();
+      return tile;
+    });
+  expectTypeOf<{ rows: readonly [3, -1] }>().toExtend<Frame>();
+  expectTypeOf<{ range: [{ days: 2 }, 0] }>().toExtend<Frame>();
+  expectTypeOf<{ rows: [3] }>().not.toExtend<Frame>();
+  expectTypeOf<{ rows: [{ days: 2 }, 0] }>().not.toExtend<Frame>();
+});
+
 test('a frame in the wrong place is refused', () => {
   const groups = readings.groupBy('site').sortBy('at');
   // @ts-expect-error JavaScript has no such check.
@@ -189,7 +355,7 @@ test("'all' spills a large group, and a sliding frame that does not fit fails", 
 });
 
 test('the calls of a fold do not grow with the frame', async () => {
-  const countCalls = async (rows: number): Promise<number> => {
+  const countCalls = async (rows: number | [number, number]): Promise<number> => {
     let calls = 0;
     const fold = { start: () => 0, add: () => ++calls, merge: () => ++calls };
     const groups = fromRows(Array.from({ length: 1000 }, (_, id) => ({ id })))
@@ -199,12 +365,22 @@ test('the calls of a fold do not grow with the frame', async () => {
     return calls;
   };
   for (const rows of [3, 300]) expect(await countCalls(rows)).toBeLessThanOrEqual(4000);
+  expect(await countCalls([300, 300])).toBeLessThanOrEqual(4000);
 });
 
 test.each<[unknown, string]>([
   [{ rows: -1 }, 'Invalid frame'],
   [{ rows: 1, range: 1 }, 'Invalid frame'],
   [6, 'Invalid frame'],
+  [{ rows: [1] }, 'Invalid frame'],
+  [{ rows: [1, 0.5] }, 'Invalid frame'],
+  [{ rows: [1, -2] }, 'Invalid frame'],
+  [{ rows: [-3, 3] }, 'Invalid frame'],
+  [{ range: [-Infinity, Infinity] }, 'Invalid frame'],
+  [{ range: [Number.NaN, 1] }, 'Invalid frame'],
+  [{ range: [{ days: 1 }, 1] }, 'Invalid frame'],
+  [{ range: [{ days: -7 }, { weeks: 1 }] }, 'Invalid frame'],
+  [{ range: [{ months: 1, days: -1 }, 0] }, 'Invalid frame'],
   [{ range: { day: 6 } }, 'invalid duration'],
   [{ range: { days: -6 } }, 'Invalid frame'],
 ])('the frame %j is refused', (frame, message) => {

@@ -3,7 +3,7 @@ import type { Aggregation } from '../logical/aggregations.ts';
 import type { MethodCall } from '../logical/call.ts';
 import type { Order } from '../logical/expressions.ts';
 import type { WindowColumn } from '../logical/window-columns.ts';
-import { asCount, asFunction, asSelector } from './arguments.ts';
+import { asCount, asFunction, asSelector, expectArgument } from './arguments.ts';
 import { asSum, createAggregators, describeColumns, type Methods } from './columns.ts';
 import { asFrame } from './frames.ts';
 import type { WindowFunctions } from './window-types.ts';
@@ -26,10 +26,10 @@ function createWindowFunctions(
 ): Methods<keyof WindowFunctions<unknown>, WindowColumn> {
   const ofOtherRow =
     (kind: 'lag' | 'lead') =>
-    (value: unknown, offset: unknown = 1): WindowColumn => ({
+    (value: unknown, offset: unknown): WindowColumn => ({
       kind,
       value: asSelector(call, value),
-      offset: asCount(call, offset),
+      offset: offset === undefined ? 1 : asCount(call, offset),
     });
   const over = (aggregation: Aggregation, frame?: unknown): WindowColumn => ({
     kind: 'aggregate',
@@ -40,6 +40,12 @@ function createWindowFunctions(
     rowNumber: () => ({ kind: 'rowNumber' }),
     rank: () => ({ kind: 'rank' }),
     denseRank: () => ({ kind: 'denseRank' }),
+    percentRank: () => ({ kind: 'percentRank' }),
+    ntile(n) {
+      const isValid = typeof n === 'number' && Number.isSafeInteger(n) && n >= 1;
+      expectArgument(call, isValid, 'the buckets of ntile() as an integer of at least 1', n);
+      return { kind: 'ntile', n };
+    },
     lag: ofOtherRow('lag'),
     lead: ofOtherRow('lead'),
     fill: (value) => ({ kind: 'fill', value: asSelector(call, value) }),

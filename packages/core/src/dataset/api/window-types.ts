@@ -39,9 +39,21 @@ export type WindowResults<W> = {
  *   before the row's. It includes the later rows with the same key, as SQL's `RANGE` does. It needs
  *   one sort key, and counts days and months in UTC. The rows whose key is null form one frame.
  * - `{ range: Infinity }` is the rows so far and the later rows with the same key, for any order.
+ * - `{ rows: [3, 3] }` and `{ range: [{ days: 2 }, { days: 7 }] }` give the extent before the row
+ *   and the extent after it. `Infinity` reaches the first or the last row of the group. In a range,
+ *   0 reaches the rows with the same key, for any order.
+ * - A negative extent lies on the other side of the row: `{ rows: [3, -1] }` is the three rows
+ *   before it, and `{ rows: [-1, 3] }` is the three after it. A frame that ends before it starts is
+ *   refused. So is `[-3, 3]`, which is how Spark writes `[3, 3]`.
  * - `'all'` is the whole group, which may be larger than memory.
  */
-export type Frame = { readonly rows: number } | { readonly range: Duration | Numeric } | 'all';
+export type Frame =
+  | { readonly rows: number | readonly [before: number, after: number] }
+  | {
+      readonly range:
+        Duration | Numeric | readonly [before: Duration | Numeric, after: Duration | Numeric];
+    }
+  | 'all';
 
 /** What `window()` can add to the rows of a group that has no order. */
 export interface UnsortedWindowFunctions<T> {
@@ -115,6 +127,45 @@ export interface WindowFunctions<T> {
    */
   denseRank(): WindowColumn<number>;
   /**
+   * The rank as a fraction from 0 to 1: `(rank - 1) / (rows - 1)`, or 0 in a group of one row. The
+   * group may be larger than memory.
+   *
+   * @example
+   * const sales = fromRows([
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 8 },
+   *   { shop: 1, amount: 9 },
+   * ]);
+   * sales
+   *   .groupBy('shop')
+   *   .sortBy('amount')
+   *   .window((w) => ({ share: w.percentRank() }));
+   * // => { shop: 1, amount: 5, share: 0 }
+   * // => { shop: 1, amount: 8, share: 0.5 }
+   * // => { shop: 1, amount: 9, share: 1 }
+   */
+  percentRank(): WindowColumn<number>;
+  /**
+   * Divides the rows of the group into `n` buckets, and gives the row's bucket, from 1. If the rows
+   * do not divide evenly, the first buckets have one more. As in SQL, rows with the same sort key
+   * may be in different buckets. The group may be larger than memory.
+   *
+   * @example
+   * const sales = fromRows([
+   *   { shop: 1, amount: 5 },
+   *   { shop: 1, amount: 8 },
+   *   { shop: 1, amount: 9 },
+   * ]);
+   * sales
+   *   .groupBy('shop')
+   *   .sortBy('amount')
+   *   .window((w) => ({ half: w.ntile(2) }));
+   * // => { shop: 1, amount: 5, half: 1 }
+   * // => { shop: 1, amount: 8, half: 1 }
+   * // => { shop: 1, amount: 9, half: 2 }
+   */
+  ntile(n: number): WindowColumn<number>;
+  /**
    * The value of the row that is `offset` rows earlier, or null if there is none. The default
    * `offset` is 1.
    *
@@ -177,9 +228,11 @@ export interface WindowFunctions<T> {
   /**
    * Any aggregate over a {@link Frame}. The default frame is the rows so far, as for `sum`.
    *
-   * The time for a row does not grow with the frame, except for `collect`, `countDistinct` and
-   * `quantile`. If a frame of `rows` or a `range` does not fit in memory, the run fails with
-   * `LISPING_E_GROUP_MEMORY`.
+   * A frame without rows gives what an empty dataset gives, such as 0 for `count` and `sum`, and
+   * null for `mean`.
+   *
+   * The time for a row does not grow with the frame, except for `collect` and `quantile`. If a frame
+   * of `rows` or a `range` does not fit in memory, the run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
    * const sales = fromRows([
@@ -194,6 +247,13 @@ export interface WindowFunctions<T> {
    * // => { day: '2026-03-01', amount: 5, week: 5 }
    * // => { day: '2026-03-02', amount: 8, week: 13 }
    * // => { day: '2026-03-08', amount: 2, week: 10 }
+   * sales
+   *   .groupBy()
+   *   .sortBy('day')
+   *   .window((w) => ({ around: w.aggregate((a) => a.mean('amount'), { rows: [1, 1] }) }));
+   * // => { day: '2026-03-01', amount: 5, around: 6.5 }
+   * // => { day: '2026-03-02', amount: 8, around: 5 }
+   * // => { day: '2026-03-08', amount: 2, around: 5 }
    */
   aggregate<R>(
     f: (a: Aggregators<T, never, unknown>) => Aggregator<R>,

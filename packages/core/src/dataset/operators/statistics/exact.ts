@@ -35,15 +35,11 @@ export function countDistinct(select: Getter): Aggregate<Values> {
     start: () => [[], [], 0, 0],
     add(total, selected) {
       const [numbers, texts] = total;
-      const value = canonicalScalar(selected);
-      if (typeof value === 'number' && Number.isFinite(value)) {
-        numbers.push(value);
-        total[BYTES] += NUMBER_BYTES;
-      } else if (value !== null) {
-        const text = keys.identify(value);
-        texts.push(text);
-        total[BYTES] += textBytesOf(text);
-      }
+      const identity = identify(keys, selected);
+      if (identity === null) return total;
+      if (typeof identity === 'number') numbers.push(identity);
+      else texts.push(identity);
+      total[BYTES] += identityBytesOf(identity);
       return compacted(total);
     },
     merge(total, [otherNumbers, otherTexts, otherBytes]) {
@@ -62,6 +58,25 @@ export function countDistinct(select: Getter): Aggregate<Values> {
     // memory at most.
     groupBytesOf: ([, , , distinctBytes]) => distinctBytes,
   };
+}
+
+/** Stands for a value of `countDistinct`. Equal values have identities that are `===`. */
+export type Identity = number | string;
+
+function identify(keys: KeyBuffer, selected: unknown): Identity | null {
+  const value = canonicalScalar(selected);
+  const isOwnIdentity = value === null || (typeof value === 'number' && Number.isFinite(value));
+  return isOwnIdentity ? value : keys.identify(value);
+}
+
+/** Returns a getter of the identity of the value that `select` gets, or of null. */
+export function selectIdentity(select: Getter): Getter {
+  const keys = new KeyBuffer();
+  return (row) => identify(keys, select(row));
+}
+
+export function identityBytesOf(identity: Identity): number {
+  return typeof identity === 'number' ? NUMBER_BYTES : textBytesOf(identity);
 }
 
 /** Removes the duplicates whenever the lists have doubled. */

@@ -1,4 +1,4 @@
-// Keeps the result of an aggregate while rows enter and leave a frame.
+// Keeps the result of an aggregate while values enter and leave a frame.
 //
 // An aggregate cannot take a value out again: the maximum of 9, 4 and 7 says nothing about that of
 // 4 and 7. So a sliding frame uses two stacks (Tangwongsan et al., "Low-Latency Sliding-Window
@@ -8,13 +8,21 @@
 // is used up, all rows move to it. So each row is added twice, whatever the size of the frame.
 import { copyRow, estimateBytes, Queue, WHOLE } from '@lisping/core';
 import type { Aggregate } from '../aggregate.ts';
-import { ACCUMULATOR_BYTES } from '../group-table.ts';
+import { identityBytesOf, type Identity } from '../statistics/exact.ts';
 
 /** Fails the task if a frame that needs this many bytes does not fit in memory. */
 export type CheckMemory = (bytes: number) => void;
 
+/** The total of the values that an aggregate has selected from the rows of a frame. */
+export interface Total {
+  add(value: unknown): void;
+  /** Removes the value that has entered first. Absent if no value may leave. */
+  remove?(oldest: unknown): void;
+  result(): unknown;
+}
+
 /** The total of a frame that no row leaves. */
-export class GrowingTotal {
+export class GrowingTotal implements Total {
   readonly #aggregate: Aggregate;
   readonly #checkMemory: CheckMemory;
   #total: unknown;
@@ -25,9 +33,9 @@ export class GrowingTotal {
     this.#total = aggregate.start();
   }
 
-  add(row: unknown): void {
+  add(value: unknown): void {
     const aggregate = this.#aggregate;
-    this.#total = aggregate.add(this.#total, protect(aggregate, aggregate.select(row)));
+    this.#total = aggregate.add(this.#total, protect(aggregate, value));
     if (aggregate.groupBytesOf) this.#checkMemory(aggregate.groupBytesOf(this.#total));
   }
 
@@ -36,73 +44,47 @@ export class GrowingTotal {
   }
 }
 
-/** The total of a frame that rows leave in the order in which they have entered. */
-export class SlidingTotal {
-  /** The number of oldest rows that the result leaves out, but that a later frame may include. */
-  skipped = 0;
+/** The total of a sliding frame, in two stacks. */
+export class StackedTotal implements Total {
   readonly #aggregate: Aggregate;
   readonly #checkMemory: CheckMemory;
-  /**
-   * An accumulator that keeps its values, as that of `quantile` does, would make the front
-   * take quadratic memory. Such a result is computed afresh from the values.
-   */
-  readonly #usesStacks: boolean;
-  readonly #values = new Queue<unknown>();
-  #valueBytes = 0;
   /** The accumulators of the front. That of the oldest row is last. */
   readonly #front: unknown[] = [];
+  readonly #backValues: unknown[] = [];
   #back: unknown;
 
   constructor(aggregate: Aggregate, checkMemory: CheckMemory) {
     this.#aggregate = aggregate;
     this.#checkMemory = checkMemory;
-    this.#usesStacks = aggregate.groupBytesOf === undefined;
     this.#back = aggregate.start();
   }
 
-  get size(): number {
-    return this.#values.length;
+  add(value: unknown): void {
+    this.#backValues.push(value);
+    this.#back = this.#addTo(this.#back, value);
   }
 
-  add(row: unknown): void {
-    const value = this.#aggregate.select(row);
-    this.#values.push(value);
-    this.#valueBytes += bytesOfValue(value);
-    this.#checkMemory(this.#valueBytes);
-    if (this.#usesStacks) this.#back = this.#addTo(this.#back, value);
-  }
-
-  removeOldest(): void {
-    if (this.#usesStacks && this.#front.length === 0) this.#moveAllToFront();
+  remove(): void {
+    if (this.#front.length === 0) this.#moveAllToFront();
     this.#front.pop();
-    this.#valueBytes -= bytesOfValue(this.#values.shift());
   }
 
   result(): unknown {
     const aggregate = this.#aggregate;
-    const { skipped } = this;
-    if (!this.#usesStacks) {
-      let total = aggregate.start();
-      for (let at = skipped; at < this.size; at++)
-        total = aggregate.add(total, this.#values.at(at));
-      return aggregate.result(total);
-    }
-    if (skipped > this.#front.length) this.#moveAllToFront();
     const back = protect(aggregate, this.#back);
-    if (skipped === this.#front.length) return aggregate.result(back);
+    if (this.#front.length === 0) return aggregate.result(back);
     // `merge` may modify its first argument, so it gets a copy.
-    const front = this.#front.at(-1 - skipped);
+    const front = this.#front.at(-1);
     const copy = aggregate.isCustom ? deepCopyOf(front) : aggregate.merge(aggregate.start(), front);
     return aggregate.result(aggregate.merge(copy, back));
   }
 
   #moveAllToFront(): void {
     const aggregate = this.#aggregate;
-    let bytes = this.#valueBytes;
+    let bytes = 0;
     let later = aggregate.start();
-    this.#front.length = 0;
-    for (let at = this.size - 1; at >= 0; at--) {
-      const own = this.#addTo(aggregate.start(), this.#values.at(at));
+    while (this.#backValues.length > 0) {
+      const own = this.#addTo(aggregate.start(), this.#backValues.pop());
       later = aggregate.merge(own, protect(aggregate, later));
       this.#front.push(later);
       bytes += aggregate.isCustom ? estimateBytes(later) : (aggregate.bytesOf?.(later) ?? 0);
@@ -117,6 +99,64 @@ export class SlidingTotal {
 }
 
 /**
+ * Returns the total of a sliding frame that computes each result afresh. It is for an accumulator
+ * that keeps its values, as that of `quantile` does, with which the stacks would take quadratic
+ * memory.
+ */
+export function createRecomputedTotal(aggregate: Aggregate): Total {
+  const values = new Queue<unknown>();
+  return {
+    add: (value) => values.push(value),
+    remove: () => values.shift(),
+    result() {
+      let total = aggregate.start();
+      for (let at = 0; at < values.length; at++)
+        total = aggregate.add(total, protect(aggregate, values.at(at)));
+      return aggregate.result(total);
+    },
+  };
+}
+
+/** The most entries that V8 allows in a Map. */
+const MAP_SIZE_MAX = 2 ** 24;
+
+/** The total of `countDistinct`, which counts how often the frame has each value. */
+export class DistinctTotal implements Total {
+  readonly #counts = new Map<Identity, number>();
+  readonly #checkMemory: CheckMemory;
+  #bytes = 0;
+
+  constructor(checkMemory: CheckMemory) {
+    this.#checkMemory = checkMemory;
+  }
+
+  add(value: Identity | null): void {
+    if (value === null) return;
+    const count = this.#counts.get(value) ?? 0;
+    if (count === 0) {
+      this.#bytes += identityBytesOf(value);
+      this.#checkMemory(this.#counts.size < MAP_SIZE_MAX ? this.#bytes : Infinity);
+    }
+    this.#counts.set(value, count + 1);
+  }
+
+  remove(value: Identity | null): void {
+    if (value === null) return;
+    const count = this.#counts.get(value)!;
+    if (count > 1) {
+      this.#counts.set(value, count - 1);
+    } else {
+      this.#counts.delete(value);
+      this.#bytes -= identityBytesOf(value);
+    }
+  }
+
+  result(): number {
+    return this.#counts.size;
+  }
+}
+
+/**
  * Returns a copy of a row or an accumulator that is needed again, if the aggregate is the user's
  * own. Such a fold may keep a part of its argument, and modify that later.
  */
@@ -126,9 +166,4 @@ function protect(aggregate: Aggregate, value: unknown): unknown {
 
 export function deepCopyOf(value: unknown): unknown {
   return typeof value === 'object' ? copyRow(value, WHOLE) : value;
-}
-
-/** Includes the accumulator that the value gets in the front. */
-function bytesOfValue(value: unknown): number {
-  return ACCUMULATOR_BYTES + (typeof value === 'number' ? 0 : estimateBytes(value));
 }

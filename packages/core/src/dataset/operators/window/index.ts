@@ -3,33 +3,27 @@
 // `lag` by one row gives null, 5, 5.
 //
 // The group is streamed. Only as many rows are buffered as the offsets and the frames require. For
-// the frame 'all', the group is read twice, and spills to a file in between if it is large.
+// the frame 'all', `ntile` and `percentRank`, the group is read twice, and spills to a file in
+// between if it is large.
 import { describeValue, isStruct, Queue, recordText, type RowCodec } from '@lisping/core';
 import type { WindowColumn } from '../../logical/window-columns.ts';
-import { createAggregate } from '../aggregators.ts';
 import { groupTooLargeError } from '../folds.ts';
 import { getterOf, type Getter } from '../keys.ts';
 import type { Operator, Push } from '../operator.ts';
 import { RowBuffer } from '../row-buffer.ts';
 import type { Task } from '../task.ts';
-import {
-  createFrameColumn,
-  type Column,
-  type Lookahead,
-  type OpenColumn,
-  type SortedRow,
-} from './frames.ts';
+import type { SortedRow } from './bounds.ts';
+import { createFrameColumn, type Column, type Lookahead, type OpenColumn } from './frames.ts';
 
 export type { SortedRow };
 
 const FRAME_HINT =
-  'Use a smaller frame, aggregate the rows by day or by hour first, or give the tasks more memory. The approximate aggregates need less memory than collect(), countDistinct() and quantile().';
+  'Use a smaller frame, aggregate the rows by day or by hour first, or give the tasks more memory. In place of a frame that reaches the last row, sort the other way and start at the first, as in `{ rows: [Infinity, 0] }`. The approximate aggregates need less memory than collect(), countDistinct() and quantile().';
 
 /** Returns true if a column compares the sort keys of the rows. */
 export function findsTies(column: WindowColumn): boolean {
-  if (column.kind !== 'aggregate') return column.kind === 'rank' || column.kind === 'denseRank';
-  const { frame } = column;
-  return frame.kind === 'range' || (frame.kind === 'soFar' && frame.hasTies);
+  if (column.kind === 'aggregate') return column.frame.kind === 'range';
+  return column.kind === 'rank' || column.kind === 'denseRank' || column.kind === 'percentRank';
 }
 
 export function createWindow(
@@ -104,6 +98,10 @@ function openerOf(operator: Operator, codec: RowCodec, column: WindowColumn): Op
     case 'rank':
     case 'denseRank':
       return () => ({ next: numbering(column.kind) });
+    case 'percentRank':
+      return () => withGroupSize('rank', (rank, size) => (rank - 1) / Math.max(1, size - 1));
+    case 'ntile':
+      return () => withGroupSize('rowNumber', (row, size) => findBucket(row, size, column.n));
     case 'lag': {
       const get = getterOf(operator, column.value);
       return () => ({ next: lag(get, column.offset) });
@@ -121,15 +119,11 @@ function openerOf(operator: Operator, codec: RowCodec, column: WindowColumn): Op
       return () => ({ next: fill(get) });
     }
     case 'aggregate':
-      return createFrameColumn(
-        operator,
-        createAggregate(operator, codec, column.aggregation),
-        column.frame,
-      );
+      return createFrameColumn(operator, codec, column);
   }
 }
 
-function numbering(kind: 'rowNumber' | 'rank' | 'denseRank'): Column['next'] {
+function numbering(kind: 'rowNumber' | 'rank' | 'denseRank'): (ahead: Lookahead) => number {
   const numbers = { rowNumber: 0, rank: 0, denseRank: 0 };
   let previous: string | undefined;
   return (ahead) => {
@@ -142,6 +136,24 @@ function numbering(kind: 'rowNumber' | 'rank' | 'denseRank'): Column['next'] {
     previous = sortKey;
     return numbers[kind];
   };
+}
+
+/** Returns a column that `f` computes from a numbering and the number of rows in the group. */
+function withGroupSize(
+  kind: 'rowNumber' | 'rank',
+  f: (number: number, size: number) => number,
+): Column {
+  const nextNumber = numbering(kind);
+  let size = 0;
+  return { preview: () => size++, next: (ahead) => f(nextNumber(ahead), size) };
+}
+
+/** Returns the bucket of a row, both from 1. As in SQL, 7 rows fill 3 buckets with 3, 2 and 2. */
+function findBucket(row: number, size: number, buckets: number): number {
+  const smallSize = Math.floor(size / buckets);
+  const largeBuckets = size % buckets;
+  const isInLarge = row <= largeBuckets * (smallSize + 1);
+  return Math.ceil(isInLarge ? row / (smallSize + 1) : (row - largeBuckets) / smallSize);
 }
 
 function lag(get: Getter, offset: number): Column['next'] {

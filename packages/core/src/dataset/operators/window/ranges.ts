@@ -1,5 +1,9 @@
 // Decides which rows are in a frame such as `{ range: { days: 6 } }`, by their sort keys. As in
-// SQL, the frame of a row without a key holds just the rows without a key.
+// SQL, a row without a key is at no distance from the others without one, and infinitely far from
+// the rest.
+//
+// Each bound of the frame is the number of a row. It moves on from where it was for the previous
+// row, so it passes each row about once.
 import {
   decimal,
   describeValue,
@@ -11,10 +15,10 @@ import {
 } from '@lisping/core';
 import { countMicroseconds, readDuration } from '@lisping/core/formats';
 import { isDescending } from '../../logical/expressions.ts';
-import type { RangeFrame } from '../../logical/window-columns.ts';
+import { isMeasured, type RangeExtent, type RangeFrame } from '../../logical/window-columns.ts';
 import { getterOf } from '../keys.ts';
 import type { Operator } from '../operator.ts';
-import type { SlidingTotal } from './frame-totals.ts';
+import type { Bounds, BoundsFinder, Framing, ReadRows, SortedRow } from './bounds.ts';
 
 /** A sort key as a number. A time is its microseconds since 1970. */
 type Position = number | Decimal;
@@ -22,7 +26,7 @@ type Position = number | Decimal;
 /** Measures sort keys of one kind. */
 interface Scale {
   positionOf(key: unknown): Position;
-  /** Returns the position that lies the frame's width above (1) or below (-1) a key. */
+  /** Returns the position that lies the extent above (1) or below (-1) a key. */
   move(key: unknown, sign: 1 | -1): Position;
   /**
    * How far the bound of a later frame may lie behind that of an earlier one. A month before March
@@ -31,59 +35,128 @@ interface Scale {
   readonly slack: number;
 }
 
-/** Rows with equal sort keys. */
-interface Ties {
+/** A sort key. The rows that have it share one object. */
+interface Key {
+  readonly encoded: string;
+  readonly value: unknown;
+  /** Null if the value is null, or if no extent is measured. */
   readonly position: Position | null;
-  readonly count: number;
+  /** 1 if the later rows have greater positions, and otherwise -1. */
+  readonly direction: 1 | -1;
 }
 
-/** Moves the start of the frame. It takes the first of the next `count` rows, which are ties. */
-type Advance = (row: unknown, count: number) => void;
+/** One side of a frame: the scale of its extent, or how far it reaches without one. */
+type Side = Scale | 'ties' | 'unbounded';
+
+interface Range {
+  readonly before: Side;
+  readonly after: Side;
+  readonly onlyGrows: boolean;
+  readonly readKey: (row: SortedRow) => Key;
+}
 
 const DAY_MICROSECONDS = 86_400e6;
 
-/** Returns the function that starts a range for a new group, whose rows enter `total`. */
-export function createRange(
-  operator: Operator,
-  { key, width }: RangeFrame,
-): (total: SlidingTotal) => Advance {
-  const get = getterOf(operator, key.selector);
-  const scale = typeof width === 'string' ? createNumberScale(width) : createTimeScale(width);
-  return (total) => {
-    const held = new Queue<Ties>();
-    /** The number of entries of `held` that lie before the frame. */
-    let skipped = 0;
-    return (row, count) => {
-      const selected = get(row);
-      const value = isDescending(selected) ? selected.descending : selected;
-      // The direction in which the earlier rows lie.
-      const back = key.isDescending === isDescending(selected) ? -1 : 1;
-      const isBefore = ({ position }: Ties, bound: Position | null): boolean =>
-        position === null || bound === null || back * compare(position, bound) > 0;
-
-      const position = value === null ? null : scale.positionOf(value);
-      const previous = held.at(held.length - 1)?.position ?? null;
-      if (position !== null && previous !== null && back * compare(position, previous) > 0)
-        throw new InvalidValueError(
-          `the sort key ${describeValue(value)} is not in the order of its time`,
-          'Times in several spellings or zones sort as text. Sort by `timestamp(…)` of the column.',
-        );
-
-      const bound = value === null ? null : scale.move(value, back);
-      while (skipped > 0 && !isBefore(held.at(skipped - 1)!, bound))
-        total.skipped -= held.at(--skipped)!.count;
-      while (skipped < held.length && isBefore(held.at(skipped)!, bound))
-        total.skipped += held.at(skipped++)!.count;
-
-      const safeBound = typeof bound === 'number' ? bound + back * scale.slack : bound;
-      for (; skipped > 0 && isBefore(held.at(0)!, safeBound); skipped--) {
-        const leaving = held.shift()!.count;
-        total.skipped -= leaving;
-        for (let at = 0; at < leaving; at++) total.removeOldest();
-      }
-      held.push({ position, count });
-    };
+export function createRangeFraming(operator: Operator, frame: RangeFrame): Framing {
+  const before = createSide(frame.before);
+  const after = createSide(frame.after);
+  const scale = [before, after].find((side) => typeof side === 'object');
+  const get = frame.key && getterOf(operator, frame.key.selector);
+  const readKey = ({ row, sortKey }: SortedRow): Key => {
+    const selected = get?.(row) ?? null;
+    const value = isDescending(selected) ? selected.descending : selected;
+    const position = value === null ? null : scale!.positionOf(value);
+    const direction = frame.key?.isDescending === isDescending(selected) ? 1 : -1;
+    return { encoded: sortKey, value, position, direction };
   };
+  const onlyGrows = before === 'unbounded' && slackOf(after) === 0;
+  const range = { before, after, onlyGrows, readKey };
+  return { onlyGrows, open: () => new RangeFinder(range) };
+}
+
+class RangeFinder implements BoundsFinder {
+  readonly #range: Range;
+  /** The key of each row that has been read, from the row with the number `#first` on. */
+  readonly #keys = new Queue<Key>();
+  #first = 0;
+  #latest: Key | undefined;
+  #bounds: Bounds = { start: 0, end: 0, firstNeeded: 0 };
+
+  constructor(range: Range) {
+    this.#range = range;
+  }
+
+  add(row: SortedRow): void {
+    const previous = this.#latest;
+    const key = previous?.encoded === row.sortKey ? previous : this.#range.readKey(row);
+    const earlier = previous?.position ?? null;
+    if (
+      earlier !== null &&
+      key.position !== null &&
+      key.direction * compare(key.position, earlier) < 0
+    )
+      throw new InvalidValueError(
+        `the sort key ${describeValue(key.value)} is not in the order of its time`,
+        'Times in several spellings or zones sort as text. Sort by `timestamp(…)` of the column.',
+      );
+    this.#keys.push(key);
+    this.#latest = key;
+  }
+
+  find(current: number, read: ReadRows): Bounds {
+    const { before, after, onlyGrows } = this.#range;
+    let { start, end, firstNeeded } = this.#bounds;
+    if (before !== 'unbounded') {
+      const slack = slackOf(before);
+      start = this.#seek(start, current, read, before, -1);
+      firstNeeded = slack === 0 ? start : this.#seek(firstNeeded, current, read, before, -1, slack);
+    }
+    end = after === 'unbounded' ? read(Infinity) : this.#seek(end, current, read, after, 1);
+    end = Math.max(start, end);
+    if (onlyGrows) firstNeeded = end;
+    for (; this.#first < Math.min(firstNeeded, current); this.#first++) this.#keys.shift();
+    this.#bounds = { start, end, firstNeeded };
+    return this.#bounds;
+  }
+
+  /**
+   * Returns the start (`sign` is -1) or the end (1) of the current row's frame, searching from the
+   * row `from`. `margin` widens the extent.
+   */
+  #seek(
+    from: number,
+    current: number,
+    read: ReadRows,
+    side: Exclude<Side, 'unbounded'>,
+    sign: 1 | -1,
+    margin = 0,
+  ): number {
+    const own = this.#keys.at(current - this.#first)!;
+    const outward = sign === own.direction ? 1 : -1;
+    const moved = side === 'ties' || own.position === null ? null : side.move(own.value, outward);
+    const bound = typeof moved === 'number' ? moved + outward * margin : moved;
+    const isBeforeBound = (row: number): boolean => {
+      const key = this.#keys.at(row - this.#first)!;
+      let order = key === own ? 0 : row - current;
+      if (bound !== null && key.position !== null)
+        order = own.direction * compare(key.position, bound);
+      // A row at the bound is in the frame, so it is before the end, but not before the start.
+      return order < 0 || (order === 0 && sign > 0);
+    };
+    let row = from;
+    if (slackOf(side) > 0) while (row > this.#bounds.firstNeeded && !isBeforeBound(row - 1)) row--;
+    while (read(row + 1) > row && isBeforeBound(row)) row++;
+    return row;
+  }
+}
+
+function createSide(extent: RangeExtent): Side {
+  if (!isMeasured(extent)) return extent === null ? 'unbounded' : 'ties';
+  return typeof extent === 'string' ? createNumberScale(extent) : createTimeScale(extent);
+}
+
+function slackOf(side: Side): number {
+  return typeof side === 'object' ? side.slack : 0;
 }
 
 function createNumberScale(width: string): Scale {
