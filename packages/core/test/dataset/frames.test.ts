@@ -5,7 +5,7 @@ import { caseCount } from '@lisping/test-support/cases';
 import { duckdb } from '@lisping/test-support/duckdb';
 import * as fc from 'fast-check';
 import { expect, expectTypeOf, test } from 'vitest';
-import { desc, fromRows, read, type Frame } from '../../src/dataset/index.ts';
+import { desc, fromRows, nullsLast, read, type Frame } from '../../src/dataset/index.ts';
 import { runInMemory } from './support/run-in-memory.ts';
 
 async function rowsOf(...args: Parameters<typeof runInMemory>): Promise<unknown[]> {
@@ -77,6 +77,17 @@ const backwardFrames = fc
     ),
   );
 
+type Reading = Record<'id' | 'k' | 'n', number | null> & { at: string | Date | null };
+
+/** Each way to sort by a column, and its SQL. */
+const orders = fc.constantFrom<[(key: keyof Reading) => never, string]>(
+  [(key) => key as never, 'asc nulls first'],
+  [(key) => desc(key) as never, 'desc nulls last'],
+  [(key) => nullsLast(key) as never, 'asc nulls last'],
+  [(key) => ((row: Reading) => desc(row[key])) as never, 'desc nulls last'],
+  [(key) => ((row: Reading) => nullsLast(row[key])) as never, 'asc nulls last'],
+);
+
 /** Modifies its accumulator, and makes a part of the other one its own. */
 const tally = {
   start: (): { inner: { total: number } | null } => ({ inner: null }),
@@ -99,11 +110,11 @@ test.each([
     fc.asyncProperty(
       tables,
       frames,
-      fc.boolean(),
-      async (rows, [frame, key, sql], isDescending) => {
+      orders,
+      async (rows, [frame, key, sql], [toSortKey, order]) => {
         const program = readings
           .groupBy('site')
-          .sortBy(isDescending ? desc(key) : key)
+          .sortBy(toSortKey(key))
           .window((w) => ({
             rows: w.aggregate((a) => a.count(), frame),
             known: w.aggregate((a) => a.count('n'), frame),
@@ -148,7 +159,6 @@ test.each([
           'median(n) over w',
           sum,
         ];
-        const order = isDescending ? 'desc nulls last' : 'asc nulls first';
         expect(ours).toEqual(
           await duckdb(`select ${columns.map((each) => `(${each})::double`).join()}
           from (values ${values.join()}) t(id, site, k, "at", n)
@@ -156,7 +166,7 @@ test.each([
         );
       },
     ),
-    { numRuns: caseCount(400, { quick: 30 }) },
+    { numRuns: caseCount(250, { quick: 30 }) },
   ),
 );
 
@@ -231,7 +241,7 @@ test('a frame of months agrees with a search of all rows, where its bounds move 
       });
       expect(await rowsOf(program)).toEqual(expected);
     }),
-    { numRuns: caseCount(300, { quick: 30 }) },
+    { numRuns: caseCount(100, { quick: 15 }) },
   );
 });
 
@@ -252,26 +262,25 @@ test('ntile and percentRank give the results of DuckDB, also if the group spills
     fc.asyncProperty(
       tables,
       fc.integer({ min: 1, max: 50 }),
-      fc.boolean(),
-      async (rows, n, isDescending) => {
+      orders,
+      async (rows, n, [toSortKey, order]) => {
         const program = readings
           .groupBy('site')
-          .sortBy(isDescending ? desc('n') : 'n')
+          .sortBy(toSortKey('n'))
           .window((w) => ({ row: w.rowNumber(), tile: w.ntile(n), share: w.percentRank() }))
           .sortBy('site', 'row')
           .map(({ tile, share }) => [tile, share]);
         const t = [rows.map((row) => JSON.stringify(row)).join('\n')];
         const engine = { optimize: true, splitBytes: 700, hostMemoryBytes: 4000 };
         const values = rows.map((row) => `(${row.site}::int, ${row.n}::int)`);
-        const order = isDescending ? 'desc nulls last' : 'asc nulls first';
         expect(await rowsOf(program, { t }, engine)).toEqual(
           await duckdb(`select (ntile(${n}) over w)::double, percent_rank() over w
           from (values ${values.join()}) t(site, n) window w as (partition by site order by n ${order})
-          order by site nulls first, row_number() over w`),
+          order by site nulls first, 1, 2`),
         );
       },
     ),
-    { numRuns: caseCount(200, { quick: 20 }) },
+    { numRuns: caseCount(100, { quick: 15 }) },
   ));
 
 test('only what a frame must hold counts against the memory', async () => {

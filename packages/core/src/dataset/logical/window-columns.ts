@@ -5,7 +5,8 @@ import type { Selector, SortColumn } from './expressions.ts';
 
 /** One column of a `window`, such as `w.lag('day')`. */
 export type WindowColumn =
-  | { readonly kind: 'rowNumber' | 'rank' | 'denseRank' | 'percentRank'; readonly value?: never }
+  | { readonly kind: 'rowNumber' | 'rank' | 'denseRank'; readonly value?: never }
+  | { readonly kind: 'percentRank'; readonly value?: never }
   | { readonly kind: 'ntile'; readonly n: number; readonly value?: never }
   | { readonly kind: 'lag' | 'lead'; readonly value: Selector; readonly offset: number }
   | { readonly kind: 'fill'; readonly value: Selector }

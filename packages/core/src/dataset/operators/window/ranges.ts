@@ -14,7 +14,7 @@ import {
   type Decimal,
 } from '@lisping/core';
 import { countMicroseconds, readDuration } from '@lisping/core/formats';
-import { isDescending } from '../../logical/expressions.ts';
+import { isDescending, unwrapSortKey } from '../../logical/expressions.ts';
 import { isMeasured, type RangeExtent, type RangeFrame } from '../../logical/window-columns.ts';
 import { getterOf } from '../keys.ts';
 import type { Operator } from '../operator.ts';
@@ -52,6 +52,8 @@ interface Range {
   readonly before: Side;
   readonly after: Side;
   readonly onlyGrows: boolean;
+  /** True if a bound may lie before that of the previous row. See `Scale.slack`. */
+  readonly movesBack: boolean;
   readonly readKey: (row: SortedRow) => Key;
 }
 
@@ -64,13 +66,14 @@ export function createRangeFraming(operator: Operator, frame: RangeFrame): Frami
   const get = frame.key && getterOf(operator, frame.key.selector);
   const readKey = ({ row, sortKey }: SortedRow): Key => {
     const selected = get?.(row) ?? null;
-    const value = isDescending(selected) ? selected.descending : selected;
+    const value = unwrapSortKey(selected);
     const position = value === null ? null : scale!.positionOf(value);
     const direction = frame.key?.isDescending === isDescending(selected) ? 1 : -1;
     return { encoded: sortKey, value, position, direction };
   };
-  const onlyGrows = before === 'unbounded' && slackOf(after) === 0;
-  const range = { before, after, onlyGrows, readKey };
+  const movesBack = slackOf(before) + slackOf(after) > 0;
+  const onlyGrows = before === 'unbounded' && !movesBack;
+  const range = { before, after, onlyGrows, movesBack, readKey };
   return { onlyGrows, open: () => new RangeFinder(range) };
 }
 
@@ -144,7 +147,8 @@ class RangeFinder implements BoundsFinder {
       return order < 0 || (order === 0 && sign > 0);
     };
     let row = from;
-    if (slackOf(side) > 0) while (row > this.#bounds.firstNeeded && !isBeforeBound(row - 1)) row--;
+    if (this.#range.movesBack)
+      while (row > this.#bounds.firstNeeded && !isBeforeBound(row - 1)) row--;
     while (read(row + 1) > row && isBeforeBound(row)) row++;
     return row;
   }
