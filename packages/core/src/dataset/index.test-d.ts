@@ -2,7 +2,7 @@
 import { decimal, type Decimal } from '@lisping/core';
 import { csv, lines, type RowOf, type Schema } from '@lisping/core/formats';
 import { expectTypeOf } from 'vitest';
-import { DELETE, desc, outputs, read, type Dataset } from './index.ts';
+import { DELETE, desc, nullsLast, outputs, read, type Dataset } from './index.ts';
 
 declare function rowOf<T>(dataset: Dataset<T>): T;
 
@@ -233,3 +233,17 @@ trips.lookup(names, 'stop', 'id', ['name'], { asOf: { at: 'delay', from: 'from' 
 trips.lookup(names, 'stop', 'id', ['name'], { asOf: { ...asOf, until: 'name' } });
 // @ts-expect-error A boolean is not a time.
 names.lookup(names, 'id', 'id', { n: 'name' }, { asOf: { at: 'open', from: 'open' } });
+
+// A join may leave out its second key if both datasets have the first.
+expectTypeOf(rowOf(stops.join(names, ['id', 'name']))[1].open).toEqualTypeOf<boolean>();
+stops.semiJoin(names, (row) => row.id);
+stops.leftJoin(names, 'id', { where: (stop, name) => name.open && stop.id > 1 });
+export const named = <T extends Stop>(rows: Dataset<T>): unknown => rows.join(names, 'id');
+// @ts-expect-error The stops have no such column.
+trips.join(stops, 'stop');
+// @ts-expect-error Options do not excuse that.
+trips.join(stops, 'stop', { broadcast: true });
+
+trips.sortBy(nullsLast('delay'), (trip) => [nullsLast(trip.delay), desc(trip.at)]);
+// @ts-expect-error It would put the nulls first.
+desc(nullsLast('delay'));

@@ -106,8 +106,10 @@ type JoinKey<T> = Listed<Name<T> | ((row: T) => Key) | readonly Name<T>[] | Pair
 type PairHint<T> = T extends readonly [unknown, unknown]
   ? 'The rows are pairs, which have no columns: use lookup(), which gives flat rows, or map() them first'
   : never;
-/** `Result` if the rows `U` have the key `K` too, so that a join may leave out its second key. */
-type IfShared<U, T, K, Result> = [K] extends [OtherKey<U, T, K>] ? Result : never;
+/** The options that may stand in the place of the second key, if `U` has the columns of `K`. */
+type IfShared<U, K, Options> = (U extends unknown
+  ? { options: [K] extends [JoinKey<U>] ? Options : never }
+  : never)['options'];
 /** The columns of a row, or none if the row may have any. */
 type KnownColumns<R> = string extends keyof R ? never : keyof R;
 
@@ -202,14 +204,11 @@ export interface Dataset<out T> {
   deleteMatching<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinOptions>,
+    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinOptions>,
     options?: JoinOptions,
   ): Dataset<T>;
   /** For a key that both datasets have. */
-  deleteMatching<U, const K extends JoinKey<T>>(
-    other: Dataset<U>,
-    key: K & NoInfer<OtherKey<U, T, K>>,
-  ): Dataset<T>;
+  deleteMatching<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<T>;
   /**
    * Replaces each row by any number of rows. `f` returns an array, or is a generator.
    *
@@ -451,14 +450,11 @@ export interface Dataset<out T> {
   join<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinCondition<T, U>>,
+    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinCondition<T, U>>,
     options?: JoinCondition<T, U>,
   ): Dataset<[T, U]>;
   /** For a key that both datasets have. */
-  join<U, const K extends JoinKey<T>>(
-    other: Dataset<U>,
-    key: K & NoInfer<OtherKey<U, T, K>>,
-  ): Dataset<[T, U]>;
+  join<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<[T, U]>;
   /**
    * Like `join`, and also gives `[row, null]` for a row without a match.
    *
@@ -472,14 +468,11 @@ export interface Dataset<out T> {
   leftJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinCondition<T, U>>,
+    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinCondition<T, U>>,
     options?: JoinCondition<T, U>,
   ): Dataset<[T, U | null]>;
   /** For a key that both datasets have. */
-  leftJoin<U, const K extends JoinKey<T>>(
-    other: Dataset<U>,
-    key: K & NoInfer<OtherKey<U, T, K>>,
-  ): Dataset<[T, U | null]>;
+  leftJoin<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<[T, U | null]>;
   /**
    * Like `leftJoin`, and also gives `[null, otherRow]` for a row of `other` without a match.
    *
@@ -497,9 +490,9 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K>,
   ): Dataset<[T | null, U | null]>;
   /** For a key that both datasets have. */
-  fullJoin<U, const K extends JoinKey<T>>(
+  fullJoin<U, const K extends JoinKey<T | U>>(
     other: Dataset<U>,
-    key: K & NoInfer<OtherKey<U, T, K>>,
+    key: K,
   ): Dataset<[T | null, U | null]>;
   /**
    * Keeps the rows that have a match, once each.
@@ -513,14 +506,11 @@ export interface Dataset<out T> {
   semiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinCondition<T, U>>,
+    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinCondition<T, U>>,
     options?: JoinCondition<T, U>,
   ): Dataset<T>;
   /** For a key that both datasets have. */
-  semiJoin<U, const K extends JoinKey<T>>(
-    other: Dataset<U>,
-    key: K & NoInfer<OtherKey<U, T, K>>,
-  ): Dataset<T>;
+  semiJoin<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<T>;
   /**
    * Keeps the rows that have no match. A row whose key is or contains null matches nothing, so it
    * is kept, as with SQL's `NOT EXISTS` and unlike `NOT IN`.
@@ -542,14 +532,11 @@ export interface Dataset<out T> {
   antiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, T, K, JoinCondition<T, U>>,
+    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinCondition<T, U>>,
     options?: JoinCondition<T, U>,
   ): Dataset<T>;
   /** For a key that both datasets have. */
-  antiJoin<U, const K extends JoinKey<T>>(
-    other: Dataset<U>,
-    key: K & NoInfer<OtherKey<U, T, K>>,
-  ): Dataset<T>;
+  antiJoin<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<T>;
   /**
    * The many-to-one join. Every row stays exactly once, and gains the listed columns of its match
    * in `other`, or those of an object under its new names. Without a match they are null. Keys are
