@@ -3,7 +3,7 @@
 import { compileProgram, decimal, type Decimal } from '@lisping/core';
 import { csv } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, read } from '../../src/dataset/index.ts';
+import { fromRows, read, type Dataset } from '../../src/dataset/index.ts';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
 
 type Row = { id: number; at: string; vat: Decimal };
@@ -60,6 +60,7 @@ const ROW_FIRST: Place[] = [
   ['sample', (f) => t.sample(1, { by: f })],
   ['the left key of lookup', (f) => t.lookup(untyped, f, harmless, { v: 'id' })],
   ['the other key of lookup', (f) => untyped.lookup(t, harmless, f, { v: 'id' })],
+  ['the row of a condition', (where) => t.semiJoin(untyped, 'id', { where })],
   ['the row of a merge', (f) => t.merge(untyped, 'id', 'id', f)],
   ['the key of an aggregate', (f) => t.groupBy(f as () => number).aggregate((a) => ({ v: a.count() }))],
   ['the key of streamed groups', (f) => t.groupBy(f).flatMapGroups(harmless)],
@@ -67,6 +68,7 @@ const ROW_FIRST: Place[] = [
 ];
 const ROW_SECOND: Place[] = [
   ['the change of a merge', (f) => untyped.merge(t, 'id', 'id', f)],
+  ['the other row of a condition', (where) => untyped.join(t, 'id', { where })],
   ['the add of a fold', (add) => folding({ add })],
 ];
 
@@ -101,6 +103,17 @@ test.each<Place>([
 ])('%s gets no single row, so only its Decimals are known', (_, program) => {
   const f = ({ at, vat }: Row) => vat === ZERO && at <= '2026-03-02';
   expect(warningsOf(program(f as AnyFunction))).toEqual(['LISPING_W_DECIMAL_EQUALITY']);
+});
+
+test('except() stops if the columns or their types certainly differ', () => {
+  const ids = t.select('id');
+  const others = [t, t.map(({ at }) => ({ id: at })), t.map(({ id }) => ({ id })), untyped];
+  expect(others.map((other: Dataset<unknown>) => warningsOf(ids.except(other)))).toEqual([
+    ['LISPING_W_JOIN_KEY_TYPES'],
+    ['LISPING_W_JOIN_KEY_TYPES'],
+    [],
+    [],
+  ]);
 });
 
 test('a time is followed through an aggregate or a window that picks it', () => {

@@ -438,6 +438,9 @@ export interface Dataset<out T> {
    * two datasets differ in type, the run warns with `LISPING_W_JOIN_KEY_TYPES`. Numbers and bigints
    * are one type.
    *
+   * If both datasets have the key, the second one may be left out, as in
+   * `sales.join(offers, 'shop', { where })`. This holds for all joins but `lookup` and `merge`.
+   *
    * The rows of `other` that share a key are buffered, and spill to disk if they do not fit in
    * memory. The rows of this dataset are streamed.
    *
@@ -464,6 +467,14 @@ export interface Dataset<out T> {
    * sales.leftJoin(shops, 'shop', 'id');
    * // => [{ shop: 1, amount: 5 }, { id: 1, town: 'Oslo' }]
    * // => [{ shop: 2, amount: 15 }, null]
+   * @example
+   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 15 }]);
+   * const offers = fromRows([{ shop: 1, least: 10 }]);
+   * sales.leftJoin(offers, 'shop', {
+   *   where: (sale, offer) => sale.amount >= offer.least,
+   * });
+   * // => [{ shop: 1, amount: 5 }, null]
+   * // => [{ shop: 1, amount: 15 }, { shop: 1, least: 10 }]
    */
   leftJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,

@@ -5,8 +5,10 @@ import { createWarning, type SourceAnalyzer, type Warning } from '@lisping/core'
 import { ColumnTypes, isTimeType, type ComparedType } from './column-types.ts';
 import { describeNode } from './describe.ts';
 import type { JoinKey } from './expressions.ts';
+import { traceColumns, type Shape } from './missing-columns.ts';
 import type { JoinNode, Node, Plan } from './nodes.ts';
 import { placeIn } from './parent-uses.ts';
+import { isSetOperation } from './properties.ts';
 import { nodesOf } from './traverse.ts';
 
 const NUMERIC: readonly ComparedType[] = ['int', 'int32', 'bigint', 'number', 'float32', 'decimal'];
@@ -17,7 +19,35 @@ const TIME_HINT =
 /** Returns the warnings for a plan as the API has built it. */
 export function keyWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined): Warning[] {
   const types = new ColumnTypes(analyzer);
-  return nodesOf(plan).flatMap((node) => (node.kind === 'join' ? checkJoin(node, types) : []));
+  const joins = nodesOf(plan).filter((node) => node.kind === 'join');
+  const shapes =
+    analyzer && joins.some(isSetOperation) ? traceColumns(plan, analyzer).shapes : null;
+  return joins.flatMap((join) =>
+    isSetOperation(join)
+      ? checkSetOperation(join, types, shapes?.get(join.left), shapes?.get(join.other))
+      : checkJoin(join, types),
+  );
+}
+
+/** The key of `intersect` and `except` is the whole row, so the columns must agree too. */
+function checkSetOperation(
+  join: JoinNode,
+  types: ColumnTypes,
+  left?: Shape,
+  other?: Shape,
+): Warning[] {
+  if (left?.kind !== 'columns' || other?.kind !== 'columns') return [];
+  const unshared = new Set(left.names).symmetricDifference(new Set(other.names));
+  const typeIn = (rows: Node, name: string): ComparedType => types.find(rows, [name]);
+  const differs = (each: string): boolean =>
+    !mayBeEqual(typeIn(join.left, each), typeIn(join.other, each));
+  const name = [...unshared][0] ?? left.names.find(differs);
+  if (name === undefined) return [];
+  const problem = unshared.has(name)
+    ? `only one of them has the column "${name}"`
+    : `"${name}" has the type ${typeIn(join.left, name)} in one, and ${typeIn(join.other, name)} in the other`;
+  const message = `${describeNode(join)} compares whole rows, but ${problem}`;
+  return [createWarning('LISPING_W_JOIN_KEY_TYPES.rows', message)];
 }
 
 function checkJoin(join: JoinNode, types: ColumnTypes): Warning[] {

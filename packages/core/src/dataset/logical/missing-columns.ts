@@ -56,7 +56,7 @@ function findMissingColumn(
   analyzer: SourceAnalyzer,
   locate: ProgramHost['locate'],
 ): Warning[] {
-  const reads = listReads(plan, analyzer);
+  const { reads } = traceColumns(plan, analyzer);
   const placeOf = ({ call }: ColumnRead) => locate?.(errorAt(call.site));
   const codeOf = (read: ColumnRead): string =>
     JSON.stringify([Function.prototype.toString.call(read.f), placeOf(read)]);
@@ -101,10 +101,13 @@ function isMissing({ owner, name }: Pick<ColumnRead, 'owner' | 'name'>): boolean
 }
 
 /**
- * Derives the shape of each node from those of its parents, and returns the reads of all functions
- * on the way.
+ * Derives the shape of each node from those of its parents, and lists the reads of all functions on
+ * the way.
  */
-function listReads(plan: Plan, analyzer: SourceAnalyzer): ColumnRead[] {
+export function traceColumns(
+  plan: Plan,
+  analyzer: SourceAnalyzer,
+): { readonly shapes: ReadonlyMap<Node, Shape>; readonly reads: readonly ColumnRead[] } {
   const shapes = new Map<Node, Shape>();
   const reads: ColumnRead[] = [];
   for (const node of nodesOf(plan)) {
@@ -134,7 +137,7 @@ function listReads(plan: Plan, analyzer: SourceAnalyzer): ColumnRead[] {
       built ? shapeOfResult(built, ofParents[0] ?? UNKNOWN) : shapeOf(node, ofParents),
     );
   }
-  return reads;
+  return { shapes, reads };
 }
 
 /**

@@ -428,6 +428,13 @@ export const VARIANTS = {
       'The keys of a join vary in their types, lengths or fields, so some rows may not match',
     hint: 'Give both columns the same type in their schemas, or convert one key in a function, as in `(row) => String(row.id)`.',
   },
+  'LISPING_W_JOIN_KEY_TYPES.rows': {
+    code: 'LISPING_W_JOIN_KEY_TYPES',
+    severity: 'stop',
+    summary:
+      'The datasets of intersect() or except() differ in their columns, so their rows are not equal',
+    hint: 'Give both datasets the same columns with the same types, with select() or map().',
+  },
   'LISPING_W_JOIN_KEY_TYPES.schema': {
     code: 'LISPING_W_JOIN_KEY_TYPES',
     severity: 'stop',
