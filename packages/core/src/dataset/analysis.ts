@@ -25,7 +25,7 @@ import {
 import type { Node, Plan } from './logical/nodes.ts';
 import { mayShareInstance } from './logical/stateless.ts';
 import { nodesOf } from './logical/traverse.ts';
-import type { Headers } from './logical/written-columns.ts';
+import type { WrittenColumns } from './logical/written-columns.ts';
 import { listComparedColumns } from './operators/range-probe.ts';
 
 export interface Analysis extends FunctionAnalyzer {
@@ -39,7 +39,7 @@ export interface Analysis extends FunctionAnalyzer {
 
 /** What the client tells the tasks, as JSON in `ProgramFacts.analysis`. */
 export interface Findings {
-  readonly headers: Headers;
+  readonly writtenColumns: WrittenColumns;
   /** Absent if the optimizer is off. */
   readonly recording?: Recording | undefined;
 }
@@ -51,7 +51,7 @@ export function readFindings({ analysis }: ProgramHost): Findings | undefined {
 
 /** Returns null if the tasks need nothing. */
 export function writeFindings(findings: Findings): string | null {
-  const isEmpty = findings.recording === undefined && findings.headers.length === 0;
+  const isEmpty = findings.recording === undefined && findings.writtenColumns.length === 0;
   return isEmpty
     ? null
     : JSON.stringify(findings, (_, value: unknown) => (isLongList(value) ? undefined : value));

@@ -58,7 +58,11 @@ import { groupsOf, isOneToOne } from './logical/properties.ts';
 import { timeWarningsOf } from './logical/time-comparisons.ts';
 import { nodesOf } from './logical/traverse.ts';
 import { updateFactsOf } from './logical/update-path.ts';
-import { findHeaders, withHeaders, type Headers } from './logical/written-columns.ts';
+import {
+  findWrittenColumns,
+  withWrittenColumns,
+  type WrittenColumns,
+} from './logical/written-columns.ts';
 import { FunctionRegistry } from './operators/function-registry.ts';
 import { buildSideOf } from './operators/joins/matching.ts';
 import { createJob, type JobOptions } from './operators/job.ts';
@@ -90,7 +94,7 @@ type Declared = Pick<ProgramFacts, 'declaredInputs' | 'declaredSideFiles' | 'war
 
 export function compile(written: Plan, host: ProgramHost, declared: Declared): DatasetProgram {
   assertNoVariableEscapes(written);
-  const { plan, headers, findings } = completePlan(written, host);
+  const { plan, writtenColumns, findings } = completePlan(written, host);
   const prepare = (given: ProgramHost, replayed?: Findings) => {
     const physical = createPhysicalPlan(plan, given, replayed);
     const linker = new Linker(physical, given);
@@ -98,7 +102,7 @@ export function compile(written: Plan, host: ProgramHost, declared: Declared): D
     const partitionFilters = createPartitionFilters(linker.passes, given);
     const facts: ProgramFacts = {
       ...listFacts(plan, physical, given, declared),
-      analysis: writeFindings({ headers, recording: physical.analysis?.recording }),
+      analysis: writeFindings({ writtenColumns, recording: physical.analysis?.recording }),
     };
     return { linker, facts, partitionFilters };
   };
@@ -127,14 +131,14 @@ export function compileOnePass(written: Plan, host: ProgramHost, index: number):
   return new Linker(createPhysicalPlan(plan, host, findings), host).linkOne(index);
 }
 
-/** Gives each CSV output its header. In a task, the client's `findings` have the headers. */
+/** Completes the outputs that name no columns. In a task, the client's `findings` have them. */
 function completePlan(
   written: Plan,
   host: ProgramHost,
-): { plan: Plan; headers: Headers; findings: Findings | undefined } {
+): { plan: Plan; writtenColumns: WrittenColumns; findings: Findings | undefined } {
   const findings = readFindings(host);
-  const headers = findings?.headers ?? findHeaders(written, host.analyzer);
-  return { plan: withHeaders(written, headers), headers, findings };
+  const writtenColumns = findings?.writtenColumns ?? findWrittenColumns(written, host.analyzer);
+  return { plan: withWrittenColumns(written, writtenColumns), writtenColumns, findings };
 }
 
 /** The passes of a program, and what they need from the plan as the API has built it. */

@@ -4,7 +4,7 @@ export { hive } from './hive/hive.ts';
 export { bytes, type BytesFormat } from './lines/bytes.ts';
 export { createToObject, compile, escapeAll, forgetCompiledCode, specialize } from './compile.ts';
 export { createSpillCodec } from './compression/spill-codec.ts';
-export { csv, isCsvWithoutColumns } from './csv/csv.ts';
+export { csv } from './csv/csv.ts';
 export type { CsvDialect, CsvOptions, CsvTableOptions } from './csv/options.ts';
 export { inputFormatOf } from './input-format-of.ts';
 export { json } from './json/json.ts';
@@ -24,10 +24,11 @@ export {
   withRowFiles,
 } from './row-files.ts';
 export { createPartitionNamer } from './schema/partitions.ts';
-export type { RowOf, Schema, Table } from './schema/schema.ts';
+export { isWithoutColumns } from './schema/planned-columns.ts';
+export { declaredColumnsOf, type RowOf, type Schema, type Table } from './schema/schema.ts';
 export { sequenceFile } from './sequence-file/sequence-file.ts';
 export { isRow } from './types/convert.ts';
-export { mapOf, nullable, type Declaration } from './types/declaration.ts';
+export { mapOf, nullable, orNull, type Declaration } from './types/declaration.ts';
 export { wholeFiles } from './whole-file/whole-files.ts';
 export { createRowCodec } from './lines/rows.ts';
 export {

@@ -347,6 +347,6 @@ describe('output', () => {
     expect(() => pipeline([first, job({ input: parquet(), map() {} })])).toThrow(
       'not the last job',
     );
-    expect(() => job({ output: parquet() as never, map() {} })).toThrow('output needs a "schema"');
+    expect(() => job({ output: parquet(), map() {} })).toThrow('output needs a "schema"');
   });
 });

@@ -161,10 +161,10 @@ test.each(['months', 'years'] as const)('%s are the total of Temporal', needsTem
       const later = addTime(at, duration, { zone });
       const start = Temporal.Instant.from(at).toZonedDateTimeISO(zone);
       const total = start.toInstant().until(later).total({ unit, relativeTo: start });
-      expect(timeBetween(at, later, unit, { zone })).toBeCloseTo(total, 13);
+      expect(timeBetween(at, later, unit, { zone })).toBe(total);
       const relativeTo = start.toPlainDate();
       const ofDays = relativeTo.until(day(later)).total({ unit, relativeTo });
-      expect(timeBetween(relativeTo, day(later), unit)).toBeCloseTo(ofDays, 13);
+      expect(timeBetween(relativeTo, day(later), unit)).toBe(ofDays);
     }),
     { numRuns: caseCount(5000, { quick: 300 }) },
   ),

@@ -1,6 +1,6 @@
 // Checks the arguments of `write()`.
 import { assertKnownOptions, describeNonOutput, isOutputFormat } from '@lisping/core';
-import { isCsvWithoutColumns } from '@lisping/core/formats';
+import { isWithoutColumns } from '@lisping/core/formats';
 import { callError, type MethodCall } from '../logical/call.ts';
 import type { Node, WriteNode } from '../logical/nodes.ts';
 import { asPartitionColumns } from './arguments.ts';
@@ -19,8 +19,8 @@ export function asWrite(
   }
   assertKnownOptions('write', options, { code: 'LISPING_E_JOB_SHAPE', names: ['partitionBy'] });
   const partitionBy = asPartitionColumns(call, options.partitionBy);
-  // The columns of a header are found when the program is compiled. Any will do for this test.
-  const complete = isCsvWithoutColumns(format) ? format.withColumns(['column']) : format;
+  // Such a format gets its columns when the program is compiled. Any will do for this test.
+  const complete = isWithoutColumns(format) ? format.withColumns([['column', 'string']]) : format;
   const stored = partitionBy.length > 0 ? format.without?.(partitionBy) : undefined;
   (stored ?? complete).openOutput(); // throws if its options are not for output
   return { kind: 'write', call, parent, format, partitionBy, directory: '' };

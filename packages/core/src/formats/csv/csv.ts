@@ -8,7 +8,6 @@
 // encoding is never detected, and nothing that could be data is dropped without an option.
 import {
   builtInOutput,
-  isBuiltInOutput,
   type DeclaredColumns,
   type FileSchema,
   type InputFormat,
@@ -159,19 +158,9 @@ export function csv(options: CsvOptions = {}): InputFormat<unknown> | OutputForm
   };
 }
 
-/** A CSV output that has a header, but does not know its columns yet. */
-interface CsvWithoutColumns extends OutputFormat {
-  withColumns(columns: readonly string[]): OutputFormat;
-}
-
-/** Returns true for `csv({ header: true })` without `columns` or a `schema`. */
-export function isCsvWithoutColumns(format: OutputFormat): format is CsvWithoutColumns {
-  return 'withColumns' in format && isBuiltInOutput(format);
-}
-
 function untypedOutput(options: CsvOptions, checked: CheckedCsvOptions): OutputFormat {
-  const withColumns = (columns: readonly string[]): OutputFormat => {
-    const completed = { ...options, columns };
+  const withColumns = (columns: DeclaredColumns): OutputFormat => {
+    const completed = { ...options, columns: columns.map(([name]) => name) };
     return untypedOutput(completed, checkCsvOptions(completed));
   };
   return {

@@ -17,7 +17,13 @@ import { skipsMalformed, type MalformedOption } from '../malformed.ts';
 import { optionError } from '../options.ts';
 import { childrenOf, isScalar, type Field, type ScalarType } from '../types/column-type.ts';
 import { PRECISION_MAX } from '../types/decimal.ts';
-import { parseColumn, SCALAR_NAMES, type Declaration, type ValueOf } from '../types/declaration.ts';
+import {
+  declareColumns,
+  parseColumn,
+  SCALAR_NAMES,
+  type Declaration,
+  type ValueOf,
+} from '../types/declaration.ts';
 import { createRowChecker } from './check-row.ts';
 import { refusingNullPartitions } from './read-row.ts';
 import { createColumnMatcher, type AdaptColumn, type ColumnMatcher } from './column-matcher.ts';
@@ -154,7 +160,7 @@ export function inputOf(
     const message = `Cannot select "${name}": the schema of ${format}() has no such column`;
     throw new LispingError('LISPING_E_FORMAT', message, { hint });
   };
-  const table: TableInput = {
+  const table: TypedTable = {
     forDataset: (input) =>
       readsAlike(input, own) ? input : withOverrides(input, { table: OPAQUE_TABLE }),
     select(names, observed = WHOLE, used = observed) {
@@ -169,6 +175,7 @@ export function inputOf(
     prunable: skips ? undefined : columns.map(({ name }) => name),
     columnNames: columns.map(({ name }) => name),
     typeNameOf: (name) => findByName(columns, name)?.type.name,
+    declare: () => declareColumns(columns),
     constantsBelow(directory) {
       const adapted = columns.map((column) => adaptColumn?.(column, directory.base) ?? column);
       return typedConstantsBelow(adapted, directory);
@@ -190,6 +197,17 @@ export function inputOf(
     table,
   };
   return own;
+}
+
+/** The `table` of a format that has a schema. */
+interface TypedTable extends TableInput {
+  declare(): [name: string, Declaration][];
+}
+
+/** Returns the columns of a format's rows with their types, or none if it has no schema. */
+export function declaredColumnsOf({ table }: InputFormat<unknown>): [name: string, Declaration][] {
+  const typed: Partial<TypedTable> | undefined = table;
+  return typed?.declare?.() ?? [];
 }
 
 /** Returns a format that only counts the rows of a file that the task rejects. */

@@ -1,5 +1,5 @@
 // How a schema declares a type. A declaration is plain data, so `lisping head --json` can print it.
-import type { Decimal, DeclaredColumns, Untyped } from '@lisping/core';
+import type { Decimal, Untyped } from '@lisping/core';
 import type { ColumnType, Field, ScalarType } from './column-type.ts';
 import { decimalType, isValidDecimalType } from './decimal.ts';
 import { JSON_TEXT } from './json.ts';
@@ -189,7 +189,7 @@ export function parseColumn(
 }
 
 /** Returns the declarations from which `parseColumn` gives these columns. */
-export function declareColumns(columns: readonly Field[]): DeclaredColumns {
+export function declareColumns(columns: readonly Field[]): [name: string, Declaration][] {
   return columns.map((column) => [column.name, declareField(column)]);
 }
 
@@ -213,6 +213,8 @@ function declareType(type: ColumnType): Declaration {
 /** Returns the declaration, allowing null if `isNullable`. */
 export function orNull(declared: Declaration, isNullable: boolean): Declaration {
   if (!isNullable) return declared;
-  if (typeof declared !== 'string') return nullable(declared);
-  return declared.endsWith('?') ? declared : `${declared as ScalarName}?`;
+  if (typeof declared === 'string')
+    return declared.endsWith('?') ? declared : `${declared as ScalarName}?`;
+  const allowsNull = declared.length === 2 && declared[0] === 'nullable';
+  return allowsNull ? declared : nullable(declared);
 }

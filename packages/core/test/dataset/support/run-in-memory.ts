@@ -237,7 +237,7 @@ export async function runInMemory(
     runsTentativePasses: true,
     runPass: tryPass,
   });
-  const committed: [string, string][] = [];
+  const committed: [string, Buffer][] = [];
   await commitOutputs(outputs!, {
     files,
     committer: {
@@ -246,7 +246,7 @@ export async function runInMemory(
         for (const { name, content } of written) {
           const data = new Bytes();
           for await (const chunk of content()) data.append(chunk);
-          committed.push([name, data.all.toString()]);
+          committed.push([name, data.all]);
         }
       },
     },
@@ -257,7 +257,8 @@ export async function runInMemory(
     join && destination.kind === 'output' ? destination.directory : [],
   );
   return {
-    parts: Object.fromEntries(committed),
+    parts: Object.fromEntries(committed.map(([name, bytes]) => [name, bytes.toString()])),
+    binaryParts: Object.fromEntries(committed),
     mapOnly,
     joined,
     tasks,
