@@ -125,6 +125,12 @@ test.each([
             roughly: w.aggregate((a) => a.approxCountDistinct('n'), frame),
             median: w.aggregate((a) => a.quantile('n', 0.5), frame),
             own: w.aggregate((a) => a.fold(tally), frame),
+            least: w.aggregate(
+              (a) => a.minBy('id', (r) => (r.n === null ? null : [r.n, r.id])),
+              frame,
+            ),
+            latest: w.aggregate((a) => a.maxBy('id', 'id'), frame),
+            cells: w.aggregate((a) => a.pivot('n', (a) => a.fold(tally)), frame),
           }))
           .sortBy('id')
           .map((r) => [
@@ -137,6 +143,10 @@ test.each([
             r.roughly,
             r.median,
             r.own.inner?.total ?? 0,
+            r.least,
+            r.latest,
+            Object.keys(r.cells).length,
+            r.cells[3]?.inner?.total ?? 0,
           ]);
         const lines = rows.map((row) => JSON.stringify(row));
         const engine = { optimize: true, splitBytes: 700, memoryBytes: 2000, parallelism: 2 };
@@ -158,6 +168,10 @@ test.each([
           kinds,
           'median(n) over w',
           sum,
+          'arg_min(id, 100 * n + id) over w',
+          'max(id) over w',
+          kinds,
+          'coalesce(sum(n) filter (n = 3) over w, 0)',
         ];
         expect(ours).toEqual(
           await duckdb(`select ${columns.map((each) => `(${each})::double`).join()}

@@ -231,8 +231,9 @@ export interface WindowFunctions<T> {
    * A frame without rows gives what an empty dataset gives, such as 0 for `count` and `sum`, and
    * null for `mean`.
    *
-   * The time for a row does not grow with the frame, except for `collect` and `quantile`. If a frame
-   * of `rows` or a `range` does not fit in memory, the run fails with `LISPING_E_GROUP_MEMORY`.
+   * The time for a row does not grow with the frame, except for `collect`, `quantile`, and a
+   * `countDistinct` inside a `pivot`. If a frame of `rows` or a `range` does not fit in memory, the
+   * run fails with `LISPING_E_GROUP_MEMORY`.
    *
    * @example
    * const sales = fromRows([

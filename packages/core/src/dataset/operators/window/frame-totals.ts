@@ -110,8 +110,7 @@ export function createRecomputedTotal(aggregate: Aggregate): Total {
     remove: () => values.shift(),
     result() {
       let total = aggregate.start();
-      for (let at = 0; at < values.length; at++)
-        total = aggregate.add(total, protect(aggregate, values.at(at)));
+      for (let at = 0; at < values.length; at++) total = aggregate.add(total, values.at(at));
       return aggregate.result(total);
     },
   };

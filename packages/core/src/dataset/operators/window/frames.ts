@@ -1,5 +1,6 @@
 // The columns of `w.aggregate()`, which move the values of rows into and out of each row's frame.
 import { estimateBytes, Queue, type RowCodec } from '@lisping/core';
+import type { Aggregation } from '../../logical/aggregations.ts';
 import type { AggregateColumn } from '../../logical/window-columns.ts';
 import { createAggregate } from '../aggregators.ts';
 import { ACCUMULATOR_BYTES } from '../group-table.ts';
@@ -56,7 +57,7 @@ export function createFrameColumn(
   const startTotal: StartTotal = (checkMemory) => {
     if (isDistinct) return new DistinctTotal(checkMemory);
     if (framing.onlyGrows) return new GrowingTotal(aggregate, checkMemory);
-    if (aggregate.groupBytesOf) return createRecomputedTotal(aggregate);
+    if (keepsValues(aggregation)) return createRecomputedTotal(aggregate);
     return new StackedTotal(aggregate, checkMemory);
   };
   if (frame.kind === 'rows' && frame.before === null && frame.after === 0)
@@ -65,6 +66,12 @@ export function createFrameColumn(
     const values = new FrameValues(select, startTotal, checkMemory);
     return moving(values, framing.open(), checkMemory, frame.kind === 'range');
   };
+}
+
+/** Returns true if the accumulator grows with the rows, and not just with the keys of a pivot. */
+function keepsValues(aggregation: Aggregation): boolean {
+  if (aggregation.kind === 'pivot') return keepsValues(aggregation.inner);
+  return ['collect', 'countDistinct', 'quantile'].includes(aggregation.kind);
 }
 
 /** Returns the column of the default frame. It holds no values, so it is faster than `moving`. */
