@@ -227,6 +227,12 @@ function windowOf(group: unknown[], order: Selector[]) {
     rank: (): WindowColumn => (at) => firstPeer(at) + 1,
     denseRank: (): WindowColumn => (at) =>
       new Set(group.slice(0, at + 1).map((_, each) => firstPeer(each))).size,
+    percentRank: (): WindowColumn => (at) => (at === 0 ? 0 : firstPeer(at) / (group.length - 1)),
+    // Dealing the rows out in turn gives each bucket its size.
+    ntile:
+      (n: number): WindowColumn =>
+      (at) =>
+        group.map((_, each) => (each % n) + 1).sort((a, b) => a - b)[at],
     lag:
       (selector: Selector, offset = 1): WindowColumn =>
       (at) =>
@@ -247,9 +253,15 @@ function windowOf(group: unknown[], order: Selector[]) {
           .map((row) => get(selector, row))
           .findLast((value) => value !== null) ?? null,
     aggregate:
-      (f: (a: typeof AGGREGATORS) => Aggregate, frame: 'all' | { rows: number }): WindowColumn =>
-      (at) =>
-        f(AGGREGATORS)(frame === 'all' ? group : group.slice(Math.max(0, at - frame.rows), at + 1)),
+      (
+        f: (a: typeof AGGREGATORS) => Aggregate,
+        frame: 'all' | { rows: number | number[] },
+      ): WindowColumn =>
+      (at) => {
+        const [before = 0, after = 0] =
+          frame === 'all' ? [Infinity, Infinity] : [frame.rows].flat();
+        return f(AGGREGATORS)(group.slice(Math.max(0, at - before), at + after + 1));
+      },
   };
 }
 

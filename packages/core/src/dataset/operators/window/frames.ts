@@ -85,8 +85,8 @@ function soFar(select: Getter, total: Total): Column {
 }
 
 /**
- * Returns a column that reads as far ahead as `finder` asks. With `sharesTies`, rows with equal sort
- * keys have the same frame, whose result is computed once.
+ * Returns a column that reads as far ahead as `finder` asks. With `sharesTies`, rows with equal
+ * sort keys have the same frame, whose result is computed once.
  */
 function moving(
   values: FrameValues,
