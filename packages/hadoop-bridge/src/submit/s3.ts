@@ -3,7 +3,7 @@
 //
 // Hadoop's own `s3a://` is not used. It needs hundreds of megabytes of jars, commits a Streaming
 // job by copying its output, and shows its secret key to every task.
-import { isLispingError, LispingError } from '@lisping/core';
+import { isLispingError, usageError } from '@lisping/core';
 import type { InputArgument, RunSettings } from '@lisping/runtime/driver';
 import { FileSystems, isS3 } from '@lisping/storage/io';
 import type { S3FileSystem } from '@lisping/storage/s3';
@@ -31,9 +31,8 @@ export function assertViaServesS3(via: Via | null): void {
   if (via !== 'cli') return;
   const message =
     'Cannot use s3:// with `--via cli`: the job configuration would expose the credentials';
-  throw new LispingError('LISPING_E_USAGE', message, {
-    hint: 'Submit with `--via http` and `--resource-manager URL`, or copy the data to HDFS.',
-  });
+  const hint = 'Submit with `--via http` and `--resource-manager URL`, or copy the data to HDFS.';
+  throw usageError(message, hint);
 }
 
 /** Returns a function that connects to a bucket once. The client is loaded on first use. */

@@ -4,9 +4,9 @@
 import {
   compareStrings,
   isReservedName,
-  LispingError,
   RESERVED_PREFIX,
   suggestName,
+  usageError,
   WARNINGS,
   type Allowance,
   listAllowable,
@@ -147,7 +147,7 @@ export function resolveSettings(options: SettingOptions | Partial<RunSettings> =
   const reserved = Object.keys(settings.parameters).find(isReservedName);
   if (reserved !== undefined) {
     const message = `The parameter "${reserved}" uses the reserved prefix "${RESERVED_PREFIX}"`;
-    throw new LispingError('LISPING_E_USAGE', message, { hint: 'Choose another name.' });
+    throw usageError(message, 'Choose another name.');
   }
   for (const allowance of settings.allow) assertWarningCode(withoutInput(allowance));
   const loading = ('loading' in options ? options.loading : undefined) ?? newEvaluationConditions();
@@ -160,9 +160,8 @@ export function resolveSettings(options: SettingOptions | Partial<RunSettings> =
 function assertWarningCode(code: string): void {
   if (listAllowable().includes(code)) return;
   const message = `Cannot allow "${code}", which is not the code of a warning`;
-  throw new LispingError('LISPING_E_USAGE', message, {
-    hint: suggestName(code, code.includes('.') ? listAllowable() : Object.keys(WARNINGS)),
-  });
+  const hint = suggestName(code, code.includes('.') ? listAllowable() : Object.keys(WARNINGS));
+  throw usageError(message, hint);
 }
 
 class Restart extends Error {

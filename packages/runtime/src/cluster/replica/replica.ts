@@ -6,7 +6,7 @@
 //   attempts/      the directories of running attempts and task processes, which do not
 import { realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorCode, LispingError } from '@lisping/core';
+import { errorCode, type LispingError, usageError } from '@lisping/core';
 import { writeError } from '@lisping/storage/io';
 import {
   createReplica,
@@ -46,12 +46,9 @@ const NOT_A_PRIMARY: Route = {
   method: 'GET',
   path: /^\/control$/,
   handle() {
-    throw new LispingError(
-      'LISPING_E_USAGE',
+    throw usageError(
       'This address belongs to a replica, not the primary',
-      {
-        hint: "Use the primary's address, which is the replica's --join.",
-      },
+      "Use the primary's address, which is the replica's --join.",
     );
   },
 };
@@ -116,7 +113,7 @@ export async function startReplica(options: ReplicaDaemonOptions): Promise<Daemo
     const path = await realpath(directory.path);
     if (path.includes('*')) {
       const hint = 'Choose another --data-dir. The task sandbox cannot confine tasks to this one.';
-      throw new LispingError('LISPING_E_USAGE', `The path ${path} contains a "*"`, { hint });
+      throw usageError(`The path ${path} contains a "*"`, hint);
     }
     const previous = directory.readIdentity(identitySchema) ?? {
       node: randomNodeId(),

@@ -3,10 +3,10 @@
 // They commit differently, and this is the only place that tells them apart.
 import {
   enforceWarnings,
-  LispingError,
   shellCommand,
   type ProgramOutline,
   type TableTarget,
+  usageError,
   type Warning,
 } from '@lisping/core';
 import {
@@ -343,12 +343,9 @@ async function openDirectory(
 ): Promise<OutputTarget> {
   const { files, location, mode, program } = context;
   if (mode.kind === 'append') {
-    throw new LispingError(
-      'LISPING_E_USAGE',
+    throw usageError(
       `--append needs a table, but ${location} is not one`,
-      {
-        hint: "To create a new directory as a Delta Lake table, also pass `--delta`. To add rows to a plain directory, read it too, export `table.union(newRows.antiJoin(table, 'id', 'id'))`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.",
-      },
+      "To create a new directory as a Delta Lake table, also pass `--delta`. To add rows to a plain directory, read it too, export `table.union(newRows.antiJoin(table, 'id', 'id'))`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.",
     );
   }
   const committer = await OutputCommitter.open(files, location, { ...options, mode });
@@ -447,9 +444,8 @@ async function assertNoVersion(files: FileSystem, location: string): Promise<voi
     const isInAuthority = !isTableName(table) && /^\w+:\/\/[^/]*$/.test(table);
     if (isInAuthority || (await locateTable(files, table).catch(() => null)) === null) continue;
     const message = `Cannot write ${location}: after the name of a table, @ selects a version or a branch to read`;
-    throw new LispingError('LISPING_E_USAGE', message, {
-      hint: `Lisping commits only to a table's main branch. To do that, pass ${shellCommand`--output ${table}`}. To leave the table as it is, choose a name without @.`,
-    });
+    const hint = `Lisping commits only to a table's main branch. To do that, pass ${shellCommand`--output ${table}`}. To leave the table as it is, choose a name without @.`;
+    throw usageError(message, hint);
   }
 }
 

@@ -7,7 +7,7 @@
 //
 // The run uses optimistic concurrency control: it notes the version of every file that it may
 // replace, and the commit compares those versions under the table's lock.
-import { isLispingError, isUrl, LispingError, shellQuote } from '@lisping/core';
+import { isLispingError, isUrl, LispingError, shellQuote, usageError } from '@lisping/core';
 import type { FileRef, Listing } from '../file-system.ts';
 import { contains, createRelativizer } from '../identity.ts';
 import { assertUnchanged } from '../input/unchanged.ts';
@@ -111,9 +111,8 @@ export class OwnInput {
     const table = childOf(this.#location, directory);
     const message = `Replacing ${table} would delete ${other.ref.location}, which the run does not read`;
     if (tableName !== undefined) {
-      throw new LispingError('LISPING_E_USAGE', message, {
-        hint: `Pass ${shellQuote(tableName)} as the input. If it is the input already, the file belongs to no partition in the metastore. Register its directory with \`ALTER TABLE … ADD PARTITION\`, or move the file out of the table.`,
-      });
+      const hint = `Pass ${shellQuote(tableName)} as the input. If it is the input already, the file belongs to no partition in the metastore. Register its directory with \`ALTER TABLE … ADD PARTITION\`, or move the file out of the table.`;
+      throw usageError(message, hint);
     }
     throw new LispingError('LISPING_E_USAGE', message, {
       hint: `The run reads only a part of the table. To rewrite all of it, pass ${shellQuote(table)} as the input. To rewrite only one of its named outputs or partitions, pass that directory as the output, or name the partition in place of \`--update\` or \`all\`, as in \`--overwrite-partitions day=2026-03-01\`.`,
@@ -128,9 +127,8 @@ export class OwnInput {
     const other = await this.#findUncovered(isRewritten);
     if (other === undefined) return;
     const message = `The run rewrites a partition, but does not read its file ${other.ref.location}, which would be deleted`;
-    throw new LispingError('LISPING_E_USAGE', message, {
-      hint: `Read all of the partition, for example by passing ${shellQuote(this.#location)} as the input.`,
-    });
+    const hint = `Read all of the partition, for example by passing ${shellQuote(this.#location)} as the input.`;
+    throw usageError(message, hint);
   }
 
   /** Returns whether the run reads a text file as columns. */

@@ -3,7 +3,7 @@
 // through the main thread, and never holds its secrets. A Hive metastore has no such files, and is
 // reached through `openMetastore`.
 import { createHash } from 'node:crypto';
-import { LispingError, withOverrides } from '@lisping/core';
+import { usageError, withOverrides } from '@lisping/core';
 import {
   inputChangedError,
   TABLE_SCHEME,
@@ -16,12 +16,9 @@ import { restTable } from './catalog.ts';
 import { RestClient } from './rest-client.ts';
 
 const refuse = async (location: string): Promise<never> => {
-  throw new LispingError(
-    'LISPING_E_USAGE',
+  throw usageError(
     `Cannot use ${location} as a directory: it is a table in a catalog`,
-    {
-      hint: 'Only `lisping run` and `lisping submit` write to tables.',
-    },
+    'Only `lisping run` and `lisping submit` write to tables.',
   );
 };
 

@@ -1,6 +1,6 @@
 // Looks up a table in a Hive metastore, and refuses the kinds whose rows are not simply those of
 // their files.
-import { LispingError, type TableColumn } from '@lisping/core';
+import { type TableColumn, usageError } from '@lisping/core';
 import {
   TABLE_SCHEME,
   type MetastoreReader,
@@ -92,12 +92,9 @@ function parseTableName(location: string): TableName {
     /^([^./]+)\.([^.]+)$/.exec(location.slice(TABLE_SCHEME.length).toLowerCase()) ?? [];
   if (database !== undefined && table !== undefined && !table.includes('='))
     return { database, table };
-  throw new LispingError(
-    'LISPING_E_USAGE',
+  throw usageError(
     `${location} is not the name of a table in a metastore`,
-    {
-      hint: "Write table://DATABASE.NAME, such as table://default.sales. To read only some partitions, filter the program's rows.",
-    },
+    "Write table://DATABASE.NAME, such as table://default.sales. To read only some partitions, filter the program's rows.",
   );
 }
 

@@ -1,6 +1,6 @@
 // Checks that the output of a program fits a table. A run adds columns only with `--add-columns`,
 // since a typo would otherwise become a column.
-import { LispingError, shellCommand, type TableColumn } from '@lisping/core';
+import { LispingError, shellCommand, type TableColumn, usageError } from '@lisping/core';
 import { parseScalar, toTableColumn } from '@lisping/core/formats/tables';
 import { existsError, type OutputLayout } from '@lisping/storage/io';
 import type {
@@ -28,22 +28,16 @@ export function definitionOf(layouts: readonly OutputLayout[], name: string): Ta
     });
   }
   if (layout.schema.dialect === 'hive') {
-    throw new LispingError(
-      'LISPING_E_USAGE',
+    throw usageError(
       `The table ${name} cannot hold the output of hive()`,
-      {
-        hint: 'Write parquet({ schema }) instead. Delta Lake and Iceberg do not store days and times as Hive does.',
-      },
+      'Write parquet({ schema }) instead. Delta Lake and Iceberg do not store days and times as Hive does.',
     );
   }
   const partitionColumns = layout.partitionBy.map(({ name: column, type }) => {
     if (type !== undefined) return toTableColumn(column, type);
-    throw new LispingError(
-      'LISPING_E_USAGE',
+    throw usageError(
       `The partition column "${column}" of the table ${name} needs a type`,
-      {
-        hint: 'Add it to the schema of the output.',
-      },
+      'Add it to the schema of the output.',
     );
   });
   const stored = layout.schema.columns.map(([column, declaration]) =>
@@ -59,9 +53,7 @@ export function definitionOf(layouts: readonly OutputLayout[], name: string): Ta
 export function assertCreatable(columns: readonly TableColumn[], name: string): void {
   const found = findUnreadable(columns);
   if (found === undefined) return;
-  throw new LispingError('LISPING_E_USAGE', `Cannot create the table ${name}: ${found.problem}`, {
-    hint: found.hint,
-  });
+  throw usageError(`Cannot create the table ${name}: ${found.problem}`, found.hint);
 }
 
 interface Misfit {

@@ -13,6 +13,7 @@ import {
   LispingError,
   shellQuote,
   type TableTarget,
+  usageError,
   type Warning,
 } from '@lisping/core';
 import {
@@ -132,12 +133,9 @@ export class MemberTables {
       sources.some((source) => output.isSameAs(source));
     const read = this.#members.find(isRead)?.location ?? newSources[0];
     if (read !== undefined) {
-      throw new LispingError(
-        'LISPING_E_USAGE',
+      throw usageError(
         `A run that writes several tables cannot read one of them, ${read}`,
-        {
-          hint: 'If it failed between its commits, repeating it would give other rows. Write that table in a run of its own.',
-        },
+        'If it failed between its commits, repeating it would give other rows. Write that table in a run of its own.',
       );
     }
     // Planning a new Iceberg table creates it in the catalog. A refused run should leave no empty
@@ -174,9 +172,8 @@ function assertInMembers(partitions: readonly string[], members: readonly string
   const stray = partitions.find((path) => !members.some((name) => isWithin(path, name)));
   if (stray === undefined) return;
   const message = `Cannot use --overwrite-partitions ${shellQuote(stray)}: the program writes no such table`;
-  throw new LispingError('LISPING_E_USAGE', message, {
-    hint: `Write it as MEMBER/COLUMN=VALUE. The members of outputs() are: ${members.join(', ')}.`,
-  });
+  const hint = `Write it as MEMBER/COLUMN=VALUE. The members of outputs() are: ${members.join(', ')}.`;
+  throw usageError(message, hint);
 }
 
 class MembersCommitter implements Committer {

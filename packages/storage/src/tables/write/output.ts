@@ -1,7 +1,7 @@
 // Opens a table as the output of a run, and checks everything that can be checked before the first
 // task.
 import { randomUUID } from 'node:crypto';
-import { LispingError, type TableTarget, type Warning } from '@lisping/core';
+import { type TableTarget, usageError, type Warning } from '@lisping/core';
 import {
   assertNotInTable,
   createMatcher,
@@ -78,12 +78,9 @@ export class TableOutput {
     options: TableOutputOptions,
   ): Promise<TableOutput> {
     if (mayChangeSchema(options.mode)) {
-      throw new LispingError(
-        'LISPING_E_USAGE',
+      throw usageError(
         `Cannot use --overwrite-schema with the table ${location}`,
-        {
-          hint: "Lisping does not drop or retype the columns of a Delta Lake or Iceberg table. To add columns, pass `--add-columns`. Otherwise use ALTER TABLE in the table's own tools, or write a new table.",
-        },
+        "Lisping does not drop or retype the columns of a Delta Lake or Iceberg table. To add columns, pass `--add-columns`. Otherwise use ALTER TABLE in the table's own tools, or write a new table.",
       );
     }
     const name = location.replace(/(?<=[^/])\/+$/, '');

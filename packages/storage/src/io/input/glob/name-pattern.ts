@@ -2,7 +2,7 @@
 // and `\` escapes. Hadoop translates a glob to a regular expression character by character, with
 // quirks: `[?]` matches a dot, and `[*]` a dot or a star. To match the same files, this module does
 // the same translation and then converts the result to JavaScript syntax.
-import { LispingError } from '@lisping/core';
+import { type LispingError, usageError } from '@lisping/core';
 import { NATIVE_STYLE } from '../../native-path.ts';
 
 /** The path component that matches any number of directories. */
@@ -17,10 +17,9 @@ export function namePattern(name: string): RegExp | null {
   if (isLiteral(name)) return null;
   // Hadoop would treat it as `*`, and miss the deeper files that the user asked for.
   if (name.replaceAll(/\\.|\[[^\]]*\]/gsu, '?').includes(ANY_DEPTH)) {
-    throw new LispingError(
-      'LISPING_E_USAGE',
+    throw usageError(
       `Invalid glob pattern ${name}: ** must be a whole path component`,
-      { hint: "Write 'dir/**/*.log' to match at any depth, or 'dir/*.log' for one directory." },
+      "Write 'dir/**/*.log' to match at any depth, or 'dir/*.log' for one directory.",
     );
   }
   return new RegExp(`^${toJavaScriptRegex(name, text)}$`, 'su');
@@ -55,12 +54,12 @@ export function escapeName(name: string): string {
 }
 
 export function invalidPattern(pattern: string, reason: string): LispingError {
-  return new LispingError('LISPING_E_USAGE', `Invalid glob pattern ${pattern}: ${reason}`, {
-    hint:
-      NATIVE_STYLE === 'windows'
-        ? 'Check the path. To match one of [ ] { } in a pattern, write ? in its place.'
-        : 'To match one of * ? [ ] { } \\ literally, put a backslash before it.',
-  });
+  return usageError(
+    `Invalid glob pattern ${pattern}: ${reason}`,
+    NATIVE_STYLE === 'windows'
+      ? 'Check the path. To match one of [ ] { } in a pattern, write ? in its place.'
+      : 'To match one of * ? [ ] { } \\ literally, put a backslash before it.',
+  );
 }
 
 interface Expression {

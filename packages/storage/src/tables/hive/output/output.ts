@@ -1,7 +1,7 @@
 // A Hive table as the output of a run. The table's directory follows the rules of any directory,
 // and this module adds those that need the metastore.
 import { randomUUID } from 'node:crypto';
-import { LispingError } from '@lisping/core';
+import { usageError } from '@lisping/core';
 import {
   asLocation,
   assertMayChange,
@@ -60,9 +60,7 @@ export class HiveOutput {
     const [layout] = options.layouts;
     if (layout?.directory !== '') {
       const message = `Cannot write outputs() to ${location}: a run loads only one table of a Hive metastore`;
-      throw new LispingError('LISPING_E_USAGE', message, {
-        hint: 'Export one dataset, and load each table with a run of its own.',
-      });
+      throw usageError(message, 'Export one dataset, and load each table with a run of its own.');
     }
     const open = await openToLoad(files, options.metastore, location);
     const mode = toDirectoryMode(options.mode, open);
@@ -121,9 +119,9 @@ export class HiveOutput {
 function toDirectoryMode(mode: WriteMode, { table }: OpenTable): DirectoryMode {
   if (mode.kind === 'append') {
     const message = `Cannot use --append with the Hive table ${table.location}, which cannot record the name of a change`;
-    throw new LispingError('LISPING_E_USAGE', message, {
-      hint: "To add rows, read the table too, export `table.union(newRows.antiJoin(table, 'id', 'id'))`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.",
-    });
+    const hint =
+      "To add rows, read the table too, export `table.union(newRows.antiJoin(table, 'id', 'id'))`, and pass `--update`. `--overwrite-partitions` loads whole partitions, and deletes their old rows.";
+    throw usageError(message, hint);
   }
   // `--overwrite` deletes no partitions, so it can only fill an empty table that has partition
   // columns.
