@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { sha256Of } from '@lisping/runtime/bundle';
-import { isLispingError, LispingError } from '@lisping/core';
+import { LispingError, nullOnErrorCode } from '@lisping/core';
 import { exists, homeOf, type Hdfs } from '@lisping/storage/hdfs';
 import type { CacheEntry } from './streaming-job.ts';
 
@@ -66,12 +66,9 @@ export async function shipNode(hdfs: Hdfs, user: string, stop: AbortSignal): Pro
   const { path, tar } = await packNode(user);
   if (!(await exists(hdfs, path))) {
     const archive = await promisify(gzip)(tar, { level: 1 });
-    try {
-      await hdfs.create(path, () => untilStopped(archive, stop));
-    } catch (error) {
-      // A concurrent submission uploaded it first. Keep that file: YARN checks its timestamp.
-      if (!isLispingError(error) || error.code !== 'LISPING_E_HDFS_EXISTS') throw error;
-    }
+    const uploading = hdfs.create(path, () => untilStopped(archive, stop));
+    // A concurrent submission may upload it first. Keep that file: YARN checks its timestamp.
+    await nullOnErrorCode(uploading, 'LISPING_E_HDFS_EXISTS');
   }
   return { name: NAME, path };
 }

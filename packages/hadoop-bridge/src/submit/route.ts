@@ -1,6 +1,6 @@
 // Chooses how to submit a job, and collects the cluster's configuration. HTTP is tried first. If
 // the ResourceManager does not accept submissions, the `hadoop` command is the fallback.
-import { isLispingError, LispingError } from '@lisping/core';
+import { isLispingError, LispingError, nullOnLispingError } from '@lisping/core';
 import {
   assumedResourceManager,
   localConfiguration,
@@ -238,12 +238,9 @@ async function configurationOfNameNode({
   user,
 }: RouteOptions): Promise<Configuration | null> {
   if (url === undefined) return null;
-  try {
-    return await fetchConfiguration({ name: 'NameNode', url: url.replace(/\/+$/, ''), user });
-  } catch (error) {
-    if (isLispingError(error)) return null; // the first HDFS operation will report a better error
-    throw error;
-  }
+  const nameNode = { name: 'NameNode', url: url.replace(/\/+$/, ''), user };
+  // If the request fails, the first HDFS operation will report a better error.
+  return await nullOnLispingError(fetchConfiguration(nameNode));
 }
 
 /**

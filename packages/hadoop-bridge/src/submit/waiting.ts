@@ -9,7 +9,7 @@
 //
 // The time and the details change all the time on a busy cluster, so only a new reason is reported.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLispingError, shellCommand } from '@lisping/core';
+import { nullOnLispingError, shellCommand } from '@lisping/core';
 import type { Application, ResourceManager } from '../yarn/resource-manager.ts';
 import type { Container } from './memory.ts';
 
@@ -132,10 +132,9 @@ export async function explainCommandWait(
   while (!stop.aborted) {
     await sleep(POLL_MS, undefined, { signal: stop }).catch(() => undefined); // aborted
     if (stop.aborted || !(hasStarted() || queueWait.isLong())) continue;
-    const found = await resourceManager?.application(application).catch((error: unknown) => {
-      if (isLispingError(error)) return null; // the command follows the job without the REST API
-      throw error;
-    });
+    // If the request fails, the command follows the job without the REST API.
+    const request = resourceManager?.application(application);
+    const found = request && (await nullOnLispingError(request));
     if (stop.aborted || (!found && hasStarted())) return;
     if (found) taskWait.update(found);
     const isQueued = !hasStarted() && (!found || found.state === 'ACCEPTED');

@@ -1,6 +1,6 @@
 // Fetches a container's log. The NodeManager has it until log aggregation, and the history server
 // afterward. The NodeManager's redirect is then broken, so this module tries both servers itself.
-import { isLispingError } from '@lisping/core';
+import { nullOnLispingError } from '@lisping/core';
 import { request, type RestResponse, type Service } from './rest.ts';
 
 /** An error report is short and comes last, but the job may have printed a lot before it. */
@@ -48,13 +48,8 @@ export async function fetchLog(
 
 /** Returns null instead of throwing: a lost node may be the very reason that the task failed. */
 async function requestOrNull(service: Service, path: string): Promise<RestResponse | null> {
-  try {
-    const response = await request(service, { path, accept: 'text/plain' });
-    return response.status === 200 ? response : null;
-  } catch (error) {
-    if (isLispingError(error)) return null;
-    throw error;
-  }
+  const response = await nullOnLispingError(request(service, { path, accept: 'text/plain' }));
+  return response?.status === 200 ? response : null;
 }
 
 /** Strips the header and footer that both servers add to the log. */

@@ -3,8 +3,8 @@
 // been evaluated in another thread.
 import {
   assert,
-  isLispingError,
   isOutputFormat,
+  nullOnLispingError,
   outlineProgram,
   passAt,
   validRecordsOf,
@@ -181,14 +181,10 @@ async function readHeader(job: AnyJob, cache: ReadCache, file: FileRef): Promise
     { min: 1, max: 1, chunkBytes: 16_384 },
     () => {},
   );
-  try {
-    // See `CsvInput.columns`.
-    const [row] = (await runRangeReader(cache, file, first)) as string[][];
-    return row ? { file, names: row.filter((name) => !columns.optional.includes(name)) } : null;
-  } catch (error) {
-    if (isLispingError(error)) return null; // the task that reads the file reports the error
-    throw error;
-  }
+  // If the header is unreadable, the task that reads the file reports the error.
+  const rows = await nullOnLispingError(runRangeReader(cache, file, first));
+  const [row] = (rows ?? []) as string[][]; // see `CsvInput.columns`
+  return row ? { file, names: row.filter((name) => !columns.optional.includes(name)) } : null;
 }
 
 /** Reads the first MiB of a file, and goes on only while a declared field seems to be renamed. */

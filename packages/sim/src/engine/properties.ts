@@ -8,7 +8,7 @@ import {
   type CheckResult,
   type PropertyName,
 } from '@lisping/sim/check';
-import { errorCode, mainPassesOf, passAt, type CompiledProgram } from '@lisping/core';
+import { mainPassesOf, nullOnErrorCode, passAt, type CompiledProgram } from '@lisping/core';
 import { withoutEvaluationConditions } from '@lisping/runtime/host';
 import { DEFAULT_TASK_TIMEOUT_MS, type Check } from '@lisping/sim';
 import type { PreparedSimulation } from './prepare.ts';
@@ -141,13 +141,9 @@ async function checkProperties(
       },
     );
   };
-  try {
-    return await withoutEvaluationConditions(check);
-  } catch (error) {
-    // The schedules have run with the same options, so this can only say that there are no records.
-    if (errorCode(error) === 'LISPING_E_USAGE') return null;
-    throw error;
-  }
+  // The schedules have run with the same options, so a usage error can only say that there are no
+  // records.
+  return await nullOnErrorCode(withoutEvaluationConditions(check), 'LISPING_E_USAGE');
 }
 
 /** Adds the result of `check` to a reply. A failed property explains any failure of a schedule. */

@@ -3,7 +3,7 @@
 // In HDFS, tasks write to a directory that the commit moves. S3 cannot move, so tasks upload to the
 // final keys, but leave the uploads pending, and write a receipt for each to HDFS. The client
 // completes the uploads at the commit (`storage/src/s3/staging.ts`).
-import { LispingError, parseJson } from '@lisping/core';
+import { LispingError, nullOnLispingError, parseJson } from '@lisping/core';
 import { parentOf } from '@lisping/storage/hdfs';
 import {
   directoryStaging,
@@ -17,7 +17,6 @@ import {
 import type { StagedUpload, S3FileSystem } from '@lisping/storage/s3';
 import type { Context } from '../context.ts';
 import { CLUSTER } from '../engine.ts';
-import { ignoreFileErrors } from './errors.ts';
 import { listParts } from './parts.ts';
 
 const CONCURRENCY = 8;
@@ -80,7 +79,7 @@ export async function openInS3(
     async beforeAbort() {
       // Abort the uploads that have receipts. Nothing else distinguishes this run's uploads from
       // another run's.
-      await ignoreFileErrors(listParts(fileSystems, taskOutput, true).then(addUploads));
+      await nullOnLispingError(listParts(fileSystems, taskOutput, true).then(addUploads));
     },
   };
 }

@@ -1,9 +1,8 @@
 // Deletes what a run leaves in HDFS: when the run ends, when a new run replaces it, or when it has
 // been abandoned.
-import { isLispingError } from '@lisping/core';
+import { isLispingError, nullOnLispingError } from '@lisping/core';
 import { childOf, deleteReceipt, inParallel, type FileSystem } from '@lisping/storage/io';
 import type { Context } from '../context.ts';
-import { ignoreFileErrors } from '../output/errors.ts';
 import { RunLog } from './run-log.ts';
 import { Workspace } from './workspace.ts';
 
@@ -60,7 +59,7 @@ async function killApplication({ launcher, options }: Context, application: stri
  * stops doing so.
  */
 export function startHeartbeat(log: RunLog): () => void {
-  const timer = setInterval(() => void ignoreFileErrors(log.writeHeartbeat()), HOUR_MS).unref();
+  const timer = setInterval(() => void nullOnLispingError(log.writeHeartbeat()), HOUR_MS).unref();
   return () => clearInterval(timer);
 }
 
@@ -90,7 +89,7 @@ export async function removeAbandonedRuns(context: Context, own: RunLog): Promis
   };
   for (const { name, status } of (await files.list(logs)) ?? []) {
     if (name.startsWith(LOG_PREFIX) && isExpired(status?.modifiedMs))
-      await ignoreFileErrors(removeIfAbandoned(childOf(logs, name)));
+      await nullOnLispingError(removeIfAbandoned(childOf(logs, name)));
   }
 }
 

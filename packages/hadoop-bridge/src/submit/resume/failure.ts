@@ -1,9 +1,8 @@
 // Decides what becomes of a failed run: it is kept, so that the same command resumes it, or it is
 // deleted.
-import { isLispingError, shellQuote, type ErrorCode } from '@lisping/core';
+import { isLispingError, nullOnLispingError, shellQuote, type ErrorCode } from '@lisping/core';
 import { splitOrigin } from '@lisping/storage/io';
 import type { Context } from '../context.ts';
-import { ignoreFileErrors } from '../output/errors.ts';
 import { endRun, RETENTION_DAYS } from './clean-up.ts';
 import type { Run } from './open-run.ts';
 import { displacedError, RunLog } from './run-log.ts';
@@ -51,7 +50,7 @@ export async function settleFailure(
   // A client that takes over moves files and kills applications, which causes misleading errors
   // here.
   if (await log.isDisplaced()) {
-    await ignoreFileErrors(deleteIfEnded(context, log));
+    await nullOnLispingError(deleteIfEnded(context, log));
     return displacedError();
   }
   const isPending = mayRun || lacksCounters;
@@ -59,7 +58,7 @@ export async function settleFailure(
   const hint = isFinal ? null : hintToResume(context, run, isPending);
   if (hint !== null)
     return isLispingError(error) ? error.replacing({ hint: `${error.hint}\n${hint}` }) : error;
-  await ignoreFileErrors(discard(context, log, abort));
+  await nullOnLispingError(discard(context, log, abort));
   return error;
 }
 

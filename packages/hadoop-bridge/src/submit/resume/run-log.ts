@@ -24,8 +24,8 @@ import { randomBytes } from 'node:crypto';
 import {
   assert,
   compareStrings,
-  isLispingError,
   LispingError,
+  nullOnLispingError,
   withoutAllowances,
 } from '@lisping/core';
 import type { CommitResult, PassPlan } from '@lisping/runtime/driver';
@@ -327,12 +327,7 @@ export class RunLog {
    * read.
    */
   async isDisplaced(): Promise<boolean> {
-    try {
-      return !(await this.#isOwned());
-    } catch (error) {
-      if (!isLispingError(error)) throw error;
-      return false;
-    }
+    return (await nullOnLispingError(this.#isOwned())) === false;
   }
 
   async #isOwned(): Promise<boolean> {

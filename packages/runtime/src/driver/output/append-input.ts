@@ -4,7 +4,7 @@
 // have changed. A program may read the table that it appends to, or look values up in one that
 // grows. So a table counts only if it is where the new rows come from (`selectComparedTables`).
 import { posix } from 'node:path';
-import { isLispingError, splitPathList, type ErrorCode } from '@lisping/core';
+import { nullOnErrorCode, splitPathList, type ErrorCode } from '@lisping/core';
 import {
   checksumOf,
   contains,
@@ -63,12 +63,7 @@ export async function hasAllInput(finding: Promise<ResolvedInputs>): Promise<boo
 
 /** Returns null if `finding` fails because an input no longer exists. */
 export async function unlessGone<T>(finding: Promise<T>): Promise<T | null> {
-  try {
-    return await finding;
-  } catch (error) {
-    if (isLispingError(error) && GONE.includes(error.code)) return null;
-    throw error;
-  }
+  return await nullOnErrorCode(finding, ...GONE);
 }
 
 /** Lists the files that belong to no table, for each input and each side file. */

@@ -1,5 +1,5 @@
 // Helpers that treat a missing HDFS path as a result instead of an error.
-import { isLispingError } from '@lisping/core';
+import { nullOnErrorCode } from '@lisping/core';
 import type { FileStatus, Hdfs } from './hdfs.ts';
 
 export async function exists(hdfs: Hdfs, path: string): Promise<boolean> {
@@ -12,10 +12,5 @@ export async function statusOrNull(hdfs: Hdfs, path: string): Promise<FileStatus
 
 /** Resolves to null if the operation fails with LISPING_E_HDFS_MISSING. */
 export async function nullIfMissing<T>(operation: Promise<T>): Promise<T | null> {
-  try {
-    return await operation;
-  } catch (error) {
-    if (isLispingError(error) && error.code === 'LISPING_E_HDFS_MISSING') return null;
-    throw error;
-  }
+  return await nullOnErrorCode(operation, 'LISPING_E_HDFS_MISSING');
 }

@@ -12,6 +12,7 @@ import {
   errorCode,
   isLispingError,
   LispingError,
+  nullOnLispingError,
   splitPathList,
   type InputFile,
 } from '@lisping/core';
@@ -304,11 +305,6 @@ export async function wouldRead(
   };
   const [origin] = splitOrigin(given);
   const options = { depth, mayBeMissing: async () => true };
-  const found = await filesAt(new FileTree(files, origin), given, options).catch(
-    (error: unknown) => {
-      if (isLispingError(error)) return [];
-      throw error;
-    },
-  );
-  return found.length > 0;
+  const found = await nullOnLispingError(filesAt(new FileTree(files, origin), given, options));
+  return found !== null && found.length > 0;
 }

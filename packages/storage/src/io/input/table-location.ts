@@ -1,6 +1,6 @@
 // Recognizes the inputs that name a Delta Lake or Iceberg table. It reads no metadata, so a run
 // without tables need not load the code that does.
-import { errorCode } from '@lisping/core';
+import { nullOnErrorCode } from '@lisping/core';
 import { isDesktopFile } from '../desktop-files.ts';
 import type { Listing } from '../file-system.ts';
 import { childOf, isTableName, normalizeLocation } from '../location.ts';
@@ -44,13 +44,8 @@ export async function locateTable(files: Listing, given: string): Promise<TableL
 }
 
 async function exists(files: Listing, location: string): Promise<boolean> {
-  try {
-    return (await files.status(location)) !== null;
-  } catch (error) {
-    // HDFS rejects a path with a colon, as in `sales@12:00`.
-    if (errorCode(error) === 'LISPING_E_HDFS_PATH') return false;
-    throw error;
-  }
+  // HDFS rejects a path with a colon, as in `sales@12:00`.
+  return (await nullOnErrorCode(files.status(location), 'LISPING_E_HDFS_PATH')) !== null;
 }
 
 async function tableAt(files: Listing, location: string): Promise<TableLocation | null> {

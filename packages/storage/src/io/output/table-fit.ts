@@ -1,7 +1,13 @@
 // Compares one output of a load with the files of its table. `@lisping/core/formats/fit` does the
 // comparison for each format. This module chooses the files to compare, and builds the errors.
 import { posix } from 'node:path';
-import { compareStrings, errorCode, LispingError, shorten, type FileSchema } from '@lisping/core';
+import {
+  compareStrings,
+  LispingError,
+  nullOnErrorCode,
+  shorten,
+  type FileSchema,
+} from '@lisping/core';
 import type { Fate, Fit, Misfit } from '@lisping/core/formats/fit';
 import { runRangeReader, type FileRef, type FileSystem } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';
@@ -371,10 +377,5 @@ function sortedByPath(files: readonly StoredFile[]): StoredFile[] {
  * holds the lock.
  */
 export async function unlessReplaced<T>(reading: Promise<T>): Promise<T | null> {
-  try {
-    return await reading;
-  } catch (error) {
-    if (errorCode(error) === 'LISPING_E_INPUT_CHANGED') return null;
-    throw error;
-  }
+  return await nullOnErrorCode(reading, 'LISPING_E_INPUT_CHANGED');
 }

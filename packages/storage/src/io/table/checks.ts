@@ -1,6 +1,6 @@
 // Refuses directories whose files may not match the table's committed rows: tables with their own
 // transaction log, such as Delta Lake, and tables in the middle of a commit.
-import { errorCode, LispingError } from '@lisping/core';
+import { LispingError, nullOnErrorCode } from '@lisping/core';
 import type { FileSystem, Listing } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
 import { inParallel } from '../in-parallel.ts';
@@ -30,7 +30,7 @@ const DENIED = [
   'LISPING_E_INPUT_READ',
   'LISPING_E_HDFS_DENIED',
   'LISPING_E_S3_DENIED',
-];
+] as const;
 
 const HINTS: Readonly<Record<Access, string>> = {
   read: "Its files can hold deleted or uncommitted rows, and only the table's log says which. Export the table as plain Parquet, with the program that has written it, and read the export.",
@@ -151,10 +151,5 @@ export class UnfinishedCommitError extends LispingError {
  * directory, but not to its ancestors.
  */
 export async function unlessDenied<T>(operation: Promise<T>): Promise<T | null> {
-  try {
-    return await operation;
-  } catch (error) {
-    if (DENIED.includes(errorCode(error))) return null;
-    throw error;
-  }
+  return await nullOnErrorCode(operation, ...DENIED);
 }

@@ -1,5 +1,5 @@
 // Reads the past versions of a Delta Lake table from the commits in its log.
-import { errorCode, LispingError } from '@lisping/core';
+import { LispingError, nullOnErrorCode } from '@lisping/core';
 import { requestAll } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { sumIfKnown } from '../changes.ts';
@@ -102,12 +102,8 @@ export async function filesIfReadable(
   root: string,
   version: number,
 ): Promise<readonly FileAction[]> {
-  try {
-    return (await readVersion(files, root, String(version))).files;
-  } catch (error) {
-    if (errorCode(error) === 'LISPING_E_INPUT_MISSING') return [];
-    throw error;
-  }
+  const reading = readVersion(files, root, String(version));
+  return (await nullOnErrorCode(reading, 'LISPING_E_INPUT_MISSING'))?.files ?? [];
 }
 
 export class DeltaHistory implements TableHistory {
