@@ -69,13 +69,13 @@ export class LocationResolver {
 
   #toStoredPath(path: string): string {
     if (isRoot(path)) return path;
-    return getOrCreate(this.#storedPaths, path, () =>
+    return this.#storedPaths.getOrInsertComputed(path, () =>
       childOf(this.#toStoredPath(dirname(path)), this.#names.find(path)),
     );
   }
 
   #identifyLocal(path: string): string {
-    return getOrCreate(this.#identitiesByPath, path, () => {
+    return this.#identitiesByPath.getOrInsertComputed(path, () => {
       const byName = isRoot(path)
         ? withFinalSlash(path)
         : `${this.#identifyLocal(dirname(path))}${basename(path)}/`;
@@ -83,7 +83,7 @@ export class LocationResolver {
       // Some network drives report one number for all directories.
       const isUsable =
         inode !== null && (isRoot(path) || inode !== findDirectoryInode(dirname(path)));
-      return isUsable ? getOrCreate(this.#identitiesByInode, inode, () => byName) : byName;
+      return isUsable ? this.#identitiesByInode.getOrInsert(inode, byName) : byName;
     });
   }
 }
@@ -133,7 +133,7 @@ export function createRelativizer(directory: string): (location: string) => stri
   const prefix = resolver.identify(directory);
   const known = new Map<string, string | null>();
   const relativize = (location: string): string | null =>
-    getOrCreate(known, location, () => {
+    known.getOrInsertComputed(location, () => {
       const identity = resolver.identify(location);
       if (identity.startsWith(prefix)) return identity.slice(prefix.length, -1);
       const path = toAbsolute(location);
@@ -174,12 +174,4 @@ function isRoot(path: string): boolean {
 
 function withFinalSlash(path: string): string {
   return path.endsWith('/') ? path : `${path}/`;
-}
-
-function getOrCreate<T>(cache: Map<string, T>, key: string, create: () => T): T {
-  const known = cache.get(key);
-  if (known !== undefined) return known;
-  const created = create();
-  cache.set(key, created);
-  return created;
 }

@@ -66,7 +66,7 @@ export function contentBytesOf(path: string): number | null {
 /** Yields the bytes of `extent`. It verifies each block before it yields any byte of it. */
 export async function* readVerified(extent: Extent): AsyncGenerator<Buffer, void, undefined> {
   const { path, contentBytes, start, length } = extent;
-  const file = await open(path, 'r');
+  await using file = await open(path, 'r');
   const read = async (position: number, bytes: number): Promise<Buffer | null> => {
     try {
       const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(bytes), { position });
@@ -76,25 +76,21 @@ export async function* readVerified(extent: Extent): AsyncGenerator<Buffer, void
       throw error;
     }
   };
-  try {
-    for (let offset = start; offset < start + length;) {
-      const block = Math.floor(offset / BLOCK_BYTES);
-      const first = block * BLOCK_BYTES;
-      const [data, checksum] = await Promise.all([
-        read(first, Math.min(BLOCK_BYTES, contentBytes - first)),
-        read(contentBytes + block * CHECKSUM_BYTES, CHECKSUM_BYTES),
-      ]);
-      if (data === null || crc32(data) !== checksum?.readUInt32BE()) {
-        // An upload may have replaced the file since it was opened, and that copy is not at fault.
-        const current = statSync(path, { throwIfNoEntry: false });
-        const isReplaced = current !== undefined && current.ino !== fstatSync(file.fd).ino;
-        if (!isReplaced) throw extent.onCorrupt();
-        return yield* readVerified({ ...extent, start: offset, length: start + length - offset });
-      }
-      yield data.subarray(offset - first, start + length - first);
-      offset = first + data.length;
+  for (let offset = start; offset < start + length;) {
+    const block = Math.floor(offset / BLOCK_BYTES);
+    const first = block * BLOCK_BYTES;
+    const [data, checksum] = await Promise.all([
+      read(first, Math.min(BLOCK_BYTES, contentBytes - first)),
+      read(contentBytes + block * CHECKSUM_BYTES, CHECKSUM_BYTES),
+    ]);
+    if (data === null || crc32(data) !== checksum?.readUInt32BE()) {
+      // An upload may have replaced the file since it was opened, and that copy is not at fault.
+      const current = statSync(path, { throwIfNoEntry: false });
+      const isReplaced = current !== undefined && current.ino !== fstatSync(file.fd).ino;
+      if (!isReplaced) throw extent.onCorrupt();
+      return yield* readVerified({ ...extent, start: offset, length: start + length - offset });
     }
-  } finally {
-    await file.close();
+    yield data.subarray(offset - first, start + length - first);
+    offset = first + data.length;
   }
 }

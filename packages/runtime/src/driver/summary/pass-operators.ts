@@ -33,11 +33,7 @@ export function listPassOperators(
   { facts, passes: outlines }: ProgramOutline,
   finished: readonly CountedPass[],
 ): PassOperator[] {
-  const byMainPass = new Map<number, CountedPass[]>();
-  for (const each of finished) {
-    const own = byMainPass.getOrInsert(each.plan.mainIndex, []);
-    own.push(each);
-  }
+  const byMainPass = Map.groupBy(finished, ({ plan }) => plan.mainIndex);
   const listed = [...byMainPass]
     .toSorted(([a], [b]) => a - b)
     .flatMap(([pass, own]) => {

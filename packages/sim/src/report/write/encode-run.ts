@@ -211,18 +211,14 @@ export class Names {
   }
 
   string(text: string): number {
-    const known = this.#stringNumbers.get(text);
-    if (known !== undefined) return known;
-    this.#stringNumbers.set(text, this.strings.length);
-    return this.strings.push(text) - 1;
+    return this.#stringNumbers.getOrInsertComputed(text, () => this.strings.push(text) - 1);
   }
 
   shape(shape: Shape): number {
-    const key = shape.join(' ');
-    const known = this.#shapeNumbers.get(key);
-    if (known !== undefined) return known;
-    this.#shapeNumbers.set(key, this.shapes.length);
-    return this.shapes.push(shape) - 1;
+    return this.#shapeNumbers.getOrInsertComputed(
+      shape.join(' '),
+      () => this.shapes.push(shape) - 1,
+    );
   }
 }
 

@@ -129,12 +129,7 @@ export class TableFit {
 
   /** Compares the output with one file from each partition of `replaced`. */
   async checkReplaced(replaced: readonly StoredFile[]): Promise<void> {
-    const partitions = new Map<string | null, StoredFile[]>();
-    for (const file of sortedByPath(replaced)) {
-      const partition = partitionOfFile(file.path);
-      const group = partitions.getOrInsert(partition, []);
-      group.push(file);
-    }
+    const partitions = Map.groupBy(sortedByPath(replaced), (file) => partitionOfFile(file.path));
     await requestAll([...partitions.values()], (files) => this.checkOneOf(files));
   }
 

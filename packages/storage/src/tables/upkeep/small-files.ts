@@ -21,12 +21,7 @@ export function groupByPartition<F extends SizedFile>(
   smallFiles: readonly F[],
   targetBytes: number,
 ): F[][][] {
-  const partitions = new Map<string, F[]>();
-  for (const file of smallFiles) {
-    const key = JSON.stringify(file.partition);
-    const files = partitions.getOrInsert(key, []);
-    files.push(file);
-  }
+  const partitions = Map.groupBy(smallFiles, (file) => JSON.stringify(file.partition));
   return [...partitions.values()]
     .filter((files) => files.length > 1)
     .map((files) => divideEvenly(files, targetBytes));
