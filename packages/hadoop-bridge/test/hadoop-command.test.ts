@@ -15,12 +15,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { CommandInput } from '../src/submit/cli/command-inputs.ts';
-import {
-  killIfRunning,
-  submitThroughCommand,
-  type CommandJob,
-} from '../src/submit/cli/hadoop-command.ts';
+import { killIfRunning, submitThroughCommand } from '../src/submit/cli/hadoop-command.ts';
 import type { Ending } from '../src/submit/job-history.ts';
+import { type RunningPass } from '../src/submit/launcher.ts';
 import type { StreamingInput, StreamingJob } from '../src/submit/streaming-job.ts';
 
 let directory: string;
@@ -37,7 +34,7 @@ const ID_ASSIGNED = 'echo "Submitting tokens for job: job_1_0001"';
 const SUBMITTED = 'echo "Submitted application application_1_0001"';
 
 interface Started {
-  readonly job: CommandJob;
+  readonly job: RunningPass;
   /** The callbacks that have fired. */
   readonly events: string[];
   /** The job ids passed to `-kill`, one per line. */

@@ -1,6 +1,6 @@
 // Follows how much of its split a mapper has mapped. Hadoop cannot know that if the mapper reads
 // the split itself, since the mapper's only input record is then a line of a manifest.
-import type { ByteRange } from '@lisping/core';
+import { type ByteRange, totalLength } from '@lisping/core';
 
 /**
  * Estimates the progress as the smaller of two figures: the position of the reads, and the offset
@@ -20,13 +20,13 @@ export class ReadProgress {
   /** `ranges` are those of the split's files, in order. `addPercent` receives each increase. */
   constructor(ranges: readonly ByteRange[], addPercent: (n: number) => void) {
     this.#ranges = ranges;
-    this.#totalBytes = Math.max(1, lengthOf(ranges));
+    this.#totalBytes = Math.max(1, totalLength(ranges));
     this.#addPercent = addPercent;
   }
 
   onFile(): void {
     const file = this.#filesBegun++;
-    this.#offsetShift = lengthOf(this.#ranges.slice(0, file)) - (this.#ranges[file]?.start ?? 0);
+    this.#offsetShift = totalLength(this.#ranges.slice(0, file)) - (this.#ranges[file]?.start ?? 0);
   }
 
   onRead(bytesRead: number): void {
@@ -42,8 +42,4 @@ export class ReadProgress {
     this.#addPercent(percent - this.#percent);
     this.#percent = percent;
   }
-}
-
-function lengthOf(ranges: readonly ByteRange[]): number {
-  return ranges.reduce((sum, { length }) => sum + length, 0);
 }

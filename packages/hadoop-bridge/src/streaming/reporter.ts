@@ -8,6 +8,7 @@ import {
   limitPropertyCounters,
   limitRowCounters,
   LispingError,
+  parseJson,
   warningsIn,
   type Counters,
   type ErrorReport,
@@ -181,11 +182,8 @@ export function reportFailure(failure: TaskFailure): void {
 /** Parses one line of a task log. Returns undefined if it is not a failure report. */
 export function parseFailureLine(line: string): TaskFailure | undefined {
   if (!line.startsWith(FAILURE_PREFIX)) return undefined;
-  try {
-    return JSON.parse(line.slice(FAILURE_PREFIX.length)) as TaskFailure; // written by reportFailure
-  } catch {
-    return undefined; // the log was truncated
-  }
+  // `reportFailure` has written the JSON. It is invalid only if the log was truncated.
+  return parseJson(line.slice(FAILURE_PREFIX.length)) as TaskFailure | undefined;
 }
 
 /** Escapes non-ASCII characters, because Java writes logs in the platform's encoding. */

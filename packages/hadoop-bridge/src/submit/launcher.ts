@@ -17,9 +17,9 @@ export interface RunningPass {
    * unavailable.
    */
   readonly counters: Promise<readonly HadoopCounter[] | null>;
-  /** Whether the job was submitted and is not known to have ended. */
+  /** Whether the job was submitted and is not known to have ended, even if `hadoop` has exited. */
   mayRun(): boolean;
-  /** Kills the job, which makes `counters` reject. */
+  /** Kills the job, or the `hadoop` command that has yet to submit it. `counters` then rejects. */
   kill(): Promise<void>;
 }
 

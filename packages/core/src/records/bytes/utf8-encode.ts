@@ -179,3 +179,9 @@ export function utf8Length(text: string): number {
   }
   return bytes;
 }
+
+/** Appends what a formatter has returned: bytes as they are, and anything else as UTF-8 text. */
+export function writeTextOrBytes(out: ByteWriter, piece: string | Uint8Array): void {
+  if (piece instanceof Uint8Array) out.writeBytes(piece);
+  else writeUtf8(out, String(piece));
+}

@@ -11,7 +11,7 @@
 // is written twice: as an archive, and again when that is unpacked.
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { decodeUtf8 } from '../bytes/native-text.ts';
-import { utf8Length, writeUtf8 } from '../bytes/utf8-encode.ts';
+import { utf8Length, writeTextOrBytes, writeUtf8 } from '../bytes/utf8-encode.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { parseJson } from '../strings.ts';
 import type { ByteRange, FormatContext, RangeReader } from '../input/format.ts';
@@ -85,7 +85,7 @@ class ArchiveWriter {
     // A large output, such as a row group, is passed on without a copy.
     if (typeof output !== 'string' && output.length >= PIECE_BYTES && file.pending.length === 0)
       return this.#takePiece(file, output);
-    if (output !== '') append(file.pending, output);
+    if (output !== '') writeTextOrBytes(file.pending, output);
     this.#measure(file);
     if (this.#heldBytes > HELD_BYTES_MAX) return this.#flushLargest();
     if (file.pending.length < PIECE_BYTES) return NO_BYTES;
@@ -95,7 +95,7 @@ class ArchiveWriter {
   finish(): Uint8Array {
     const out = new ByteWriter();
     for (const file of this.#files.values()) {
-      append(file.pending, file.formatter.footer?.() ?? '');
+      writeTextOrBytes(file.pending, file.formatter.footer?.() ?? '');
       out.writeBytes(this.#takePiece(file));
       this.#files.delete(file.directory);
     }
@@ -111,7 +111,7 @@ class ArchiveWriter {
     }
     const formatter = this.#format.openOutput(this.#warn);
     const file = { directory, formatter, pending: new ByteWriter(), records: 0, heldBytes: 0 };
-    append(file.pending, formatter.header);
+    writeTextOrBytes(file.pending, formatter.header);
     this.#files.set(directory, file);
     return file;
   }
@@ -128,7 +128,7 @@ class ArchiveWriter {
     const out = new ByteWriter();
     for (const file of [...this.#files.values()].sort((a, b) => b.heldBytes - a.heldBytes)) {
       if (this.#heldBytes <= HELD_BYTES_MAX / 2) break;
-      append(file.pending, file.formatter.buffer?.flush() ?? '');
+      writeTextOrBytes(file.pending, file.formatter.buffer?.flush() ?? '');
       out.writeBytes(this.#takePiece(file));
     }
     return out.bytes.subarray(0, out.length);
@@ -145,11 +145,6 @@ class ArchiveWriter {
     this.#measure(file);
     return piece;
   }
-}
-
-function append(out: ByteWriter, output: string | Uint8Array): void {
-  if (output instanceof Uint8Array) out.writeBytes(output);
-  else writeUtf8(out, String(output));
 }
 
 /**

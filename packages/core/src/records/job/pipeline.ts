@@ -1,7 +1,6 @@
 // Pipelines: jobs that run in sequence, each reading the output of the previous one.
 import { unescapeBytes, unescapeText } from '../codec/escape.ts';
 import { codecName } from '../codec/wire.ts';
-import { LispingError } from '../errors/lisping-error.ts';
 import { rejectSurplusArguments } from '../errors/surplus-arguments.ts';
 import { graph, type Pipeline } from '../plan/graph.ts';
 import { RowCodec } from '../rows/row-codec.ts';
@@ -9,6 +8,7 @@ import { showEncodedRow } from '../rows/show-row.ts';
 import { asJob, isJob, type AnyJob, type Result } from './any-job.ts';
 import type { Job } from './job.ts';
 import { isOutputFormat, type OutputFormat } from './output-format.ts';
+import { definitionError } from './validate.ts';
 
 /** Rejects a job without `input` whose records are not the pairs `Out`. */
 type Following<J, Out> =
@@ -68,7 +68,7 @@ export function pipeline(jobs: readonly AnyJob[], ...none: []): Pipeline {
   const usage = 'Pass the jobs in one array, as in `pipeline([first, second])`.';
   rejectSurplusArguments('pipeline', none, usage);
   if (!Array.isArray(jobs) || jobs.length === 0 || !jobs.every(isJob)) {
-    throw shapeError(
+    throw definitionError(
       'pipeline() expects an array of one or more jobs',
       'Create each job with job(), then export `pipeline([first, second])`.',
     );
@@ -98,13 +98,13 @@ function assertCanFollow(
   { name, source, input }: AnyJob,
 ): void {
   if (source !== null) {
-    throw shapeError(
+    throw definitionError(
       `Job "${name}" has a source but is not the first job of its pipeline`,
       'Remove its `source`. Later jobs read the output of the previous job.',
     );
   }
   if (input?.encoding !== undefined) {
-    throw shapeError(
+    throw definitionError(
       `Job "${name}" reads ${input.encoding} but is not the first job of its pipeline`,
       'Remove its `encoding`. The output of the previous job is UTF-8.',
     );
@@ -112,10 +112,10 @@ function assertCanFollow(
   const asPairsHint = `Remove \`output\` from "${previous}", and give "${name}" no \`input\`, so that it receives the [key, value] pairs.`;
   if (isOutputFormat(output) && output.archived !== undefined) {
     const message = `Job "${previous}" writes a binary format but is not the last job of its pipeline`;
-    throw shapeError(message, asPairsHint);
+    throw definitionError(message, asPairsHint);
   }
   if (input?.name === 'json' && !isOutputFormat(output)) {
-    throw shapeError(
+    throw definitionError(
       `Job "${name}" reads json(), which would make separate records of the keys and values of job "${previous}"`,
       asPairsHint,
     );
@@ -123,7 +123,7 @@ function assertCanFollow(
   if (!isOutputFormat(output) || output.builtIn === undefined) {
     if (output === null || input !== null) return;
     const message = `Job "${name}" has no input format, but job "${previous}" has an \`output\``;
-    throw shapeError(message, `${asPairsHint} Or give it an \`input\` that reads that text.`);
+    throw definitionError(message, `${asPairsHint} Or give it an \`input\` that reads that text.`);
   }
   const { builtIn, delimiter } = output;
   const hasHeader = output.openOutput().header !== '';
@@ -137,7 +137,7 @@ function assertCanFollow(
   const fitting = `${builtIn}(${options.length === 0 ? '' : `{ ${options.join(', ')} }`})`;
   const refuse = (problem: string): never => {
     const message = `Job "${name}" ${problem}, but job "${previous}" writes ${fitting}`;
-    throw shapeError(message, `${asPairsHint} Or read the text with \`input: ${fitting}\`.`);
+    throw definitionError(message, `${asPairsHint} Or read the text with \`input: ${fitting}\`.`);
   };
   if (input === null) refuse('has no input format');
   else if (input.name === 'keyValue') refuse('reads keyValue()');
@@ -155,10 +155,6 @@ function describeQuoting({ quote, escape }: Record<'quote' | 'escape', string | 
     ...(quote === '"' ? [] : [`quote: ${JSON.stringify(quote)}`]),
     ...(escape === quote ? [] : [`escape: ${JSON.stringify(escape)}`]),
   ];
-}
-
-function shapeError(message: string, hint: string): LispingError {
-  return new LispingError('LISPING_E_JOB_SHAPE', message, { hint });
 }
 
 /** Writes each pair as a row. A pair without a value is an array of one element. */

@@ -225,6 +225,7 @@ function withoutUndefined(definition: object): Record<string, unknown> {
   return Object.fromEntries(Object.entries(definition).filter(([, value]) => value !== undefined));
 }
 
-function definitionError(message: string, hint?: string): LispingError {
+/** Returns the error for an invalid definition of a job or a pipeline. */
+export function definitionError(message: string, hint?: string): LispingError {
   return new LispingError('LISPING_E_JOB_SHAPE', message, { hint });
 }

@@ -4,7 +4,7 @@
 // escape from a backslash in the data, so it is a stop. Between the passes of a pipeline,
 // backslashes are escaped too, so that the next pass can restore the text.
 import type { ByteWriter } from '../bytes/byte-writer.ts';
-import { writeEscapedUtf8, writeUtf8 } from '../bytes/utf8-encode.ts';
+import { writeEscapedUtf8, writeTextOrBytes, writeUtf8 } from '../bytes/utf8-encode.ts';
 import type { Codec, Role } from '../codec/codec.ts';
 import { ESCAPES } from '../codec/escape.ts';
 import { json, writeJson } from '../codec/json.ts';
@@ -174,20 +174,16 @@ function createFormatPrinter(
     try {
       const record = formatter.format(key, value);
       if (isEmpty) writeUtf8(out, formatter.header);
-      write(out, record);
+      writeTextOrBytes(out, record);
     } catch (cause) {
       throw failures.encodingFailed('value', cause);
     }
     isEmpty = false;
     onResult?.(key, value);
   };
-  const end = (out: ByteWriter): void => write(out, isEmpty ? '' : (formatter.footer?.() ?? ''));
+  const end = (out: ByteWriter): void =>
+    writeTextOrBytes(out, isEmpty ? '' : (formatter.footer?.() ?? ''));
   return Object.assign(print, { end });
-}
-
-function write(out: ByteWriter, piece: string | Uint8Array): void {
-  if (piece instanceof Uint8Array) out.writeBytes(piece);
-  else writeUtf8(out, String(piece));
 }
 
 type FieldWriter = (out: ByteWriter, item: unknown, escapes: FieldEscapes, role: Role) => void;

@@ -1,8 +1,8 @@
 // Prepares the local directory of `--fetch`, and recognizes one that an earlier client of the same
 // command has filled.
-import { createHash } from 'node:crypto';
 import { isLispingError, type LispingError } from '@lisping/core';
 import {
+  hashContent,
   listFiles,
   isHidden,
   localFileSystem,
@@ -66,7 +66,5 @@ export async function isCopyOf(
 }
 
 async function hashFile(files: FileSystem, file: FileRef): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const chunk of files.read(file, { start: 0, length: file.size })) hash.update(chunk);
-  return hash.digest('hex');
+  return (await hashContent(files.read(file, { start: 0, length: file.size }))).value;
 }

@@ -1,7 +1,8 @@
 // Resolves the PROGRAM argument of the command line to a file.
-import { accessSync, constants, statSync, type Stats } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import { LispingError } from '@lisping/core';
+import { nullOnError } from '../cache-directory.ts';
 
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
 
@@ -12,13 +13,13 @@ const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
  * @throws `LISPING_E_NO_JOB` if the file is missing, unreadable or has another extension.
  */
 export function findJobFile(path: string): string {
-  const stats = statOf(path);
-  if (stats === undefined)
-    throw new LispingError('LISPING_E_NO_JOB', `Job file not found: ${path}`);
+  // A path that cannot be examined counts as missing.
+  const stats = nullOnError(() => statSync(path));
+  if (stats === null) throw new LispingError('LISPING_E_NO_JOB', `Job file not found: ${path}`);
   if (!stats.isDirectory()) return checkedExtension(path);
   for (const extension of EXTENSIONS) {
     const candidate = join(path, `job${extension}`);
-    if (statOf(candidate)?.isFile() === true) return readable(candidate);
+    if (nullOnError(() => statSync(candidate))?.isFile() === true) return readable(candidate);
   }
   throw new LispingError('LISPING_E_NO_JOB', `No job file in directory ${path}`, {
     hint: 'Add a job.ts, job.mts, job.js or job.mjs to it, or pass the path of the job file.',
@@ -47,13 +48,4 @@ function readable(path: string): string {
     });
   }
   return resolve(path);
-}
-
-/** Treats any `stat` failure as a missing file. */
-function statOf(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    return undefined;
-  }
 }

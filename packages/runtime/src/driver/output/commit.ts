@@ -17,6 +17,7 @@ import {
   type Warning,
 } from '@lisping/core';
 import {
+  hashContent,
   inParallel,
   isWithin,
   respell,
@@ -157,10 +158,7 @@ function isPrefix(ranges: readonly ByteRange[]): boolean {
 }
 
 async function hashFile(file: FileRef, options: CommitOptions): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const chunk of chunksOf(file, [{ start: 0, length: file.size }], options))
-    hash.update(chunk);
-  return hash.digest('hex');
+  return (await hashContent(chunksOf(file, [{ start: 0, length: file.size }], options))).value;
 }
 
 /** Commits a whole file. The staging area renames the file if it can, and otherwise copies it. */

@@ -71,10 +71,7 @@ export const COMMIT_SCENARIOS: readonly Scenario[] = [
     name: 'interrupted-cleanup',
     weight: 2,
     make: twoStep(cancelDuringSetup, (draws, points) => {
-      const request = pickRare(
-        draws,
-        points.filter(({ source }) => source === 'store'),
-      );
+      const request = pickRare(draws, points, 'store');
       if (request === undefined) return [];
       const { at, node } = request;
       const target = draws.pick(`store->${node}`, `${node}->store`);

@@ -76,10 +76,7 @@ export function generalScenarios(others: readonly Scenario[]): readonly Scenario
       name: 'fault-during-journal-write',
       weight: 8,
       make: twoStep(anyFaults, (draws, points) => {
-        const write = pickRare(
-          draws,
-          points.filter(({ source }) => source === 'journal'),
-        );
+        const write = pickRare(draws, points, 'journal');
         if (write === undefined) return [];
         const at = write.at + draws.below(600_000);
         return [
@@ -95,10 +92,7 @@ export function generalScenarios(others: readonly Scenario[]): readonly Scenario
       name: 'duplicate-of-rare-message',
       weight: 4,
       make: twoStep(anyFaults, (draws, points, earlier) => {
-        const message = pickRare(
-          draws,
-          points.filter(({ source }) => source === 'message'),
-        );
+        const message = pickRare(draws, points, 'message');
         if (message === undefined) return [];
         const { at, kind, node, peer } = message;
         const previous = [...earlier, ...points].findLast(

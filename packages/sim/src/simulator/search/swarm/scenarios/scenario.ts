@@ -47,13 +47,17 @@ export function twoStep(
 
 /**
  * Picks a kind of event first and then an occurrence, so rare kinds are as likely as common ones.
+ *
+ * @param source Limits the choice to the events of one source, such as the journal.
  */
 export function pickRare(
   draws: FaultDraws,
   points: readonly InjectionPoint[],
+  source?: InjectionPoint['source'],
 ): InjectionPoint | undefined {
-  const kind = draws.among([...new Set(points.map((point) => point.kind))]);
-  return draws.among(points.filter((point) => point.kind === kind));
+  const eligible = points.filter((point) => source === undefined || point.source === source);
+  const kind = draws.among([...new Set(eligible.map((point) => point.kind))]);
+  return draws.among(eligible.filter((point) => point.kind === kind));
 }
 
 export const hasShuffle = ({ replicas, reduces }: SwarmOptions): boolean =>
