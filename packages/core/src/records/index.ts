@@ -24,8 +24,7 @@ export {
   inputNameOf,
   withInput,
 } from './job/any-job.ts';
-export type { Context, InputPosition, MapContext, TotalsSink } from './job/context.ts';
-export type { FoldJob, MapOnlyJob, ReduceJob } from './job/definition.ts';
+export type { Context, MapContext, TotalsSink } from './job/context.ts';
 export { emitRange } from './job/emit-range.ts';
 export type { Emit, EmitOutput } from './job/functions.ts';
 export { job, type Job } from './job/job.ts';
@@ -43,7 +42,7 @@ export {
 } from './job/output-format.ts';
 export { pipeline } from './job/pipeline.ts';
 
-export { type ArchivedFile, archivedIfBinary, inDirectories, listArchive } from './job/archive.ts';
+export { archivedIfBinary, inDirectories, listArchive } from './job/archive.ts';
 export { foldFunctionsOf } from './plan/waiting-folds.ts';
 export type { Auditor, Invocation, RecompileOptions, UserFunction } from './plan/audit.ts';
 export {
@@ -117,7 +116,6 @@ export {
   instructionsIn,
   instructionsOf,
   isReservedName,
-  type PassStatistics,
   publicCounters,
   recordsWritten,
   RESERVED_PREFIX,
@@ -164,7 +162,6 @@ export {
   type AdaptiveJoin,
   type FixedLimit,
   type InputAlternative,
-  type JoinChoice,
   type JoinSide,
   type JoinBuild,
 } from './plan/adaptive-join.ts';
@@ -232,12 +229,12 @@ export { wireOf } from './codec/wire.ts';
 export { packedCodec, type Packing } from './codec/packed.ts';
 export { InvalidValueError } from './errors/invalid-value.ts';
 
-export { checksum, hashBytes, hashText, mix32, type Checksum } from './bytes/checksum.ts';
+export { checksum, hashBytes, hashText, mix32 } from './bytes/checksum.ts';
 export { copyOf } from './bytes/copy-of.ts';
 export { hashKey } from './bytes/hash.ts';
 export { type Decoder, decodeLatin1, decodeUtf8, putUtf8 } from './bytes/native-text.ts';
 export { firstInvalidByte, isValidUtf8 } from './bytes/utf8-validate.ts';
-export { encodeUtf8, utf8Length, writeUtf8 } from './bytes/utf8-encode.ts';
+export { encodeUtf8, writeUtf8 } from './bytes/utf8-encode.ts';
 export {
   compareStrings,
   compareUtf8,
@@ -261,13 +258,7 @@ export { causesOf } from './errors/causes.ts';
 export { describeThrown, describeValue, isRawJson, recordText } from './errors/describe.ts';
 export { errorCode, errorMessage, hasErrorCode } from './errors/error-code.ts';
 export { nullOnErrorCode, nullOnLispingError } from './errors/expected-errors.ts';
-export {
-  type ErrorCode,
-  type ErrorEntry,
-  ERRORS,
-  isInfrastructureError,
-  isVerdict,
-} from './errors/codes.ts';
+export { type ErrorCode, ERRORS, isInfrastructureError, isVerdict } from './errors/codes.ts';
 export { isSystemError, toLispingError } from './errors/internal-error.ts';
 export {
   describePass,
@@ -298,7 +289,6 @@ export { assertKnownOptions } from './errors/known-options.ts';
 export { MAX_PARTS } from './job/validate.ts';
 export { requireInteger } from './errors/require-integer.ts';
 export {
-  type DescribeWarning,
   type Warning,
   type WarningCode,
   type WarningKind,
@@ -356,12 +346,7 @@ export { estimateBytes } from './task/map/value-size.ts';
 export { checkAllNesting, checkNesting } from './codec/nesting.ts';
 export { isDeeperThan, isTangled } from './links.ts';
 export type { StreamingOutput } from './task/map/streaming-output.ts';
-export {
-  createStreamingMapTask,
-  createMapTask,
-  type MapOutput,
-  type MapTask,
-} from './task/map/map-task.ts';
+export { createStreamingMapTask, createMapTask, type MapOutput } from './task/map/map-task.ts';
 export { readSource } from './task/map/read-source.ts';
 export { PairLineReader } from './task/reduce/pair-line-reader.ts';
 export { executeReduce, type ReduceOptions, type ReduceOutput } from './task/reduce/reduce-task.ts';
@@ -399,7 +384,6 @@ export {
   type FileRange,
   type InputFile,
   planSplits,
-  SPLIT_SLOP,
   type Split,
 } from './input/plan-splits.ts';
 export {

@@ -1,5 +1,4 @@
 // The exports of @lisping/runtime/bundle.
-export type { ModuleOptions } from './build-module.ts';
 export { evict, nullOnError, privateDirectory, writeEntry } from './cache-directory.ts';
 export { withClientFacts } from './client-facts.ts';
 export { bundleJob, type RunningCopy } from './evaluate/bundle.ts';
@@ -8,6 +7,5 @@ export { compileJobModule, type JobModule } from './evaluate/job-module.ts';
 export { createJobEvaluator, evaluateJob, type EvaluatedJob } from './evaluate/evaluate-job.ts';
 export { buildHostBundle, buildJobBundle } from './portable-bundle.ts';
 export type { PortableBundle, PortableBundleOptions } from './portable-bundle.ts';
-export { stateOf, type Probe } from './probes.ts';
 export { sha256Of } from './sha256.ts';
 export { findProject, readReferences } from './tsconfig.ts';

@@ -2,11 +2,11 @@
 export { formatNodeId } from './transport/address.ts';
 export type { Daemon } from './transport/daemon.ts';
 export { createLogger, type Logger, type LogOptions } from './transport/log.ts';
-export { readStatus, type ConnectionOptions } from './client/connection.ts';
+export { readStatus } from './client/connection.ts';
 export { addLocalReplicas } from './primary/local-replicas.ts';
 export { startPrimary } from './primary/primary.ts';
-export { cancelJob, type Cancellation } from './client/cancel.ts';
+export { cancelJob } from './client/cancel.ts';
 export { readLogs, type JobLogs } from './client/logs.ts';
-export { createSession, type SessionOptions } from './client/session.ts';
+export { createSession } from './client/session.ts';
 export { startReplica } from './replica/replica.ts';
 export { listenError } from './transport/server.ts';

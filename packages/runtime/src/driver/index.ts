@@ -29,7 +29,7 @@ export {
   type SplitRequest,
 } from './program.ts';
 export { ReadCache } from './read-cache.ts';
-export type { InputArgument, InputRequest, OutputKind } from './inputs/input-request.ts';
+export type { InputArgument, OutputKind } from './inputs/input-request.ts';
 export { validateInputs } from './inputs/bind-inputs.ts';
 export {
   allFilesOf,
@@ -65,8 +65,8 @@ export { type PassSummary, type RunSummary, summarizeSkippedRun } from './summar
 export { asOutputFile, listEmptyFiles, type EmptyFile } from './output/empty-file.ts';
 export { commitJob, type CommitResult, commitPart, type TemporaryParts } from './output/commit.ts';
 export { commitOutputs, PartStager } from './output/part-stager.ts';
-export { loadLayouts, outputLayouts } from './output-layouts.ts';
-export type { FileList, InMemoryFile, Input, InputStream, RunInput } from './inputs/input-forms.ts';
+export { loadLayouts } from './output-layouts.ts';
+export type { InMemoryFile, Input, InputStream, RunInput } from './inputs/input-forms.ts';
 export { inputsOf, separateStreams, testInputsOf } from './inputs/memory-input.ts';
 export { DISCARDED, isDiscardable, tentativeInputsOf } from './planning/tentative.ts';
 export type { InputProgram } from './inputs/inputs.ts';
@@ -85,4 +85,4 @@ export type { Compaction } from '@lisping/storage/tables';
 export type { UpdateSummary } from './output/update.ts';
 
 export { unlessGone } from './output/append-input.ts';
-export { hintForMixedInput, type MixedInput, withMixedInputHint } from './inputs/mixed-input.ts';
+export { hintForMixedInput } from './inputs/mixed-input.ts';

@@ -27,7 +27,7 @@ export {
   type EvaluatedJob,
   type JobEvaluatorOptions,
 } from './worker/job-evaluator.ts';
-export { createGarbageLimiter, releaseBuffers } from './worker/release-buffers.ts';
+export { createGarbageLimiter } from './worker/release-buffers.ts';
 export { workerMain } from './worker/worker-main.ts';
 export {
   processExitError,

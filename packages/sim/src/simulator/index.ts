@@ -21,21 +21,15 @@ export type { RunAhead, SchedulePool, ScheduleSummary } from './run/run-schedule
 export { DEFAULT_TASK_TIMEOUT_MS, runAhead, simulate } from './run/simulate.ts';
 export { SIMULATION_LIMITS } from './run/thread-limits.ts';
 export { splitsOf } from './workload/job-workload.ts';
-export { type ReferenceWorkload, referenceWorkload } from './workload/reference/workload.ts';
+export { referenceWorkload } from './workload/reference/workload.ts';
 
 // Faults and knobs.
 export { describeFaultEnd, describeFault } from './cluster/faults/describe.ts';
 export { FAULT_KINDS, type Fault, type FaultKind } from './cluster/faults/fault.ts';
-export type { FaultGenerator, FaultGeneratorOptions } from './cluster/faults/generator.ts';
+export type { FaultGenerator } from './cluster/faults/generator.ts';
 export { type WorkloadSize, parseFaults } from './cluster/faults/parse.ts';
-export {
-  type KnobGenerator,
-  type Knobs,
-  type KnobContext,
-  describeKnobs,
-  NO_KNOBS,
-} from './cluster/knobs.ts';
-export type { BaseFault, BaseFaultKind } from './faults/fault.ts';
+export { type Knobs, describeKnobs, NO_KNOBS } from './cluster/knobs.ts';
+export type { BaseFault } from './faults/fault.ts';
 export { swarmKnobs } from './search/swarm/swarm-knobs.ts';
 export { createSwarm } from './search/swarm/first-schedule.ts';
 export { swarmFaults } from './search/swarm/swarm.ts';
@@ -49,14 +43,10 @@ export type { TaskProgress } from './trace/progress.ts';
 export type { TraceEvent } from './trace/tracer.ts';
 
 // Shrinking a failure.
-export { shrink, type ShrinkOptions, type ShrinkResult } from './search/shrink/shrink.ts';
+export { shrink, type ShrinkResult } from './search/shrink/shrink.ts';
 
 // Finding nondeterminism in a job.
-export {
-  type Divergence,
-  checkDeterminism,
-  describeDivergence,
-} from './search/determinism/divergence.ts';
+export { checkDeterminism, describeDivergence } from './search/determinism/divergence.ts';
 
 // Simulating other protocols.
 export {

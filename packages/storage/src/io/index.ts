@@ -27,7 +27,6 @@ export {
   type Prefetch,
   type OpenFile,
   type OutputFile,
-  type RandomAccessFile,
   type StagedFile,
   type StagingArea,
 } from './file-system.ts';

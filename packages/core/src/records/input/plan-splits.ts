@@ -4,7 +4,7 @@ import type { ByteRange } from './format.ts';
 import type { FileBase } from './table-file.ts';
 
 /** As in Hadoop, the last split may be 10% larger, to avoid a tiny one. */
-export const SPLIT_SLOP = 1.1;
+const SPLIT_SLOP = 1.1;
 
 /** Hadoop's default block size, which is also used for file systems without blocks. */
 export const BLOCK_BYTES_DEFAULT: number = 128 * 1024 * 1024;

@@ -21,7 +21,7 @@ export function oppositeOf(side: JoinSide): JoinSide {
 export type JoinBuild = JoinSide | `${JoinSide}-keys` | 'nothing';
 
 /** The driver's choice for the join in pass `join`. */
-export interface JoinChoice {
+interface JoinChoice {
   readonly join: number;
   readonly loaded: JoinBuild;
 }
