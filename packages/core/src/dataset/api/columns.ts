@@ -15,6 +15,10 @@ import {
 } from './arguments.ts';
 import { FRAME_HINT } from './frames.ts';
 
+const DEFAULT_HINT =
+  'The value is null if there is no such row. To get a default, replace null after window(), as in `map((row) => ({ ...row, previous: row.previous ?? 0 }))`.';
+
+/** A parameter must have no default, because a method's `length` limits its arguments. */
 export type Methods<Names extends string, Column> = Record<Names, (...args: unknown[]) => Column>;
 
 /**
@@ -54,6 +58,8 @@ export function describeColumns<Column>(
         throw callError(call, 'LISPING_E_JOB_SHAPE', `${name}() takes no frame`, {
           hint: FRAME_HINT,
         });
+      // Only `first` is variadic.
+      if (name !== 'first') expectArgumentCount(call, name, method.length, args);
       const column = method(...args);
       created.add(column);
       return column;
@@ -85,6 +91,15 @@ export function describeColumns<Column>(
     return [name, each] as const;
   });
   return Object.fromEntries(entries);
+}
+
+/** @throws `LISPING_E_JOB_SHAPE` for more than `count` arguments, which JavaScript would ignore. */
+function expectArgumentCount(call: MethodCall, name: string, count: number, args: unknown[]): void {
+  if (args.slice(count).every((each) => each === undefined)) return;
+  const expected = ['no argument', 'only one argument'][count] ?? `at most ${count} arguments`;
+  const message = `${name}() takes ${expected}, got ${args.length}`;
+  const hint = name === 'lag' || name === 'lead' ? DEFAULT_HINT : 'Remove the surplus arguments.';
+  throw callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
 }
 
 function isFrame(value: unknown): boolean {
