@@ -209,3 +209,28 @@ test('a pivot fails if its keys or its values do not fit in memory', async () =>
   }
   await run(sales.aggregate((a) => ({ v: a.pivot('n', (a) => a.countDistinct('item')) })));
 });
+
+test('a fold in a pivot cannot modify the rows of a sliding frame', async () => {
+  type Box = { n: number };
+  // It makes the first row's box its accumulator.
+  const merge = (a: Box | null, b: Box | null) =>
+    a && b ? Object.assign(a, { n: a.n + b.n }) : (a ?? b);
+  const program = fromRows([1, 2, 3, 4].map((id) => ({ id, key: 'k', box: { n: 1 } })))
+    .groupBy()
+    .sortBy('id')
+    .window((w) => ({
+      v: w.aggregate(
+        (a) =>
+          a.pivot('key', (a) =>
+            a.fold<Box | null>({
+              start: () => null,
+              add: (sum, { box }) => merge(sum, box),
+              merge,
+            }),
+          ),
+        { rows: 2 },
+      ),
+    }))
+    .map(({ v }) => v.k?.n ?? null);
+  expect(await linesOf(program)).toEqual(['1', '2', '3', '3']);
+});

@@ -97,6 +97,7 @@ test('a generic function can use them', () => {
   const summarize = <T extends Sale, K extends string>(rows: Dataset<T>, keyOf: (row: T) => K) =>
     rows.aggregate((a) => ({
       paid: a.count((row) => row.paid),
+      known: a.count('points'),
       users: a.countDistinct('user'),
       ids: a.countDistinct((row) => row.id),
       keys: a.countDistinct(keyOf),

@@ -66,36 +66,33 @@ type NumberValue<T, Remedy extends string> = Listed<
 type QuantileRemedy =
   'holds Decimals or bigints: convert them, as in (row) => row.price.toNumber()';
 
-/**
- * What the function of `count` may return. Other numbers and strings are refused, because SQL
- * counts the values 0 and '', whereas a test fails for them. These literals remain, since they are
- * what `row.price && row.isPaid` and `row.isPaid ? 1 : null` give. The sentence appears in the
- * compiler's error.
- */
-type CountTest = Listed<
-  | Exclude<Condition, string | number | bigint>
-  | 0
-  | 1
-  | 0n
-  | ''
-  | 'count() takes a test: write (row) => row.paid && row.points !== null'
->;
+/** What `V` returns, if it is a function and not the name of a column. */
+type Returned<V> = V extends (row: never) => infer R ? R : never;
+
+// The next two types refuse an argument by intersecting it with a sentence, which appears in the
+// compiler's error. They are indexed by `verdict`, so that a generic function can use them.
 
 /**
- * Refuses a function that gives a value or `false`, as `row.paid && row.user` does, because `false`
- * would count as a value. It is indexed by `verdict` so that a generic function can use it.
+ * Refuses a function whose results `R` are numbers or strings. SQL counts 0 and '', whereas a test
+ * fails for them. The literals that `row.price && row.paid` and `row.paid ? 1 : null` give are
+ * allowed.
  */
+type OnlyTest<R> = NoInfer<
+  ([R] extends [Exclude<Condition, string | number | bigint> | 0 | 1 | 0n | '']
+    ? { verdict: unknown }
+    : {
+        verdict: 'count() takes a test: write (row) => row.paid && row.points !== null';
+      })['verdict']
+>;
+
+/** Refuses a function that gives `false` but never `true`, as `row.paid && row.user` does. */
 type WithoutFalse<V> = NoInfer<
-  (V extends (row: never) => infer R ? FalseVerdict<R> : { verdict: unknown })['verdict']
+  (true extends Returned<V>
+    ? { verdict: unknown }
+    : false extends Returned<V>
+      ? { verdict: 'false would count as a value: write (row) => (row.paid ? row.user : null)' }
+      : { verdict: unknown })['verdict']
 >;
-type FalseVerdict<R> = true extends R
-  ? { verdict: unknown }
-  : false extends R
-    ? { verdict: 'false would count as a value: write (row) => (row.paid ? row.user : null)' }
-    : { verdict: unknown };
-
-/** Checks the result of a function. A column is part of a row already. */
-type ValidResult<T, V> = ValidRow<V extends (row: never) => infer R ? R : never, T>;
 
 /** The result of a pivot with the keys `K`. If their type lists them, each may be absent. */
 type Pivoted<K, R> = [K] extends [string | boolean]
@@ -129,7 +126,9 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
    * }));
    * // => { all: 3, large: 1 }
    */
-  count(where?: Column<T, unknown> | ((row: T) => CountTest)): Aggregator<number>;
+  count<R extends Condition = boolean>(
+    where?: Column<T, unknown> | (((row: T) => R) & OnlyTest<R>),
+  ): Aggregator<number>;
   /**
    * The exact sum, in the type of the values, or the number 0 if there are none. A sum of
    * fractional numbers is rounded once. A sum of safe integers that would be rounded fails the run
@@ -237,7 +236,7 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
    * // => { cheapest: 2 }
    */
   minBy<V extends Value<T, unknown>, By extends Value<T, OrderedKey>>(
-    value: V & ValidResult<T, V>,
+    value: V & ValidRow<Returned<V>, T>,
     by: By,
   ): Aggregator<TypeOf<T, V> | (TypeOf<T, By> & null) | Empty>;
   /**
@@ -251,7 +250,7 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
    * // => { dearest: 1 }
    */
   maxBy<V extends Value<T, unknown>, By extends Value<T, OrderedKey>>(
-    value: V & ValidResult<T, V>,
+    value: V & ValidRow<Returned<V>, T>,
     by: By,
   ): Aggregator<TypeOf<T, V> | (TypeOf<T, By> & null) | Empty>;
   /**
