@@ -241,8 +241,10 @@ stops.leftJoin(names, 'id', { where: (stop, name) => name.open && stop.id > 1 })
 export const named = <T extends Stop>(rows: Dataset<T>): unknown => rows.join(names, 'id');
 // @ts-expect-error The stops have no such column.
 trips.join(stops, 'stop');
-// @ts-expect-error Options do not excuse that.
-trips.join(stops, 'stop', { broadcast: true });
+stops.join(names, (row) => row.id, { broadcast: true });
+export const changed = <T>(now: Dataset<T>, before: Dataset<T>): Dataset<T> => now.except(before);
+// @ts-expect-error The rows could never be equal.
+trips.except(stops);
 
 trips.sortBy(nullsLast('delay'), (trip) => [nullsLast(trip.delay), desc(trip.at)]);
 // @ts-expect-error It would put the nulls first.

@@ -394,7 +394,12 @@ export {
   sideFileSuffix,
 } from './input/side-files.ts';
 export type { ColumnTest, ColumnTests, ColumnVerdict, RangeTest } from './input/column-tests.ts';
-export { EXAMPLE_RESULT, type ResultColumns, type ValueOrigin } from './codec/projection.ts';
+export {
+  EXAMPLE_RESULT,
+  type ResultColumns,
+  type RowPosition,
+  type ValueOrigin,
+} from './codec/projection.ts';
 export {
   canUnpack,
   isPackedBase,

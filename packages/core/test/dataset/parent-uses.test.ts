@@ -3,7 +3,7 @@
 import { compileProgram, decimal, type Decimal } from '@lisping/core';
 import { csv } from '@lisping/core/formats';
 import { describe, expect, test } from 'vitest';
-import { fromRows, read, type Dataset } from '../../src/dataset/index.ts';
+import { fromRows, read } from '../../src/dataset/index.ts';
 import { analyzer, HOST_WITHOUT_FILES, runInMemory } from './support/run-in-memory.ts';
 
 type Row = { id: number; at: string; vat: Decimal };
@@ -105,10 +105,26 @@ test.each<Place>([
   expect(warningsOf(program(f as AnyFunction))).toEqual(['LISPING_W_DECIMAL_EQUALITY']);
 });
 
+test('a comparison between the two rows of a condition or a merge is found', () => {
+  const days = read('days', csv({ header: true, schema: { ...schema, at: 'day' } }));
+  const programs = [
+    t.antiJoin(days, 'id', { where: (row, other) => row.vat === other.vat }),
+    t.merge(t, 'id', 'id', (row, change) => (row?.vat === change.vat ? row : change)),
+    days.join(t, 'id', { where: ({ at }, other) => at >= other.at }),
+    t.join(t, 'id', { where: (row, other) => row.at >= other.at }),
+  ];
+  expect(programs.map(warningsOf)).toEqual([
+    ['LISPING_W_DECIMAL_EQUALITY'],
+    ['LISPING_W_DECIMAL_EQUALITY'],
+    ['LISPING_W_TIME_SPELLING'],
+    [],
+  ]);
+});
+
 test('except() stops if the columns or their types certainly differ', () => {
   const ids = t.select('id');
   const others = [t, t.map(({ at }) => ({ id: at })), t.map(({ id }) => ({ id })), untyped];
-  expect(others.map((other: Dataset<unknown>) => warningsOf(ids.except(other)))).toEqual([
+  expect(others.map((other) => warningsOf(ids.except(other as typeof ids)))).toEqual([
     ['LISPING_W_JOIN_KEY_TYPES'],
     ['LISPING_W_JOIN_KEY_TYPES'],
     [],

@@ -122,11 +122,11 @@ test.each([true, false])(
 );
 
 test.each<[string, () => unknown]>([
-  ['filter() expects only one argument, got', () => Reflect.apply(a.filter, a, [Boolean, 1])],
-  ['cache() expects no argument', () => Reflect.apply(a.cache, a, ['disk'])],
-  ['join() expects at most 4 arguments', () => Reflect.apply(a.join, a, [b, 'k', 'k', {}, 'left'])],
+  ['filter() takes only one argument, got 2', () => Reflect.apply(a.filter, a, [Boolean, 1])],
+  ['cache() takes no argument', () => Reflect.apply(a.cache, a, ['disk'])],
+  ['join() takes at most 4 arguments', () => Reflect.apply(a.join, a, [b, 'k', 'k', {}, 'left'])],
   [
-    'limit() expects only one argument',
+    'limit() takes only one argument',
     () =>
       (a.groupBy('k').sortBy('n') as never as { limit(n: number, offset: number): void }).limit(
         1,

@@ -71,6 +71,9 @@ const EXAMPLES: Readonly<Record<string, string>> = {
   string
 >;
 
+const DEFAULT_HINT =
+  'The value is null if there is no such row. To get a default, replace null after window(), as in `map((row) => ({ ...row, previous: row.previous ?? 0 }))`.';
+
 const VARIADIC = ['select', 'drop', 'dropNulls', 'groupBy', 'sortBy'];
 
 /** @throws `LISPING_E_JOB_SHAPE` unless `isValid`. */
@@ -82,9 +85,12 @@ export function expectArgument(
 ): asserts isValid {
   if (isValid) return;
   const message = `${call.method}() expects ${expected}, got ${describeValue(given)}`;
-  const example = EXAMPLES[call.method];
-  const hint = example === undefined ? undefined : `Write it as in \`${call.method}(${example})\`.`;
-  throw callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
+  throw callError(call, 'LISPING_E_JOB_SHAPE', message, { hint: exampleHint(call.method) });
+}
+
+function exampleHint(method: string): string | undefined {
+  const example = EXAMPLES[method];
+  return example === undefined ? undefined : `Write it as in \`${method}(${example})\`.`;
 }
 
 /**
@@ -233,13 +239,29 @@ export function refuseSurplusArguments(prototype: object): void {
     if (!Object.hasOwn(EXAMPLES, name) || VARIADIC.includes(name)) continue;
     const method = Reflect.get(prototype, name) as (...args: unknown[]) => unknown;
     const count = method.length;
-    const expected = ['no argument', 'only one argument'][count] ?? `at most ${count} arguments`;
     Reflect.set(prototype, name, function (this: unknown, ...args: unknown[]): unknown {
-      const surplus = args.slice(count).find((each) => each !== undefined);
-      if (surplus !== undefined) expectArgument(currentCall(name), false, expected, surplus);
+      if (hasSurplus(args, count)) throw surplusError(currentCall(name), name, args, count);
       return method.apply(this, args);
     });
   }
+}
+
+export function hasSurplus(args: readonly unknown[], count: number): boolean {
+  return args.slice(count).some((each) => each !== undefined);
+}
+
+/** The error for the method `name`, which takes `count` arguments and has got more. */
+export function surplusError(
+  call: MethodCall,
+  name: string,
+  args: readonly unknown[],
+  count: number,
+): Error {
+  const expected = ['no argument', 'only one argument'][count] ?? `at most ${count} arguments`;
+  const message = `${name}() takes ${expected}, got ${args.length}`;
+  const usual = name === call.method ? exampleHint(name) : 'Remove the surplus arguments.';
+  const hint = name === 'lag' || name === 'lead' ? DEFAULT_HINT : usual;
+  return callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
 }
 
 export function asPartitionColumns(call: MethodCall, given: unknown = []): string[] {

@@ -12,11 +12,10 @@ import {
   asOrder,
   asSelector,
   expectArgument,
+  hasSurplus,
+  surplusError,
 } from './arguments.ts';
 import { FRAME_HINT } from './frames.ts';
-
-const DEFAULT_HINT =
-  'The value is null if there is no such row. To get a default, replace null after window(), as in `map((row) => ({ ...row, previous: row.previous ?? 0 }))`.';
 
 /** A parameter must have no default, because a method's `length` limits its arguments. */
 export type Methods<Names extends string, Column> = Record<Names, (...args: unknown[]) => Column>;
@@ -59,7 +58,8 @@ export function describeColumns<Column>(
           hint: FRAME_HINT,
         });
       // Only `first` is variadic.
-      if (name !== 'first') expectArgumentCount(call, name, method.length, args);
+      if (name !== 'first' && hasSurplus(args, method.length))
+        throw surplusError(call, name, args, method.length);
       const column = method(...args);
       created.add(column);
       return column;
@@ -91,15 +91,6 @@ export function describeColumns<Column>(
     return [name, each] as const;
   });
   return Object.fromEntries(entries);
-}
-
-/** @throws `LISPING_E_JOB_SHAPE` for more than `count` arguments, which JavaScript would ignore. */
-function expectArgumentCount(call: MethodCall, name: string, count: number, args: unknown[]): void {
-  if (args.slice(count).every((each) => each === undefined)) return;
-  const expected = ['no argument', 'only one argument'][count] ?? `at most ${count} arguments`;
-  const message = `${name}() takes ${expected}, got ${args.length}`;
-  const hint = name === 'lag' || name === 'lead' ? DEFAULT_HINT : 'Remove the surplus arguments.';
-  throw callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
 }
 
 function isFrame(value: unknown): boolean {

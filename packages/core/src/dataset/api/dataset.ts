@@ -277,11 +277,11 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   }
 
   intersect(other: unknown): Dataset {
-    return this.#withoutKeys(currentCall('intersect'), 'semi', other, 'shuffle');
+    return this.#setOperation(currentCall('intersect'), 'semi', other);
   }
 
   except(other: unknown): Dataset {
-    return this.#withoutKeys(currentCall('except'), 'anti', other, 'shuffle');
+    return this.#setOperation(currentCall('except'), 'anti', other);
   }
 
   distinct(surplus: unknown): Dataset {
@@ -360,7 +360,9 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   }
 
   crossJoin(small: unknown): Dataset {
-    return this.#withoutKeys(currentCall('crossJoin'), 'inner', small, 'broadcast');
+    const call = currentCall('crossJoin');
+    const sides = { left: this.#node, other: Dataset.#nodeOf(call, small), keys: null };
+    return new Dataset({ kind: 'join', call, type: 'inner', ...sides, strategy: 'broadcast' });
   }
 
   sortBy(...order: unknown[]): Dataset {
@@ -430,14 +432,10 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset(this.#joinNode(call, type, completeJoinArguments(args), optionNames));
   }
 
-  #withoutKeys(
-    call: MethodCall,
-    type: Join['type'],
-    given: unknown,
-    strategy: JoinNode['strategy'],
-  ): Dataset {
-    const other = Dataset.#nodeOf(call, given);
-    return new Dataset({ kind: 'join', call, type, left: this.#node, other, keys: null, strategy });
+  #setOperation(call: MethodCall, type: 'semi' | 'anti', other: unknown): Dataset {
+    const sides = { left: this.#node, other: Dataset.#nodeOf(call, other), keys: null };
+    const operation = { type, isSetOperation: true, strategy: 'shuffle' } as const;
+    return new Dataset({ kind: 'join', call, ...sides, ...operation });
   }
 
   #joinNode(

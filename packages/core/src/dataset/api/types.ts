@@ -106,10 +106,8 @@ type JoinKey<T> = Listed<Name<T> | ((row: T) => Key) | readonly Name<T>[] | Pair
 type PairHint<T> = T extends readonly [unknown, unknown]
   ? 'The rows are pairs, which have no columns: use lookup(), which gives flat rows, or map() them first'
   : never;
-/** The options that may stand in the place of the second key, if `U` has the columns of `K`. */
-type IfShared<U, K, Options> = (U extends unknown
-  ? { options: [K] extends [JoinKey<U>] ? Options : never }
-  : never)['options'];
+/** Rows that have the columns of `T`, with any types, since 1 equals 1n. */
+type Columns<T> = { [C in keyof T]: unknown } | null;
 /** The columns of a row, or none if the row may have any. */
 type KnownColumns<R> = string extends keyof R ? never : keyof R;
 
@@ -204,7 +202,7 @@ export interface Dataset<out T> {
   deleteMatching<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinOptions>,
+    otherKey: OtherKey<U, T, K> | JoinOptions,
     options?: JoinOptions,
   ): Dataset<T>;
   /** For a key that both datasets have. */
@@ -377,7 +375,7 @@ export interface Dataset<out T> {
    * fromRows(['Oslo', 'Rome', 'Oslo']).intersect(fromRows(['Oslo', 'Lyon']));
    * // => 'Oslo'
    */
-  intersect<U>(other: Dataset<U>): Dataset<T>;
+  intersect<U extends Columns<T>>(other: Dataset<U>): Dataset<T>;
   /**
    * The distinct rows that `other` lacks, compared as by `intersect`. For two versions of a table,
    * `today.except(yesterday)` gives the new and the changed rows.
@@ -388,7 +386,7 @@ export interface Dataset<out T> {
    * today.except(yesterday);
    * // => { id: 2, tip: 3 }
    */
-  except<U>(other: Dataset<U>): Dataset<T>;
+  except<U extends Columns<T>>(other: Dataset<U>): Dataset<T>;
 
   /**
    * Groups by an object with these columns, or by the result of a function, which may be any `Key`.
@@ -453,7 +451,7 @@ export interface Dataset<out T> {
   join<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinCondition<T, U>>,
+    otherKey: OtherKey<U, T, K> | JoinCondition<T, U>,
     options?: JoinCondition<T, U>,
   ): Dataset<[T, U]>;
   /** For a key that both datasets have. */
@@ -479,7 +477,7 @@ export interface Dataset<out T> {
   leftJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinCondition<T, U>>,
+    otherKey: OtherKey<U, T, K> | JoinCondition<T, U>,
     options?: JoinCondition<T, U>,
   ): Dataset<[T, U | null]>;
   /** For a key that both datasets have. */
@@ -517,7 +515,7 @@ export interface Dataset<out T> {
   semiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinCondition<T, U>>,
+    otherKey: OtherKey<U, T, K> | JoinCondition<T, U>,
     options?: JoinCondition<T, U>,
   ): Dataset<T>;
   /** For a key that both datasets have. */
@@ -543,7 +541,7 @@ export interface Dataset<out T> {
   antiJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
     key: K,
-    otherKey: OtherKey<U, T, K> | IfShared<U, K, JoinCondition<T, U>>,
+    otherKey: OtherKey<U, T, K> | JoinCondition<T, U>,
     options?: JoinCondition<T, U>,
   ): Dataset<T>;
   /** For a key that both datasets have. */

@@ -44,7 +44,9 @@ export function listCarriedInputs(plan: Plan): CarriedInput[] {
 
 function describe(node: Node): DroppingOperator {
   if (node.kind === 'read' || node.kind === 'filter') return { ...node.call, kind: node.kind };
-  if (node.kind === 'join' && (node.type === 'semi' || node.type === 'anti'))
+  // The advice for such a join is `deleteMatching`, which takes keys and no condition.
+  const isByKeys = node.kind === 'join' && node.keys !== null && node.where === undefined;
+  if (isByKeys && (node.type === 'semi' || node.type === 'anti'))
     return { ...node.call, kind: `${node.type} join` };
   return { ...node.call, kind: 'other' };
 }

@@ -3,7 +3,7 @@
 //
 // For example, `sales.map((sale) => ({ when: sale.at })).filter(f)` gives `f` the column `when`. It
 // is a copy of the column `at` of `sales`, and so has the type that the schema gives to `at`.
-import { isDecimal, type ValueOrigin, type SourceAnalyzer } from '@lisping/core';
+import { isDecimal, type RowPosition, type ValueOrigin, type SourceAnalyzer } from '@lisping/core';
 import { findTimeType, TIME_TYPES, type TimeType } from '@lisping/core/formats';
 import { lacksColumn } from './missing-columns.ts';
 import type { Node } from './nodes.ts';
@@ -32,6 +32,13 @@ export function isTimeType(type: string | undefined): type is TimeType {
   return TIME_TYPES.some((each) => each === type);
 }
 
+interface TypedFunction {
+  readonly f: object;
+  /** Undefined if no argument is a row. */
+  readonly rowAt: RowPosition | undefined;
+  readonly typeOf: (path: readonly string[]) => ComparedType;
+}
+
 /** Undefined for a column that the rows certainly lack. */
 type Found = ComparedType | undefined;
 
@@ -51,6 +58,24 @@ export class ColumnTypes {
    */
   find(rows: Node, place: Place): ComparedType {
     return evaluate(this.#ofPlace(rows, place)) ?? 'other';
+  }
+
+  /** Lists the functions of a node, each with the types in the row or the pair that it gets. */
+  listFunctions(node: Node): TypedFunction[] {
+    const ofPair = node.kind === 'join' ? (node.resolve ?? node.where) : undefined;
+    const functions = usesOf(node).flatMap(({ parent, functions: own }) =>
+      own
+        .filter(({ f }) => f !== ofPair)
+        .map(({ f, rowAt }): TypedFunction => ({
+          f,
+          rowAt,
+          typeOf: (path) => this.find(parent, path),
+        })),
+    );
+    if (node.kind !== 'join' || ofPair === undefined) return functions;
+    const typeOf: TypedFunction['typeOf'] = ([side, ...path]) =>
+      this.find(side === '0' ? node.left : node.other, path);
+    return [...functions, { f: ofPair, rowAt: 'pair', typeOf }];
   }
 
   *#ofPlace(node: Node, place: Place): Recursion<Found> {

@@ -13,7 +13,6 @@ import {
 } from '@lisping/core';
 import { ColumnTypes, type ComparedType } from './column-types.ts';
 import type { Node, Plan } from './nodes.ts';
-import { usesOf } from './parent-uses.ts';
 import { nodesOf } from './traverse.ts';
 
 type Path = readonly string[];
@@ -46,21 +45,15 @@ function checkNode(
   parameter: ProgramHost['parameter'],
 ): Warning[] {
   const { method } = node.call;
-  return usesOf(node).flatMap(({ parent, functions }) =>
-    functions.flatMap(({ f, rowAt }) => {
-      if (analyzer.testsDecimalIdentity(f, rowAt ?? 0))
-        return createWarning(
-          'LISPING_W_DECIMAL_EQUALITY',
-          `${method}() tests a Decimal ${PROBLEM}`,
-        );
-      if (rowAt === undefined) return [];
-      const typeOf = (path: Path) => types.find(parent, path);
-      const isWanted = (path: Path): boolean => typeOf(path) in TYPE_NAMES;
-      return analyzer
-        .comparisonsIn(f, rowAt, isWanted, parameter)
-        .flatMap((comparison) => checkComparison(method, typeOf(comparison.path), comparison));
-    }),
-  );
+  return types.listFunctions(node).flatMap(({ f, rowAt, typeOf }) => {
+    if (analyzer.testsDecimalIdentity(f, rowAt ?? 0))
+      return createWarning('LISPING_W_DECIMAL_EQUALITY', `${method}() tests a Decimal ${PROBLEM}`);
+    if (rowAt === undefined) return [];
+    const isWanted = (path: Path): boolean => typeOf(path) in TYPE_NAMES;
+    return analyzer
+      .comparisonsIn(f, rowAt, isWanted, parameter)
+      .flatMap((comparison) => checkComparison(method, typeOf(comparison.path), comparison));
+  });
 }
 
 function checkComparison(

@@ -8,7 +8,6 @@ import type { JoinKey } from './expressions.ts';
 import { traceColumns, type Shape } from './missing-columns.ts';
 import type { JoinNode, Node, Plan } from './nodes.ts';
 import { placeIn } from './parent-uses.ts';
-import { isSetOperation } from './properties.ts';
 import { nodesOf } from './traverse.ts';
 
 const NUMERIC: readonly ComparedType[] = ['int', 'int32', 'bigint', 'number', 'float32', 'decimal'];
@@ -21,9 +20,11 @@ export function keyWarningsOf(plan: Plan, analyzer: SourceAnalyzer | undefined):
   const types = new ColumnTypes(analyzer);
   const joins = nodesOf(plan).filter((node) => node.kind === 'join');
   const shapes =
-    analyzer && joins.some(isSetOperation) ? traceColumns(plan, analyzer).shapes : null;
+    analyzer && joins.some((join) => join.isSetOperation)
+      ? traceColumns(plan, analyzer).shapes
+      : null;
   return joins.flatMap((join) =>
-    isSetOperation(join)
+    join.isSetOperation
       ? checkSetOperation(join, types, shapes?.get(join.left), shapes?.get(join.other))
       : checkJoin(join, types),
   );

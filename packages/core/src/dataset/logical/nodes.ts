@@ -271,6 +271,11 @@ export interface Join {
   readonly other: Node;
   /** The key of each side. Null for a cross join, and for a set operation. */
   readonly keys: { readonly left: JoinKey; readonly other: JoinKey } | null;
+  /**
+   * Marks `intersect` and `except`. They are a semi and an anti join that compare whole rows as
+   * `distinct` does, and give each row once.
+   */
+  readonly isSetOperation?: true;
   /** For a `lookup`: the number of matches that a left row may have. */
   readonly matches?: 'at-most-one' | 'exactly-one';
   /**

@@ -5,14 +5,7 @@ import type { MethodCall } from './call.ts';
 import { describeExpectation, describeNode, nameOfJoin, nameOfRows } from './describe.ts';
 import type { Expectation } from './expressions.ts';
 import type { Node, Plan } from './nodes.ts';
-import {
-  groupsOf,
-  isListed,
-  isSetOperation,
-  isShuffle,
-  isStep,
-  streamedParent,
-} from './properties.ts';
+import { groupsOf, isListed, isShuffle, isStep, streamedParent } from './properties.ts';
 import { listRejectionUses } from './rejection-uses.ts';
 import { nodesOf } from './traverse.ts';
 
@@ -59,7 +52,7 @@ function describeOperator(
     const sides = (isSymmetric ? [node.left, node.other] : [node.left]).map(nameOfRows);
     // A set operation combines equal rows before it matches them. An inner join counts the matches
     // of the side in memory by key, and so does not know which of those rows have failed `where`.
-    const isUncounted = isSetOperation(node) || (isSymmetric && node.where !== undefined);
+    const isUncounted = node.isSetOperation || (isSymmetric && node.where !== undefined);
     return { kind: 'join', name: nameOfJoin(node), ...(!isUncounted && { sides }) };
   }
   if (node.kind === 'expect') {

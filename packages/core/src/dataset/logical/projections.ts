@@ -26,13 +26,7 @@ import type {
   SearchNode,
   TotalSortNode,
 } from './nodes.ts';
-import {
-  isAdaptiveJoin,
-  isStep,
-  streamedParent,
-  isSemiOrAntiJoin,
-  isSetOperation,
-} from './properties.ts';
+import { isAdaptiveJoin, isStep, streamedParent, isSemiOrAntiJoin } from './properties.ts';
 import { descend, evaluate, type Recursion } from './recursion.ts';
 import { readBeneathFilters, sampledPartOf } from './sampled-part.ts';
 import { listConsumers, nodesOf, parentsOf } from './traverse.ts';
@@ -232,7 +226,7 @@ export class Projections {
   }
 
   #ofSides(join: JoinNode | BroadcastJoinNode, result: Projection): Projection[] {
-    if (join.type === 'merge' || isSetOperation(join)) return [WHOLE, WHOLE];
+    if (join.type === 'merge' || join.isSetOperation) return [WHOLE, WHOLE];
     const { keys, asOf, where } = join;
     const comparedOf = (key: JoinKey, parent: Node, rowAt: number): Projection =>
       unionOf(

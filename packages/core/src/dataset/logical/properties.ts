@@ -108,14 +108,6 @@ export function needsOnlyKeys(join: Join): boolean {
   return isSemiOrAntiJoin(join) && join.where === undefined;
 }
 
-/**
- * Returns true for `intersect` and `except`. They are a semi and an anti join that compare whole
- * rows as `distinct` does, and give each row once.
- */
-export function isSetOperation(join: Join): boolean {
-  return isSemiOrAntiJoin(join) && join.keys === null;
-}
-
 /** Returns true if a join outputs the rows of `side` that have no match. */
 export function keepsUnmatched({ type }: Join, side: JoinSide): boolean {
   return side === 'left'

@@ -13,27 +13,25 @@ import {
 } from '@lisping/core/formats';
 import { ColumnTypes, isTimeType } from './column-types.ts';
 import type { Plan } from './nodes.ts';
-import { usesOf, type Place } from './parent-uses.ts';
 import { nodesOf } from './traverse.ts';
+
+type Path = readonly string[];
 
 /** Returns the warnings for a plan as the API has built it. */
 export function timeWarningsOf(plan: Plan, { analyzer, parameter }: ProgramHost): Warning[] {
   if (analyzer === undefined) return [];
   const types = new ColumnTypes(analyzer);
   return nodesOf(plan).flatMap((node) =>
-    usesOf(node).flatMap(({ parent, functions }) => {
-      const typeOf = (path: Place): TimeType | undefined => {
-        const type = types.find(parent, path);
+    types.listFunctions(node).flatMap(({ f, rowAt, typeOf }) => {
+      if (rowAt === undefined) return [];
+      const timeTypeOf = (path: Path): TimeType | undefined => {
+        const type = typeOf(path);
         return isTimeType(type) ? type : undefined;
       };
-      const isTime = (path: Place): boolean => typeOf(path) !== undefined;
-      return functions
-        .flatMap(({ f, rowAt }) =>
-          rowAt === undefined
-            ? []
-            : withoutAlternatives(analyzer.comparisonsIn(f, rowAt, isTime, parameter)),
-        )
-        .flatMap((comparison) => checkComparison(node.call.method, typeOf, comparison));
+      const isTime = (path: Path): boolean => timeTypeOf(path) !== undefined;
+      return withoutAlternatives(analyzer.comparisonsIn(f, rowAt, isTime, parameter)).flatMap(
+        (comparison) => checkComparison(node.call.method, timeTypeOf, comparison),
+      );
     }),
   );
 }
@@ -52,7 +50,7 @@ function withoutAlternatives(comparisons: readonly Comparison[]): Comparison[] {
 /** Returns a warning if the spelling of a time can decide a comparison. */
 function checkComparison(
   method: string,
-  typeOf: (path: Place) => TimeType | undefined,
+  typeOf: (path: Path) => TimeType | undefined,
   { path, operator, other, allowed }: Comparison,
 ): Warning[] {
   if (allowed.includes('LISPING_W_TIME_SPELLING')) return [];

@@ -36,6 +36,9 @@ type Form = number | string;
  */
 const RANKED_COLUMNS_MAX = 18;
 
+/** Stands for the form of a row of the second dataset in a set operation. No rank is negative. */
+const OTHER_MARK = -1;
+
 /** The key of a row: its canonical encoding, with the form that this loses. */
 interface CanonicalRow {
   readonly bytes: ByteWriter;
@@ -54,26 +57,26 @@ export function distinct(operator: Operator, codec: RowCodec): Shuffle {
 
 /**
  * Returns the shuffle of `intersect` or `except`. It is that of `distinct` on the rows of both
- * datasets, with one smallest form for each. That form is null if the dataset lacks the row.
+ * datasets. A row of the first dataset contributes its form, and a row of `other` only a mark, since
+ * it is never output. Each group keeps its smallest form, and whether it has had the mark.
  */
 export function setOperation(operator: Operator, codec: RowCodec, { type }: Join): Shuffle {
   const restore = createRestorer(codec);
-  const shuffleOf = (inputOf: (row: unknown, key: CanonicalRow) => Form | null): Shuffle =>
+  const shuffleOf = (inputOf: (row: unknown, key: CanonicalRow) => Form): Shuffle =>
     folded(operator, {
       grouping: groupingByRow(codec),
       inputOf,
       aggregates: [
-        SMALLEST_FORM,
-        { ...SMALLEST_FORM, select: (form) => (form === null ? 0 : null) },
+        { ...SMALLEST_FORM, select: (input) => (input === OTHER_MARK ? null : input) },
+        { ...SMALLEST_FORM, select: (input) => (input === OTHER_MARK ? 0 : null) },
       ],
-      finish({ key }, [form, formInOther], push) {
-        const isKept = form !== null && (formInOther !== null) === (type === 'semi');
-        if (isKept) push(restore(key, form as Form));
+      finish({ key }, [form, mark], push) {
+        const isInOther = mark !== null;
+        if (form !== null && isInOther === (type === 'semi')) push(restore(key, form as Form));
       },
     });
   const left = shuffleOf((_, { form }) => form);
-  // No row of `other` is output, so its form does not matter. A null marks such a row.
-  const other = shuffleOf(() => null);
+  const other = shuffleOf(() => OTHER_MARK);
   return { ...left, mapSides: [...left.mapSides, ...other.mapSides] };
 }
 

@@ -3,7 +3,6 @@
 import type { RowCodec } from '@lisping/core';
 import type { GroupKey, Order } from '../logical/expressions.ts';
 import type { ShuffleNode, StepNode } from '../logical/nodes.ts';
-import { isSetOperation } from '../logical/properties.ts';
 import { sampledPartOf } from '../logical/sampled-part.ts';
 import { distinct, setOperation } from './distinct.ts';
 import { findings, verdict } from './expectations.ts';
@@ -103,7 +102,7 @@ export function createShuffle(
       );
     }
     case 'join':
-      if (isSetOperation(node)) return setOperation(operator, codec, node);
+      if (node.isSetOperation) return setOperation(operator, codec, node);
       return shuffleJoin(operator, node);
     case 'exactTrial':
       return exactTrial(operator, node);

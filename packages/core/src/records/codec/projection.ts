@@ -174,12 +174,12 @@ export interface SourceAnalyzer extends FunctionAnalyzer {
    */
   originsOf(f: object, path: readonly string[]): ValueOrigin[];
   /**
-   * Returns the comparisons that `f` certainly makes of the `wanted` parts of its argument at index
+   * Returns the comparisons that `f` certainly makes of the `wanted` parts of its argument at
    * `at`. The result of `parameter`, the host's function, counts as a constant.
    */
   comparisonsIn(
     f: object,
-    at: number,
+    at: RowPosition,
     isWanted: (path: readonly string[]) => boolean,
     parameter?: ReadParameter,
   ): Comparison[];
@@ -193,10 +193,16 @@ export interface SourceAnalyzer extends FunctionAnalyzer {
    * Returns true if `f` or one of its helpers tests data, such as its argument at `at`, against a
    * Decimal with `===` or `!==`.
    */
-  testsDecimalIdentity(f: object, at: number): boolean;
+  testsDecimalIdentity(f: object, at: RowPosition): boolean;
   /**
    * Returns false only if `f` and its helpers use nothing but their arguments and constants, so
    * that it does not matter when `f` is called.
    */
   mayShareState(f: object): boolean;
 }
+
+/**
+ * The index of the argument that is a function's row. With `pair`, the first two arguments are rows,
+ * and a path starts with '0' or '1', as in the pairs of a join.
+ */
+export type RowPosition = number | 'pair';

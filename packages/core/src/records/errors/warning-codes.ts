@@ -432,7 +432,7 @@ export const VARIANTS = {
     code: 'LISPING_W_JOIN_KEY_TYPES',
     severity: 'stop',
     summary:
-      'The datasets of intersect() or except() differ in their columns, so their rows are not equal',
+      'The datasets of intersect() or except() differ in their columns, so rows with such a column never match',
     hint: 'Give both datasets the same columns with the same types, with select() or map().',
   },
   'LISPING_W_JOIN_KEY_TYPES.schema': {

@@ -7,7 +7,7 @@
 // exists because it stops a run before the first task, and because a program that is passed as an
 // object may have no guards. Do not add patterns to it.
 import { types } from 'node:util';
-import { isDecimal, type Comparison } from '@lisping/core';
+import { isDecimal, type Comparison, type RowPosition } from '@lisping/core';
 import type { Node } from 'estree';
 import { impliesNull, isInTest, visitWithConditions, type Condition } from './conditions.ts';
 import {
@@ -65,7 +65,7 @@ const HELPER_DEPTH = 2;
  */
 export function comparisonsIn(
   f: object,
-  at: number,
+  at: RowPosition,
   isWanted: (path: Path) => boolean,
   parameter?: ReadParameter,
 ): Comparison[] {
@@ -120,7 +120,11 @@ function narrowsSum(
  * Finds a test such as `row.vat === decimal(0)`, in `f` or its helpers. Implements
  * `SourceAnalyzer.testsDecimalIdentity`.
  */
-export function testsDecimalIdentity(f: object, at: number, depth: number = HELPER_DEPTH): boolean {
+export function testsDecimalIdentity(
+  f: object,
+  at: RowPosition,
+  depth: number = HELPER_DEPTH,
+): boolean {
   const { comparisons, callees, constantOf } = scanFunction(f, at);
   const isInOwnText = comparisons.some(({ part, path, operator, other, allowed }) => {
     if (allowed.includes('LISPING_W_DECIMAL_EQUALITY')) return false;
@@ -153,7 +157,7 @@ interface Scan {
   readonly canRun: (conditions: readonly Condition[]) => boolean;
 }
 
-function scanFunction(f: object, rowAt: number, parameter?: ReadParameter): Scan {
+function scanFunction(f: object, at: RowPosition, parameter?: ReadParameter): Scan {
   const parsed = parseFunction(f);
   if (parsed === undefined || parsed.node.params.length === 0)
     return {
@@ -165,8 +169,11 @@ function scanFunction(f: object, rowAt: number, parameter?: ReadParameter): Scan
       canRun: () => false,
     };
   const parts = new RowParts(parsed.script);
-  const row = parsed.node.params[rowAt];
-  if (row !== undefined) parts.bind(row, []);
+  const rowAt = at === 'pair' ? 1 : at;
+  for (const [index, row] of parsed.node.params.slice(0, rowAt + 1).entries()) {
+    if (at === 'pair') parts.bind(row, [String(index)]);
+    else if (index === rowAt) parts.bind(row, []);
+  }
   const constantOf = createConstantOf(
     f,
     parsed.script,
