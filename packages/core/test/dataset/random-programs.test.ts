@@ -111,6 +111,12 @@ const allAggregates = (a: Aggregators<Row, null>) => ({
   top: a.approxQuantile('n', 1),
   all: a.collect('k'),
   first: a.first(2, desc('s')),
+  cheapest: a.minBy('s', 'n'),
+  dearest: a.maxBy((row) => [row.hash], 'k'),
+  table: a.pivot(
+    (row) => (row.n === null ? null : `h${row.hash % 3}`),
+    (b) => b.max('s'),
+  ),
   fold: a.fold({
     start: () => ({ sum: 0n }),
     add: (total, row) => Object.assign(total, { sum: total.sum + BigInt(hashOf(row)) }),

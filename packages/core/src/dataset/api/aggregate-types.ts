@@ -226,8 +226,9 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
   max<V extends Value<T, Scalar>>(value: V): Aggregator<TypeOf<T, V> | Empty>;
   /**
    * The `value` of the row with the smallest `by`, which may be a null value. Rows whose `by` is
-   * null are ignored, and the result is null if no row remains. Ties are broken as in `first`, so
-   * several calls with the same `by` choose the same row.
+   * null are ignored, and the result is null if no row remains. Ties are broken as in
+   * `first(1, by)`, and not by the order of the group. So several calls with the same `by` choose the
+   * same row.
    *
    * @example
    * fromRows([{ id: 1, x: 8 }, { id: 2, x: 5 }, { id: 3, x: null }]).aggregate((a) => ({
@@ -241,7 +242,8 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
   ): Aggregator<TypeOf<T, V> | (TypeOf<T, By> & null) | Empty>;
   /**
    * The `value` of the row with the largest `by`. Nulls and ties are treated as in `minBy`. To
-   * decide the ties yourself, return an array from `by`, as in `(row) => [row.x, row.id]`.
+   * decide the ties yourself, return an array from `by`, as in `(row) => [row.x, row.id]`. An
+   * array is never null, so return null yourself for a row that must be ignored.
    *
    * @example
    * fromRows([{ id: 1, x: 8 }, { id: 2, x: 5 }, { id: 3, x: null }]).aggregate((a) => ({
@@ -335,7 +337,7 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
    * // => { sold: { lamp: 8, rope: 7 } }
    */
   pivot<K extends Value<T, Exclude<Scalar, Date>>, R>(
-    key: K,
+    key: K & WithoutFalse<K>,
     f: (a: Aggregators<T, never, Collected>) => Aggregator<R>,
   ): Aggregator<Pivoted<NonNullable<TypeOf<T, K>>, R>>;
   /**

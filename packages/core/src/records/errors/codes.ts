@@ -82,7 +82,7 @@ export const ERRORS = {
   LISPING_E_GROUP_MEMORY: {
     exit: 1,
     title: 'The values of one group do not fit in memory',
-    hint: 'Use a.approxCountDistinct() or a.approxQuantile(), whose error is about 1% and whose memory is small, a.first(n) for a part of a list, or give the tasks more memory.',
+    hint: 'Use a.approxCountDistinct() or a.approxQuantile(), whose error is about 1% and whose memory is small, a.first(n) for a part of a list, groupBy() for a key that is too varied for a.pivot(), or give the tasks more memory.',
   },
   LISPING_E_EXPECTATION: {
     exit: 1,

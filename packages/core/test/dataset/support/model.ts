@@ -182,7 +182,30 @@ const ofValues =
   (rows) =>
     f(rows.map((row) => normal(get(selector, row))).filter((value) => value !== null));
 
+const extremeBy =
+  (orderOf: (by: string) => Selector) => (value: Selector, by: string) => (rows: unknown[]) => {
+    const [best] = sorted(
+      rows.filter((row) => get(by, row) !== null),
+      [orderOf(by)],
+    );
+    return best === undefined ? null : get(value, best);
+  };
+
+function pivot(key: Selector, describe: (a: never) => Aggregate): Aggregate {
+  return (rows) => {
+    const keyed = rows.filter((row) => get(key, row) !== null);
+    const cells = [...Map.groupBy(keyed, (row) => String(get(key, row)))];
+    const inner = describe(AGGREGATORS as never);
+    return Object.fromEntries(
+      cells.sort(([a], [b]) => compare(a, b)).map(([name, own]) => [name, inner(own)]),
+    );
+  };
+}
+
 const AGGREGATORS = {
+  minBy: extremeBy((by) => by),
+  maxBy: extremeBy((by) => ({ descending: by })),
+  pivot,
   count: (where?: (row: unknown) => boolean) => (rows: unknown[]) =>
     rows.filter((row) => where?.(row) ?? true).length,
   sum: ofValues(checkedSum),
