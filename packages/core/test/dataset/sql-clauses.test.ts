@@ -121,18 +121,15 @@ test.each([true, false])(
   },
 );
 
+/** Hides the types of a dataset's methods, as JavaScript does. */
+const untyped = (rows: object) =>
+  rows as Record<'filter' | 'cache' | 'join' | 'limit', (...args: unknown[]) => unknown>;
+
 test.each<[string, () => unknown]>([
-  ['filter() takes only one argument, got 2', () => Reflect.apply(a.filter, a, [Boolean, 1])],
-  ['cache() takes no argument', () => Reflect.apply(a.cache, a, ['disk'])],
-  ['join() takes at most 4 arguments', () => Reflect.apply(a.join, a, [b, 'k', 'k', {}, 'left'])],
-  [
-    'limit() takes only one argument',
-    () =>
-      (a.groupBy('k').sortBy('n') as never as { limit(n: number, offset: number): void }).limit(
-        1,
-        2,
-      ),
-  ],
+  ['filter() takes only one argument, got 2', () => untyped(a).filter(Boolean, 1)],
+  ['cache() takes no argument', () => untyped(a).cache('disk')],
+  ['join() takes at most 4 arguments', () => untyped(a).join(b, 'k', 'k', {}, 'left')],
+  ['limit() takes only one argument', () => untyped(a.groupBy('k').sortBy('n')).limit(1, 2)],
   ['only one desc() or nullsLast()', () => a.sortBy(desc(nullsLast('n') as never))],
   ['"where"', () => a.deleteMatching(b, 'k', { where } as JoinOptions)],
 ])('a wrong call fails with: %s', (message, call) => {

@@ -227,8 +227,8 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
   /**
    * The `value` of the row with the smallest `by`, which may be a null value. Rows whose `by` is
    * null are ignored, and the result is null if no row remains. Ties are broken as in
-   * `first(1, by)`, and not by the order of the group. So several calls with the same `by` choose the
-   * same row.
+   * `first(1, by)`, and not by the order of the group. So several calls with the same `by` choose
+   * the same row.
    *
    * @example
    * fromRows([{ id: 1, x: 8 }, { id: 2, x: 5 }, { id: 3, x: null }]).aggregate((a) => ({

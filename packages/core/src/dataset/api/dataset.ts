@@ -90,8 +90,8 @@ export function desc<const K extends OrderedKey>(key: K): Descending<K> {
  * allowed. Without it, nulls come first.
  *
  * @example
- * offers.sortBy(nullsLast('price'), 'shop');
- * offers.sortBy((offer) => nullsLast(offer.terms.price));
+ * fromRows([{ price: null }, { price: 5 }]).sortBy(nullsLast('price'));
+ * fromRows([null, 5]).sortBy((price) => nullsLast(price));
  */
 export function nullsLast<const K extends OrderedKey>(key: K): NullsLast<K> {
   return { nullsLast: key };

@@ -248,7 +248,12 @@ export interface WindowFunctions<T> {
    * // => { day: '2026-03-01', amount: 5, week: 5 }
    * // => { day: '2026-03-02', amount: 8, week: 13 }
    * // => { day: '2026-03-08', amount: 2, week: 10 }
-   * sales
+   * @example
+   * fromRows([
+   *   { day: '2026-03-01', amount: 5 },
+   *   { day: '2026-03-02', amount: 8 },
+   *   { day: '2026-03-08', amount: 2 },
+   * ])
    *   .groupBy()
    *   .sortBy('day')
    *   .window((w) => ({ around: w.aggregate((a) => a.mean('amount'), { rows: [1, 1] }) }));

@@ -57,8 +57,8 @@ export function distinct(operator: Operator, codec: RowCodec): Shuffle {
 
 /**
  * Returns the shuffle of `intersect` or `except`. It is that of `distinct` on the rows of both
- * datasets. A row of the first dataset contributes its form, and a row of `other` only a mark, since
- * it is never output. Each group keeps its smallest form, and whether it has had the mark.
+ * datasets. A row of the first dataset contributes its form, and a row of `other` only a mark,
+ * since it is never output. Each group keeps its smallest form, and whether it has had the mark.
  */
 export function setOperation(operator: Operator, codec: RowCodec, { type }: Join): Shuffle {
   const restore = createRestorer(codec);

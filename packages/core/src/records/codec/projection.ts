@@ -202,7 +202,7 @@ export interface SourceAnalyzer extends FunctionAnalyzer {
 }
 
 /**
- * The index of the argument that is a function's row. With `pair`, the first two arguments are rows,
- * and a path starts with '0' or '1', as in the pairs of a join.
+ * The index of the argument that is a function's row. With `pair`, the first two arguments are
+ * rows, and a path starts with '0' or '1', as in the pairs of a join.
  */
 export type RowPosition = number | 'pair';

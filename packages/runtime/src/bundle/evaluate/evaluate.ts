@@ -55,7 +55,7 @@ export async function evaluateJobFile(
  * fit any receiver.
  */
 const METHODS_HINT =
-  'Check the name of the method. A dataset has aggregate, antiJoin, cache, crossJoin, deleteMatching, deleteWhere, distinct, drop, dropNulls, expect, expectCount, expectUnique, filter, flatMap, fullJoin, groupBy, iterate, join, leftJoin, limit, lookup, map, merge, sample, select, semiJoin, sortBy, tryMap, union, updateWhere and write. Its groups have aggregate, flatMapGroups, sortBy, and then limit and window. groupBy() without a key makes one group of all rows.';
+  'Check the name of the method. A dataset has aggregate, antiJoin, cache, crossJoin, deleteMatching, deleteWhere, distinct, drop, dropNulls, except, expect, expectCount, expectUnique, filter, flatMap, fullJoin, groupBy, intersect, iterate, join, leftJoin, limit, lookup, map, merge, sample, select, semiJoin, sortBy, tryMap, union, updateWhere and write. Its groups have aggregate, flatMapGroups, sortBy, and then limit and window. groupBy() without a key makes one group of all rows.';
 
 /** Explains what the top-level code of a job file has thrown. */
 export function evaluationError(
