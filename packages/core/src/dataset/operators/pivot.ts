@@ -12,12 +12,28 @@ import { ACCUMULATOR_BYTES } from './group-table.ts';
 import type { Getter } from './keys.ts';
 
 /**
- * The accumulator of a pivot. `cells` has an accumulator of the inner aggregate for each key, and
- * the two numbers are the results of `bytesOf` and `groupBytesOf`.
+ * The accumulator of a pivot. `cells` has an accumulator of the inner aggregate for each of the
+ * `names`, and the two numbers are the results of `bytesOf` and `groupBytesOf`. An object would be
+ * slower than two lists, since V8 and the row codec both record each order of properties.
  */
-type Pivot = [cells: Record<string, unknown>, bytes: number, groupBytes: number];
-const BYTES = 1;
-const GROUP_BYTES = 2;
+type Pivot = [names: string[], cells: unknown[], bytes: number, groupBytes: number];
+const BYTES = 2;
+const GROUP_BYTES = 3;
+
+/** A longer list of names gets an index, which does not cross the shuffle. */
+const SCANNED_NAMES_MAX = 64;
+const indexes = new WeakMap<readonly string[], Map<string, number>>();
+
+/** Returns the position of a name. That of a new one is the length of the list. */
+function positionOf(names: readonly string[], name: string): number {
+  if (names.length <= SCANNED_NAMES_MAX) {
+    const at = names.indexOf(name);
+    return at < 0 ? names.length : at;
+  }
+  const index = indexes.getOrInsertComputed(names, () => new Map<string, number>());
+  while (index.size < names.length) index.set(names[index.size]!, index.size);
+  return index.get(name) ?? names.length;
+}
 
 /** What a row contributes, unless its key is null. */
 type Entry = readonly [name: string, value: unknown];
@@ -29,9 +45,11 @@ export function pivot(getKey: Getter, inner: Aggregate): Aggregate<Pivot> {
   const groupBytesOf = (cell: unknown): number => inner.groupBytesOf?.(cell) ?? bytesOf(cell);
   /** Adds or merges `value` into a cell, and accounts for the memory by which the cell grows. */
   const update = (total: Pivot, name: string, step: 'add' | 'merge', value: unknown): Pivot => {
-    const [cells] = total;
-    const isNew = !Object.hasOwn(cells, name);
-    const before = isNew ? inner.start() : cells[name];
+    const [names, cells] = total;
+    const at = positionOf(names, name);
+    const isNew = at === names.length;
+    if (isNew) names.push(name);
+    const before = isNew ? inner.start() : cells[at];
     const keyBytes = ACCUMULATOR_BYTES + name.length;
     // The step may modify the cell, so the cell's old size is subtracted first.
     total[BYTES] += isNew ? keyBytes : -bytesOf(before);
@@ -39,7 +57,7 @@ export function pivot(getKey: Getter, inner: Aggregate): Aggregate<Pivot> {
     const after = inner[step](before, value);
     total[BYTES] += bytesOf(after);
     total[GROUP_BYTES] += groupBytesOf(after);
-    setProperty(cells, name, after);
+    cells[at] = after;
     return total;
   };
   return {
@@ -47,17 +65,17 @@ export function pivot(getKey: Getter, inner: Aggregate): Aggregate<Pivot> {
       const key = getKey(row);
       return key === null ? null : [propertyNameOf(key), inner.select(row)];
     },
-    start: () => [{}, 0, 0],
+    start: () => [[], [], 0, 0],
     add: (total, entry: Entry | null) =>
       entry === null ? total : update(total, entry[0], 'add', entry[1]),
-    merge(total, [others]) {
-      for (const name of Object.keys(others)) update(total, name, 'merge', others[name]);
+    merge(total, [names, cells]) {
+      for (const [at, name] of names.entries()) update(total, name, 'merge', cells[at]);
       return total;
     },
-    result([cells]) {
+    result([names, cells]) {
       const results = {};
-      for (const name of Object.keys(cells).sort(compareUtf8))
-        setProperty(results, name, inner.result(cells[name]));
+      for (const name of names.toSorted(compareUtf8))
+        setProperty(results, name, inner.result(cells[positionOf(names, name)]));
       return results;
     },
     bytesOf: (total) => total[BYTES],
