@@ -74,8 +74,6 @@ const EXAMPLES: Readonly<Record<string, string>> = {
 const DEFAULT_HINT =
   'The value is null if there is no such row. To get a default, replace null after window(), as in `map((row) => ({ ...row, previous: row.previous ?? 0 }))`.';
 
-const VARIADIC = ['select', 'drop', 'dropNulls', 'groupBy', 'sortBy'];
-
 /** @throws `LISPING_E_JOB_SHAPE` unless `isValid`. */
 export function expectArgument(
   call: MethodCall,
@@ -200,6 +198,14 @@ export function asGroupKey(call: MethodCall, given: readonly unknown[]): GroupKe
   return { call, by: first };
 }
 
+/** Returns the four arguments of a join. It repeats the key if the second one is left out. */
+export function asJoinArguments(call: MethodCall, args: unknown[]): unknown[] {
+  const [other, key, third, fourth, ...surplus] = args;
+  expectNoSurplus(call, call.method, 4, surplus);
+  const hasOneKey = fourth === undefined && (third === undefined || isStruct(third));
+  return hasOneKey ? [other, key, key, third] : args;
+}
+
 export function asJoinKeys(call: MethodCall, left: unknown, other: unknown): Join['keys'] {
   const hasKeys = left !== undefined && other !== undefined;
   expectArgument(call, hasKeys, 'a key for each of the two datasets', undefined);
@@ -231,37 +237,33 @@ export function asJoinOptions(
 }
 
 /**
- * Makes each method of a class fail if it gets more arguments than it declares, since JavaScript
- * would ignore them. Its parameters must have no defaults, which `length` does not count.
+ * Returns the current call of a method of `owner`, whose rest parameter is `surplus`.
+ *
+ * @throws `LISPING_E_JOB_SHAPE` if it has surplus arguments, which JavaScript would ignore.
  */
-export function refuseSurplusArguments(prototype: object): void {
-  for (const name of Object.getOwnPropertyNames(prototype)) {
-    if (!Object.hasOwn(EXAMPLES, name) || VARIADIC.includes(name)) continue;
-    const method = Reflect.get(prototype, name) as (...args: unknown[]) => unknown;
-    const count = method.length;
-    Reflect.set(prototype, name, function (this: unknown, ...args: unknown[]): unknown {
-      if (hasSurplus(args, count)) throw surplusError(currentCall(name), name, args, count);
-      return method.apply(this, args);
-    });
-  }
+export function checkedCall<Name extends string>(
+  owner: Record<Name, { readonly length: number }>,
+  name: Name,
+  surplus: readonly unknown[],
+): MethodCall {
+  const call = currentCall(name);
+  expectNoSurplus(call, name, owner[name].length, surplus);
+  return call;
 }
 
-export function hasSurplus(args: readonly unknown[], count: number): boolean {
-  return args.slice(count).some((each) => each !== undefined);
-}
-
-/** The error for the method `name`, which takes `count` arguments and has got more. */
-export function surplusError(
+/** `surplus` has the arguments that the method `name` has got after the `count` that it takes. */
+export function expectNoSurplus(
   call: MethodCall,
   name: string,
-  args: readonly unknown[],
   count: number,
-): Error {
+  surplus: readonly unknown[],
+): void {
+  if (surplus.every((each) => each === undefined)) return;
   const expected = ['no argument', 'only one argument'][count] ?? `at most ${count} arguments`;
-  const message = `${name}() takes ${expected}, got ${args.length}`;
+  const message = `${name}() takes ${expected}, got ${count + surplus.length}`;
   const usual = name === call.method ? exampleHint(name) : 'Remove the surplus arguments.';
   const hint = name === 'lag' || name === 'lead' ? DEFAULT_HINT : usual;
-  return callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
+  throw callError(call, 'LISPING_E_JOB_SHAPE', message, { hint });
 }
 
 export function asPartitionColumns(call: MethodCall, given: unknown = []): string[] {

@@ -12,8 +12,7 @@ import {
   asOrder,
   asSelector,
   expectArgument,
-  hasSurplus,
-  surplusError,
+  expectNoSurplus,
 } from './arguments.ts';
 import { FRAME_HINT } from './frames.ts';
 
@@ -58,8 +57,7 @@ export function describeColumns<Column>(
           hint: FRAME_HINT,
         });
       // Only `first` is variadic.
-      if (name !== 'first' && hasSurplus(args, method.length))
-        throw surplusError(call, name, args, method.length);
+      if (name !== 'first') expectNoSurplus(call, name, method.length, args.slice(method.length));
       const column = method(...args);
       created.add(column);
       return column;

@@ -4,7 +4,6 @@ import {
   assertKnownOptions,
   declarations,
   isInOutput,
-  isStruct,
   PASS,
   PROGRAM,
   type CompiledPass,
@@ -23,6 +22,7 @@ import {
   asFraction,
   asFunction,
   asGroupKey,
+  asJoinArguments,
   asJoinKey,
   asJoinKeys,
   asJoinOptions,
@@ -30,8 +30,8 @@ import {
   asOptions,
   asOrder,
   asTimeColumns,
+  checkedCall,
   expectArgument,
-  refuseSurplusArguments,
 } from './arguments.ts';
 import { asAggregations } from './columns.ts';
 import { createNotNullTest } from './not-null.ts';
@@ -142,13 +142,13 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return dataset.#node;
   }
 
-  map(f: unknown): Dataset {
-    const call = currentCall('map');
+  map(f: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'map', surplus);
     return new Dataset({ kind: 'map', call, parent: this.#node, f: asFunction(call, f) });
   }
 
-  updateWhere(test: unknown, change: unknown): Dataset {
-    const call = currentCall('updateWhere');
+  updateWhere(test: unknown, change: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'updateWhere', surplus);
     return new Dataset({
       kind: 'updateWhere',
       call,
@@ -158,21 +158,25 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     });
   }
 
-  flatMap(f: unknown): Dataset {
-    const call = currentCall('flatMap');
+  flatMap(f: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'flatMap', surplus);
     return new Dataset({ kind: 'flatMap', call, parent: this.#node, f: asFunction(call, f) });
   }
 
-  tryMap(f: unknown, options?: unknown): Record<'rows' | 'rejected', Dataset> {
-    const call = currentCall('tryMap');
+  tryMap(
+    f: unknown,
+    options?: unknown,
+    ...surplus: unknown[]
+  ): Record<'rows' | 'rejected', Dataset> {
+    const call = checkedCall(this, 'tryMap', surplus);
     const outcomes: Node = { kind: 'tryMap', call, parent: this.#node, f: asFunction(call, f) };
     const stored: Node = { kind: 'cache', call, parent: outcomes };
     const { rows, rejected } = separate(stored, rejectionLimitOf(call, options));
     return { rows: new Dataset(rows), rejected: new Dataset(rejected) };
   }
 
-  filter(f: unknown): Dataset {
-    const call = currentCall('filter');
+  filter(f: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'filter', surplus);
     const test = asFunction(call, f);
     return new Dataset({ kind: 'filter', call, parent: this.#node, f: test, isDelete: false });
   }
@@ -190,15 +194,15 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'filter', call, parent, f, isDelete: false });
   }
 
-  deleteWhere(test: unknown): Dataset {
-    const call = currentCall('deleteWhere');
+  deleteWhere(test: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'deleteWhere', surplus);
     const f = asFunction(call, test);
     return new Dataset({ kind: 'filter', call, parent: this.#node, f, isDelete: true });
   }
 
-  deleteMatching(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
-    const args = completeJoinArguments([other, key, otherKey, options]);
-    const join = this.#joinNode(currentCall('deleteMatching'), 'anti', args, ['broadcast']);
+  deleteMatching(...args: unknown[]): Dataset {
+    const call = currentCall('deleteMatching');
+    const join = this.#joinNode(call, 'anti', asJoinArguments(call, args), ['broadcast']);
     return new Dataset({ ...join, isDelete: true });
   }
 
@@ -214,8 +218,8 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'drop', call, parent: this.#node, columns });
   }
 
-  expect(name: unknown, test: unknown, options?: unknown): Dataset {
-    const call = currentCall('expect');
+  expect(name: unknown, test: unknown, options?: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'expect', surplus);
     expectArgument(call, typeof name === 'string' && name !== '', 'the name of a rule', name);
     const f = asFunction(call, test);
     const { maxFailed = 0 } = asOptions(call, options, ['maxFailed']);
@@ -223,15 +227,20 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return this.#expecting({ kind: 'test', call, name, f, limit });
   }
 
-  expectUnique(by: unknown, surplus: unknown): Dataset {
+  expectUnique(by: unknown, ...surplus: unknown[]): Dataset {
     const call = currentCall('expectUnique');
-    expectArgument(call, surplus === undefined, 'one key, which may be a list of columns', surplus);
+    expectArgument(
+      call,
+      surplus.length === 0,
+      'one key, which may be a list of columns',
+      surplus[0],
+    );
     const key = asGroupKey(call, [by].flat());
     return this.#expecting({ kind: 'unique', call, key, limit: 0 });
   }
 
-  expectCount(bounds: unknown): Dataset {
-    const call = currentCall('expectCount');
+  expectCount(bounds: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'expectCount', surplus);
     const given = asOptions(call, bounds, ['min', 'max']);
     const hasBound = given.min !== undefined || given.max !== undefined;
     expectArgument(call, hasBound, 'a min, a max or both', bounds);
@@ -246,8 +255,8 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset(expecting(this.#node, expectation));
   }
 
-  sample(fraction: unknown, options?: unknown): Dataset {
-    const call = currentCall('sample');
+  sample(fraction: unknown, options?: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'sample', surplus);
     const { by, seed = '' } = asOptions(call, options, ['by', 'seed']);
     expectArgument(call, by !== undefined, 'a key in `by`, whose hash chooses the rows', by);
     expectArgument(
@@ -266,28 +275,29 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     });
   }
 
-  cache(): Dataset {
-    return new Dataset({ kind: 'cache', call: currentCall('cache'), parent: this.#node });
+  cache(...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'cache', surplus);
+    return new Dataset({ kind: 'cache', call, parent: this.#node });
   }
 
-  union(other: unknown): Dataset {
-    const call = currentCall('union');
+  union(other: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'union', surplus);
     const parents = [this.#node, Dataset.#nodeOf(call, other)];
     return new Dataset({ kind: 'union', call, parents });
   }
 
-  intersect(other: unknown): Dataset {
-    return this.#setOperation(currentCall('intersect'), 'semi', other);
+  intersect(other: unknown, ...surplus: unknown[]): Dataset {
+    return this.#setOperation(checkedCall(this, 'intersect', surplus), 'semi', other);
   }
 
-  except(other: unknown): Dataset {
-    return this.#setOperation(currentCall('except'), 'anti', other);
+  except(other: unknown, ...surplus: unknown[]): Dataset {
+    return this.#setOperation(checkedCall(this, 'except', surplus), 'anti', other);
   }
 
-  distinct(surplus: unknown): Dataset {
+  distinct(...surplus: unknown[]): Dataset {
     const call = currentCall('distinct');
     const expected = 'no argument, since it compares whole rows';
-    expectArgument(call, surplus === undefined, expected, surplus);
+    expectArgument(call, surplus.length === 0, expected, surplus[0]);
     return new Dataset({ kind: 'distinct', call, parent: this.#node });
   }
 
@@ -297,31 +307,31 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Grouped(this.#node, key, []);
   }
 
-  aggregate(describe: unknown): Dataset {
-    const call = currentCall('aggregate');
+  aggregate(describe: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'aggregate', surplus);
     const columns = asAggregations(call, describe);
     const parent = this.#node;
     return new Dataset({ kind: 'aggregate', call, parent, key: null, groupOrders: [], columns });
   }
 
-  join(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
-    return this.#join(currentCall('join'), 'inner', [other, key, otherKey, options]);
+  join(...args: unknown[]): Dataset {
+    return this.#join(currentCall('join'), 'inner', args);
   }
 
-  leftJoin(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
-    return this.#join(currentCall('leftJoin'), 'left', [other, key, otherKey, options]);
+  leftJoin(...args: unknown[]): Dataset {
+    return this.#join(currentCall('leftJoin'), 'left', args);
   }
 
-  fullJoin(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
-    return this.#join(currentCall('fullJoin'), 'full', [other, key, otherKey, options]);
+  fullJoin(...args: unknown[]): Dataset {
+    return this.#join(currentCall('fullJoin'), 'full', args);
   }
 
-  semiJoin(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
-    return this.#join(currentCall('semiJoin'), 'semi', [other, key, otherKey, options]);
+  semiJoin(...args: unknown[]): Dataset {
+    return this.#join(currentCall('semiJoin'), 'semi', args);
   }
 
-  antiJoin(other: unknown, key: unknown, otherKey: unknown, options: unknown): Dataset {
-    return this.#join(currentCall('antiJoin'), 'anti', [other, key, otherKey, options]);
+  antiJoin(...args: unknown[]): Dataset {
+    return this.#join(currentCall('antiJoin'), 'anti', args);
   }
 
   lookup(
@@ -330,8 +340,9 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     otherKey: unknown,
     added: unknown,
     options?: unknown,
+    ...surplus: unknown[]
   ): Dataset {
-    const call = currentCall('lookup');
+    const call = checkedCall(this, 'lookup', surplus);
     const {
       required = false,
       asOf,
@@ -347,8 +358,14 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'attach', call, parent, columns: asLookupColumns(call, added) });
   }
 
-  merge(changes: unknown, key: unknown, changesKey: unknown, resolve?: unknown): Dataset {
-    const call = currentCall('merge');
+  merge(
+    changes: unknown,
+    key: unknown,
+    changesKey: unknown,
+    resolve?: unknown,
+    ...surplus: unknown[]
+  ): Dataset {
+    const call = checkedCall(this, 'merge', surplus);
     return new Dataset({
       ...this.#joinNode(call, 'full', [changes, key, changesKey], []),
       type: 'merge',
@@ -359,8 +376,8 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     });
   }
 
-  crossJoin(small: unknown): Dataset {
-    const call = currentCall('crossJoin');
+  crossJoin(small: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'crossJoin', surplus);
     const sides = { left: this.#node, other: Dataset.#nodeOf(call, small), keys: null };
     return new Dataset({ kind: 'join', call, type: 'inner', ...sides, strategy: 'broadcast' });
   }
@@ -370,8 +387,8 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'sort', call, parent: this.#node, order: asOrder(call, order) });
   }
 
-  limit(n: unknown): Dataset {
-    const call = currentCall('limit');
+  limit(n: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'limit', surplus);
     const parent = this.#node;
     if (parent.kind === 'sort' || parent.kind === 'limit')
       return new Dataset({ kind: 'limit', call, parent, n: asCount(call, n) });
@@ -383,8 +400,9 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   iterate(
     step: unknown,
     given?: Partial<Record<'times' | 'maxIterations' | 'changes', unknown>>,
+    ...surplus: unknown[]
   ): Dataset {
-    const call = currentCall('iterate');
+    const call = checkedCall(this, 'iterate', surplus);
     const stop = given ?? {};
     const isFixed = stop.maxIterations === undefined && stop.changes === undefined;
     const names = isFixed ? ['times'] : ['maxIterations', 'changes'];
@@ -402,8 +420,13 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     return new Dataset({ kind: 'loop', call, variable, initial, next, changes, rounds });
   }
 
-  write(format: unknown, options?: { readonly partitionBy?: unknown }): Outputs {
-    return new Outputs([asWrite(currentCall('write'), this.#node, format, options ?? {})]);
+  write(
+    format: unknown,
+    options?: { readonly partitionBy?: unknown },
+    ...surplus: unknown[]
+  ): Outputs {
+    const call = checkedCall(this, 'write', surplus);
+    return new Outputs([asWrite(call, this.#node, format, options ?? {})]);
   }
 
   /**
@@ -429,7 +452,7 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
     // A full join cannot be broadcast: no single task knows which of the broadcast rows have no
     // match in any task.
     const optionNames = type === 'full' ? [] : (['broadcast', 'where'] as const);
-    return new Dataset(this.#joinNode(call, type, completeJoinArguments(args), optionNames));
+    return new Dataset(this.#joinNode(call, type, asJoinArguments(call, args), optionNames));
   }
 
   #setOperation(call: MethodCall, type: 'semi' | 'anti', other: unknown): Dataset {
@@ -456,13 +479,6 @@ class Dataset implements Record<keyof TypedDataset<unknown>, unknown> {
   }
 }
 
-/** Repeats the key of a join if the second key is left out, so that the options come last. */
-function completeJoinArguments(args: unknown[]): unknown[] {
-  const [other, key, third, fourth] = args;
-  const hasOneKey = fourth === undefined && (third === undefined || isStruct(third));
-  return hasOneKey ? [other, key, key, third] : args;
-}
-
 class Grouped {
   readonly #group: {
     readonly parent: Node;
@@ -474,8 +490,8 @@ class Grouped {
     this.#group = { parent, key, groupOrders };
   }
 
-  aggregate(describe: unknown): Dataset {
-    const call = currentCall('aggregate');
+  aggregate(describe: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'aggregate', surplus);
     const columns = asAggregations(call, describe, this.#group.groupOrders.at(-1));
     // An aggregate without a key gives a row even for an empty input.
     const key = isEmptyKey(this.#group.key) ? null : this.#group.key;
@@ -487,18 +503,18 @@ class Grouped {
     return new Grouped(parent, key, [...groupOrders, asOrder(currentCall('sortBy'), order)]);
   }
 
-  flatMapGroups(f: unknown): Dataset {
-    const call = currentCall('flatMapGroups');
+  flatMapGroups(f: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'flatMapGroups', surplus);
     return this.#stream(call, { kind: 'function', f: asFunction(call, f) });
   }
 
-  limit(n: unknown): Dataset {
-    const call = this.#expectOrder(currentCall('limit'), 'limit(1)');
+  limit(n: unknown, ...surplus: unknown[]): Dataset {
+    const call = this.#expectOrder(checkedCall(this, 'limit', surplus), 'limit(1)');
     return this.#stream(call, { kind: 'limit', n: asCount(call, n) });
   }
 
-  window(describe: unknown): Dataset {
-    const call = currentCall('window');
+  window(describe: unknown, ...surplus: unknown[]): Dataset {
+    const call = checkedCall(this, 'window', surplus);
     const columns = asWindowColumns(call, describe, this.#group.groupOrders.at(-1));
     const needsOrder = Object.values(columns).some(
       (column) => column.kind !== 'aggregate' || column.frame.kind !== 'all',
@@ -523,6 +539,3 @@ class Grouped {
     );
   }
 }
-
-refuseSurplusArguments(Dataset.prototype);
-refuseSurplusArguments(Grouped.prototype);
