@@ -257,7 +257,6 @@ export { assert, unreachable } from './errors/assert.ts';
 export { causesOf } from './errors/causes.ts';
 export { describeThrown, describeValue, isRawJson, recordText } from './errors/describe.ts';
 export { errorCode, errorMessage, hasErrorCode } from './errors/error-code.ts';
-export { nullOnErrorCode, nullOnLispingError } from './errors/expected-errors.ts';
 export { type ErrorCode, ERRORS, isInfrastructureError, isVerdict } from './errors/codes.ts';
 export { isSystemError, toLispingError } from './errors/internal-error.ts';
 export {

@@ -5,7 +5,8 @@ import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { sha256Of } from '@lisping/runtime/bundle';
-import { LispingError, nullOnErrorCode } from '@lisping/core';
+import { LispingError } from '@lisping/core';
+import { nullOnErrorCode } from '@lisping/storage/io';
 import { exists, homeOf, type Hdfs } from '@lisping/storage/hdfs';
 import type { CacheEntry } from './streaming-job.ts';
 

@@ -1,6 +1,6 @@
 // Chooses how to submit a job, and collects the cluster's configuration. HTTP is tried first. If
 // the ResourceManager does not accept submissions, the `hadoop` command is the fallback.
-import { isLispingError, LispingError, nullOnLispingError } from '@lisping/core';
+import { isLispingError, LispingError } from '@lisping/core';
 import {
   assumedResourceManager,
   localConfiguration,
@@ -19,7 +19,7 @@ import {
   type Configuration,
   type HdfsOptions,
 } from '@lisping/storage/hdfs';
-import { assertNotViewFs } from '@lisping/storage/io';
+import { assertNotViewFs, nullOnLispingError } from '@lisping/storage/io';
 import type { YarnOptions } from '../yarn/failover.ts';
 import {
   fetchConfiguration,

@@ -9,7 +9,8 @@
 //
 // The time and the details change all the time on a busy cluster, so only a new reason is reported.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { nullOnLispingError, shellCommand } from '@lisping/core';
+import { shellCommand } from '@lisping/core';
+import { nullOnLispingError } from '@lisping/storage/io';
 import type { Application, ResourceManager } from '../yarn/resource-manager.ts';
 import type { Container } from './memory.ts';
 

@@ -1,6 +1,6 @@
 // Fetches a container's log. The NodeManager has it until log aggregation, and the history server
 // afterward. The NodeManager's redirect is then broken, so this module tries both servers itself.
-import { nullOnLispingError } from '@lisping/core';
+import { nullOnLispingError } from '@lisping/storage/io';
 import { request, type RestResponse, type Service } from './rest.ts';
 
 /** An error report is short and comes last, but the job may have printed a lot before it. */

@@ -4,7 +4,6 @@
 import {
   assert,
   isOutputFormat,
-  nullOnLispingError,
   outlineProgram,
   passAt,
   validRecordsOf,
@@ -22,7 +21,13 @@ import {
 } from '@lisping/core';
 import { firstRecords, visitRecords } from '@lisping/core/formats/first-records';
 import { isClockReplaced, observingImpureSources } from '@lisping/runtime/host';
-import { requestAll, runRangeReader, type FileRef, type FileSystem } from '@lisping/storage/io';
+import {
+  nullOnLispingError,
+  requestAll,
+  runRangeReader,
+  type FileRef,
+  type FileSystem,
+} from '@lisping/storage/io';
 import { ReadCache } from './read-cache.ts';
 
 export interface Program extends ProgramOutline {

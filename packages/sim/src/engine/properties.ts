@@ -8,7 +8,8 @@ import {
   type CheckResult,
   type PropertyName,
 } from '@lisping/sim/check';
-import { mainPassesOf, nullOnErrorCode, passAt, type CompiledProgram } from '@lisping/core';
+import { mainPassesOf, passAt, type CompiledProgram } from '@lisping/core';
+import { nullOnErrorCode } from '@lisping/storage/io';
 import { withoutEvaluationConditions } from '@lisping/runtime/host';
 import { DEFAULT_TASK_TIMEOUT_MS, type Check } from '@lisping/sim';
 import type { PreparedSimulation } from './prepare.ts';

@@ -49,6 +49,7 @@ export { escapeLiteralPaths } from './input/literal-paths.ts';
 export { parseWriteMode, type OverwriteOptions } from './load-rules/flags.ts';
 export { renameWithRetry, renameWithRetrySync } from './local/rename.ts';
 export { MEMORY, MemoryFileSystem } from './memory.ts';
+export { nullOnErrorCode, nullOnLispingError } from './expected-errors.ts';
 export { inParallel, requestAll } from './in-parallel.ts';
 export {
   findConsistently,

@@ -3,11 +3,12 @@
 // In HDFS, tasks write to a directory that the commit moves. S3 cannot move, so tasks upload to the
 // final keys, but leave the uploads pending, and write a receipt for each to HDFS. The client
 // completes the uploads at the commit (`storage/src/s3/staging.ts`).
-import { LispingError, nullOnLispingError, parseJson } from '@lisping/core';
+import { LispingError, parseJson } from '@lisping/core';
 import { parentOf } from '@lisping/storage/hdfs';
 import {
   directoryStaging,
   inParallel,
+  nullOnLispingError,
   readAll,
   splitOrigin,
   type FileRef,

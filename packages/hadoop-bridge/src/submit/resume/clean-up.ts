@@ -1,7 +1,13 @@
 // Deletes what a run leaves in HDFS: when the run ends, when a new run replaces it, or when it has
 // been abandoned.
-import { isLispingError, nullOnLispingError } from '@lisping/core';
-import { childOf, deleteReceipt, inParallel, type FileSystem } from '@lisping/storage/io';
+import { isLispingError } from '@lisping/core';
+import {
+  childOf,
+  deleteReceipt,
+  inParallel,
+  nullOnLispingError,
+  type FileSystem,
+} from '@lisping/storage/io';
 import type { Context } from '../context.ts';
 import { RunLog } from './run-log.ts';
 import { Workspace } from './workspace.ts';

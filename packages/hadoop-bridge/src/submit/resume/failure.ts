@@ -1,7 +1,7 @@
 // Decides what becomes of a failed run: it is kept, so that the same command resumes it, or it is
 // deleted.
-import { isLispingError, nullOnLispingError, shellQuote, type ErrorCode } from '@lisping/core';
-import { splitOrigin } from '@lisping/storage/io';
+import { isLispingError, shellQuote, type ErrorCode } from '@lisping/core';
+import { nullOnLispingError, splitOrigin } from '@lisping/storage/io';
 import type { Context } from '../context.ts';
 import { endRun, RETENTION_DAYS } from './clean-up.ts';
 import type { Run } from './open-run.ts';

@@ -21,19 +21,14 @@
 // a client that dies while it submits can leave an application that the log lacks, whose output is
 // never used.
 import { randomBytes } from 'node:crypto';
-import {
-  assert,
-  compareStrings,
-  LispingError,
-  nullOnLispingError,
-  withoutAllowances,
-} from '@lisping/core';
+import { assert, compareStrings, LispingError, withoutAllowances } from '@lisping/core';
 import type { CommitResult, PassPlan } from '@lisping/runtime/driver';
 import type { EvaluationConditions } from '@lisping/runtime/host';
 import {
   childOf,
   contentOf,
   inParallel,
+  nullOnLispingError,
   readRecord,
   type CommitRecord,
   type FileRef,

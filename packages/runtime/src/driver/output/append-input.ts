@@ -4,10 +4,11 @@
 // have changed. A program may read the table that it appends to, or look values up in one that
 // grows. So a table counts only if it is where the new rows come from (`selectComparedTables`).
 import { posix } from 'node:path';
-import { nullOnErrorCode, splitPathList, type ErrorCode } from '@lisping/core';
+import { splitPathList, type ErrorCode } from '@lisping/core';
 import {
   checksumOf,
   contains,
+  nullOnErrorCode,
   requestAll,
   type FileRef,
   type FileSystem,

@@ -1,5 +1,5 @@
 // Helpers that treat a missing HDFS path as a result instead of an error.
-import { nullOnErrorCode } from '@lisping/core';
+import { nullOnErrorCode } from '@lisping/storage/io';
 import type { FileStatus, Hdfs } from './hdfs.ts';
 
 export async function exists(hdfs: Hdfs, path: string): Promise<boolean> {

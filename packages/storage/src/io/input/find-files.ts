@@ -12,10 +12,10 @@ import {
   errorCode,
   isLispingError,
   LispingError,
-  nullOnLispingError,
   splitPathList,
   type InputFile,
 } from '@lisping/core';
+import { nullOnLispingError } from '../expected-errors.ts';
 import type { LockOptions } from '../commit/lock.ts';
 import { retryAfterCommits, waitForCommit } from '../commit/recovery.ts';
 import { isDesktopFile } from '../desktop-files.ts';

@@ -1,6 +1,6 @@
 // Recognizes the inputs that name a Delta Lake or Iceberg table. It reads no metadata, so a run
 // without tables need not load the code that does.
-import { nullOnErrorCode } from '@lisping/core';
+import { nullOnErrorCode } from '../expected-errors.ts';
 import { isDesktopFile } from '../desktop-files.ts';
 import type { Listing } from '../file-system.ts';
 import { childOf, isTableName, normalizeLocation } from '../location.ts';

@@ -1,13 +1,8 @@
 // Compares one output of a load with the files of its table. `@lisping/core/formats/fit` does the
 // comparison for each format. This module chooses the files to compare, and builds the errors.
 import { posix } from 'node:path';
-import {
-  compareStrings,
-  LispingError,
-  nullOnErrorCode,
-  shorten,
-  type FileSchema,
-} from '@lisping/core';
+import { compareStrings, LispingError, shorten, type FileSchema } from '@lisping/core';
+import { nullOnErrorCode } from '../expected-errors.ts';
 import type { Fate, Fit, Misfit } from '@lisping/core/formats/fit';
 import { runRangeReader, type FileRef, type FileSystem } from '../file-system.ts';
 import { requestAll } from '../in-parallel.ts';

@@ -1,6 +1,7 @@
 // Refuses directories whose files may not match the table's committed rows: tables with their own
 // transaction log, such as Delta Lake, and tables in the middle of a commit.
-import { LispingError, nullOnErrorCode } from '@lisping/core';
+import { LispingError } from '@lisping/core';
+import { nullOnErrorCode } from '../expected-errors.ts';
 import type { FileSystem, Listing } from '../file-system.ts';
 import { ancestorsOf } from '../identity.ts';
 import { inParallel } from '../in-parallel.ts';

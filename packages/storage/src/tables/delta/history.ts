@@ -1,6 +1,6 @@
 // Reads the past versions of a Delta Lake table from the commits in its log.
-import { LispingError, nullOnErrorCode } from '@lisping/core';
-import { requestAll } from '@lisping/storage/io';
+import { LispingError } from '@lisping/core';
+import { nullOnErrorCode, requestAll } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { sumIfKnown } from '../changes.ts';
 import { notAppendedError } from '../errors.ts';

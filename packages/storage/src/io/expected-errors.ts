@@ -1,7 +1,5 @@
 // Turns the errors that a caller expects into a null result. Any other error is still thrown.
-import type { ErrorCode } from './codes.ts';
-import { errorCode } from './error-code.ts';
-import { isLispingError } from './lisping-error.ts';
+import { errorCode, isLispingError, type ErrorCode } from '@lisping/core';
 
 /**
  * Returns the result of `operation`, or null if it fails with one of `codes`.
