@@ -170,22 +170,25 @@ export function asSelector(call: MethodCall, selector: unknown): Selector {
 }
 
 export function asOrder(call: MethodCall, order: readonly unknown[]): Order {
-  const columns = order.map((part): SortColumn => {
-    const column = unwrapSortKey(part);
-    const wrapper = isDescending(part) ? 'desc' : 'nullsLast';
-    const expected = `a column in ${wrapper}(), or \`(row) => ${wrapper}(...)\``;
-    const isNested = isDescending(column) || isNullsLast(column);
-    expectArgument(
-      call,
-      !isNested,
-      'only one desc() or nullsLast(), which both put nulls last',
-      part,
-    );
-    expectArgument(call, Object.is(column, part) || typeof column === 'string', expected, column);
-    const selector = asSelector(call, column);
-    return { selector, isDescending: isDescending(part), isNullsLast: isNullsLast(part) };
-  });
-  return { call, columns };
+  return { call, columns: order.map((part) => asSortColumn(call, part)) };
+}
+
+/** Checks one argument of `sortBy`: a selector, or a column in `desc()` or `nullsLast()`. */
+function asSortColumn(call: MethodCall, part: unknown): SortColumn {
+  if (!isDescending(part) && !isNullsLast(part))
+    return { selector: asSelector(call, part), isDescending: false };
+  const column = unwrapSortKey(part);
+  const isNested = isDescending(column) || isNullsLast(column);
+  expectArgument(
+    call,
+    !isNested,
+    'only one desc() or nullsLast(), which both put nulls last',
+    part,
+  );
+  const wrapper = isDescending(part) ? 'desc' : 'nullsLast';
+  const expected = `a column in ${wrapper}(), or \`(row) => ${wrapper}(...)\``;
+  expectArgument(call, typeof column === 'string', expected, column);
+  return { selector: column, isDescending: isDescending(part), isNullsLast: isNullsLast(part) };
 }
 
 export function asGroupKey(call: MethodCall, given: readonly unknown[]): GroupKey {
@@ -230,8 +233,8 @@ export function asJoinOptions(
   expectArgument(call, !namesType, expected, options);
   const { broadcast = null, where } = asOptions(call, options, names);
   const test = where === undefined ? undefined : asFunction(call, where, 'a function in where');
-  if (broadcast === null)
-    return { strategy: names.includes('broadcast') ? 'auto' : 'shuffle', where: test };
+  const canBroadcast = names.includes('broadcast');
+  if (broadcast === null) return { strategy: canBroadcast ? 'auto' : 'shuffle', where: test };
   expectArgument(call, typeof broadcast === 'boolean', 'a boolean in broadcast', broadcast);
   return { strategy: broadcast ? 'broadcast' : 'shuffle', where: test };
 }
