@@ -15,6 +15,7 @@ import {
   countPartitions,
   inputsOf,
   OutputSizer,
+  SPREAD_REDUCES_MIN,
   reducesOf,
   resolveInputs,
   summarizeScan,
@@ -55,7 +56,11 @@ export async function explainJob(
   enterTimeZone(options.settings.env);
   const { outline, locator, warnings, inputs } = await evaluateOutline(path, options, io);
   const { passes } = outline;
-  const parts = predictParts(outline, inputs, options);
+  const sizer = new OutputSizer({
+    inputs: inputs ?? { files: new Map() },
+    settings: options.settings,
+  });
+  const parts = predictParts(outline, sizer, inputs, options);
   const locateSite = createSiteLocator(locator);
   const explanation: Explanation = {
     job: outline.facts.name,
@@ -63,6 +68,7 @@ export async function explainJob(
     passes: passes.map((pass) => ({
       ...explainPass(visiblePass(pass), parts.get(pass.index) ?? null, locateSite),
       mayBroadcast: mayBroadcast(outline, pass),
+      maySpread: isOptimized(outline) && maySpread(pass, sizer),
     })),
     loops: passes.flatMap(({ index: last, loops = [] }) =>
       loops.map(({ site, ...loop }) => ({ ...loop, last, where: locateSite(site) })),
@@ -145,12 +151,12 @@ async function findInputs(
  */
 function predictParts(
   program: ProgramOutline,
+  sizer: OutputSizer,
   inputs: ResolvedInputs | null,
   { settings }: Explain,
 ): Map<number, number | null> {
   const { reduces, parts } = settings;
   assertPartsApply(program, settings);
-  const sizer = new OutputSizer({ inputs: inputs ?? { files: new Map() }, settings });
   const reduceTasks = reducesOf(program.passes, reduces);
   const predict = (pass: PassOutline): number | null => {
     const isSized = pass.reduces === null && pass.independentOfSplits;
@@ -175,11 +181,16 @@ function mayBroadcast(program: ProgramOutline, { join }: PassOutline): boolean {
   return join !== undefined && isOptimized(program);
 }
 
+/** Only a run finds the hot keys, and only a run knows the tasks of an intermediate pass. */
+function maySpread(pass: PassOutline, sizer: OutputSizer): boolean {
+  return pass.sample?.role === 'join-sample' && sizer.partsOf(pass) >= SPREAD_REDUCES_MIN;
+}
+
 function explainPass(
   pass: PassOutline,
   parts: number | null,
   locateSite: (site: string) => SourceRef | undefined,
-): Omit<ExplainedPass, 'mayBroadcast'> {
+): Omit<ExplainedPass, 'mayBroadcast' | 'maySpread'> {
   const { index, name, inputs, destination, operators, sideFiles } = pass;
   const located = ({ text, side, site, needsAllColumns: cause }: OperatorRef) => ({
     text,
@@ -198,7 +209,7 @@ function explainPass(
     })),
     sideInputs: Object.values(sideFiles),
     reduce: operators?.reduce.map(located) ?? reducing,
-    maySample: pass.sample !== undefined,
+    maySample: pass.sample?.role === 'sample',
     output:
       destination.kind === 'output'
         ? { directory: destination.directory, format: operators?.format ?? null, parts }

@@ -50,6 +50,8 @@ export interface ExplainedPass {
    * The shuffle is a join that becomes a broadcast if one of its datasets turns out to be small.
    */
   readonly mayBroadcast: boolean;
+  /** The shuffle is a join with enough reduce tasks to sample its keys, and spread the hot ones. */
+  readonly maySpread: boolean;
   /** The shuffle is a sort that samples its keys first if the output has several parts. */
   readonly maySample: boolean;
   /** Null for an intermediate pass. `parts` is null if it depends on the input. */
@@ -210,7 +212,7 @@ function listReaders(passes: readonly ExplainedPass[]): Map<number | undefined, 
 
 /** Returns the lines of a pass: one per input, one for the shuffle, and one for its readers. */
 function edgesOf(
-  { index, inputs, reduce, mayBroadcast, maySample, output }: ExplainedPass,
+  { index, inputs, reduce, mayBroadcast, maySample, maySpread, output }: ExplainedPass,
   readers: readonly number[],
   loops: Explanation['loops'],
 ): [edge: string, items: string[]][] {
@@ -224,8 +226,11 @@ function edgesOf(
       return ['├─ ', [...source, ...operators.map(describe)]];
     })
     .filter(([, items]) => items.length > 0);
-  const shuffle = maySample ? 'shuffle, after a sample if there are several parts' : 'shuffle';
-  const exchange = mayBroadcast ? 'shuffle, or broadcast if a side is small' : shuffle;
+  const exchange = [
+    maySpread ? 'shuffle that spreads any hot keys' : 'shuffle',
+    ...(maySample ? ['after a sample if there are several parts'] : []),
+    ...(mayBroadcast ? ['or broadcast if a side is small'] : []),
+  ].join(', ');
   if (reduce.length > 0) edges.push(['╞═ ', [exchange, ...reduce.map(describe)]]);
   const testsLoop = loops.some(({ changes }) => changes === index);
   const unreadTarget = testsLoop ? 'the test of the loop' : 'the check of the expectations';

@@ -67,6 +67,7 @@ export {
 export {
   type CountedBroadcast,
   doesMainWork,
+  isSample,
   type OperatorRef,
   type Origin,
   type PartitionColumn,
@@ -111,6 +112,7 @@ export {
   listZoneRules,
   zoneRulesCounterOf,
   lacksKeyType,
+  LOAD_UNIT,
   type Counters,
   createAllows,
   instructionsIn,
@@ -122,6 +124,7 @@ export {
   type Statistic,
   statisticsOf,
   type TaskInstructions,
+  type KeySample,
   type TrialQuota,
   type ColumnSet,
   warningKindOf,

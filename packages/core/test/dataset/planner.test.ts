@@ -171,7 +171,7 @@ test.each<[string, Program, string[]]>([
   ['groups', t.groupBy('k').aggregate((a) => ({ n: a.count() })), ['store', 'final-shuffle']],
   ['a total', counted(t), []],
   ['streamed groups', t.groupBy('k').sortBy('n').limit(1), []],
-  ['a shuffle join', t.join(u, 'k', 'k', SHUFFLE), []],
+  ['a shuffle join', t.join(u, 'k', 'k', SHUFFLE), ['join-sample']],
   ['a sort', t.sortBy('k'), ['sample']],
   ['a limit', t.sortBy('k').limit(1), []],
 ])('an output with %s has the passes that its number of parts may need', (_, program, roles) => {

@@ -508,7 +508,7 @@ const cases = fc.record({
   layout: layouts,
   /** The format of the table that the first step reads. */
   first: fc.constantFrom('parquet', 'parquet', 'csv'),
-  reduces: fc.constantFrom(undefined, 2, 3),
+  reduces: fc.constantFrom(undefined, 2, 3, 8),
   parts: fc.constantFrom(undefined, undefined, 2),
   fixedTableBytes: fc.constantFrom(1e6, 6000, 3000, 1500),
   engine: engines,
@@ -600,8 +600,10 @@ function runsOf({ steps, sinks, first, layout, tables: given, engine, ...sizes }
   // The size of a split is the user's choice, and decides whether a written join needs one more
   // shuffle.
   const onlyPruning = { optimize: true, splitBytes: engine.splitBytes };
+  // With 8 reduce tasks, even these few rows then have hot keys.
+  const hotKeyMinimums = { inputBytes: 0, rows: 1 };
   return [{}, onlyPruning, { ...engine, optimize: true }].map(
-    (each) => () => runInMemory(program, inputs, { ...each, ...sizes }),
+    (each) => () => runInMemory(program, inputs, { ...each, ...sizes, hotKeyMinimums }),
   );
 }
 
@@ -777,6 +779,7 @@ describe('OPERATORS', () => {
       'joinKeys',
       'runtimeFilter',
       'copy',
+      'joinSample',
       'byteOrder',
     ];
     expect(missing(Object.keys(PARENT_USES), [...nodes.map(({ kind }) => kind), ...later])).toEqual(

@@ -6,7 +6,7 @@
 // passes. Hadoop's uber mode would save less than half of that cost, so Lisping follows Hive's
 // local mode. Later passes need not know where a pass has run. But the user's functions then run on
 // the client, and a small input does not guarantee that a pass has little work.
-import { assert, isLispingError, LispingError, withMemoryRemedy } from '@lisping/core';
+import { assert, isLispingError, LispingError, splitLength, withMemoryRemedy } from '@lisping/core';
 import { CallerWatch, type Engine, type PassPlan } from '@lisping/runtime/driver';
 import { childOf, DEFAULT_NAMING, inParallel, type FileSystem } from '@lisping/storage/io';
 import { storePart, type PartDestination } from '../streaming/store-part.ts';
@@ -29,16 +29,17 @@ interface ClientOptions extends PartPlacement, Pick<TaskMemory, 'containers'> {
  * Returns true if the pass should run on the client: it is a dataset pass that reads at most
  * `localBytes`. The first pass always runs on YARN, so that a run on a small sample still tests the
  * cluster. So does a tentative pass, which tries to divide a large CSV file at offsets that may lie
- * within quoted fields.
+ * within quoted fields. The sample of a join counts only with the ranges that it reads.
  */
-export function belongsOnClient(
-  { step, kind, files, sideFiles, isTentative }: PassPlan,
-  localBytes: number,
-): boolean {
-  const bytes = [...files, ...Object.values(sideFiles)].reduce((sum, { size }) => sum + size, 0);
-  return (
-    step > 0 && kind === 'dataset' && isTentative !== true && localBytes > 0 && bytes <= localBytes
-  );
+export function belongsOnClient(plan: PassPlan, localBytes: number): boolean {
+  const { step, kind, role, files, splits, sideFiles, isTentative } = plan;
+  const sideBytes = Object.values(sideFiles).reduce((sum, { size }) => sum + size, 0);
+  const bytes = files.reduce((sum, { size }) => sum + size, sideBytes);
+  if (kind !== 'dataset' || localBytes === 0) return false;
+  // If the files are large, the join itself will test the cluster.
+  if (role === 'join-sample' && (step > 0 || bytes > localBytes))
+    return splits.reduce((sum, split) => sum + splitLength(split), sideBytes) <= localBytes;
+  return step > 0 && isTentative !== true && bytes <= localBytes;
 }
 
 export class ClientPasses implements ClientRunner {

@@ -44,6 +44,7 @@ export { countPartitions, type InputPartitions } from './inputs/skipped-partitio
 export { LocalCopies } from './inputs/local-copies.ts';
 export type { JoinSummary } from './planning/joins/chooser.ts';
 export type { EndsLoop } from './planning/loops.ts';
+export { SPREAD_REDUCES_MIN } from './planning/joins/hot-keys.ts';
 export { stepsMax } from './planning/pass-cursor.ts';
 export { isSource, reducesOf } from './planning/plan.ts';
 export { assertFewEnoughSegments, bytesOf } from './planning/splits.ts';

@@ -193,6 +193,7 @@ describe('with the host limit', () => {
     expect(plans.map(({ role, tableBytes = 0 }) => `${role} ${tableBytes / MIB}`)).toEqual([
       'trial 0',
       'filter 0',
+      'join-sample 0',
       'main 3',
       'main 0',
     ]);
@@ -273,7 +274,8 @@ describe('with the host limit', () => {
   test('the output of every trial is deleted', async () => {
     const reports = { other: { tableMib: 51 }, left: { tableMib: 1 } };
     expect((await run(counted(inner), { a: 100, b: 10 }, { reports })).deleted).toEqual([0, 1]);
-    expect((await run(counted(left), small)).deleted).toEqual([0, 1]);
+    // The abandoned trial, the sample of the join's keys, and the join's own output.
+    expect((await run(counted(left), small)).deleted).toEqual([0, 1, 2]);
   });
 
   test('an engine can end the run in a trial', async () => {

@@ -16,6 +16,7 @@ import { parentsOf } from './traverse.ts';
 /** Returns the method and its main arguments, such as `sortBy day`. */
 export function describeNode(node: Node): string {
   if (node.kind === 'sample') return `sample for sortBy ${describeOrder(node.order)}`;
+  if (node.kind === 'joinSample') return `sample for ${nameOfJoin(node)}`;
   if (node.kind === 'findings') return 'test rows';
   if (node.kind === 'verdict') return `verdict on ${describeSubject(node)}`;
   return `${node.call.method} ${describeArguments(node)}`.trimEnd();
@@ -63,6 +64,7 @@ function describeArguments(node: Node): string {
     case 'trial':
     case 'exactTrial':
     case 'joinKeys':
+    case 'joinSample':
     case 'runtimeFilter':
       return describeJoin(node, { isBroadcast: false });
     case 'broadcastJoin':

@@ -74,6 +74,7 @@ export type ShuffleNode =
   | SampleNode
   | ExactTrialNode
   | JoinKeysNode
+  | JoinSampleNode
   | ByteOrderNode;
 
 interface BaseNode<Kind extends string> {
@@ -423,6 +424,9 @@ export interface TrialNode extends BaseNode<'trial'>, Join {
  * order, or none if their total size exceeds the quota.
  */
 export interface ExactTrialNode extends BaseNode<'exactTrial'>, Join {}
+
+/** Samples the keys of both sides of a shuffle join, and lists those that are hot. */
+interface JoinSampleNode extends BaseNode<'joinSample'>, Join {}
 
 /** Builds a Bloom filter from the keys of one side of a join. */
 export interface JoinKeysNode extends BaseNode<'joinKeys'>, Join {}

@@ -99,6 +99,7 @@ export const PARENT_USES: { readonly [K in Node['kind']]: (node: NodeByKind[K]) 
   trial: () => [],
   exactTrial: () => [],
   joinKeys: () => [],
+  joinSample: () => [],
   runtimeFilter: () => [],
   copy: () => [],
   byteOrder: () => [],

@@ -193,6 +193,7 @@ export class Projections {
       case 'trial':
       case 'exactTrial':
       case 'joinKeys':
+      case 'joinSample':
       case 'runtimeFilter':
       case 'copy':
       case 'byteOrder':

@@ -61,6 +61,7 @@ const SHUFFLES: Readonly<Record<ShuffleNode['kind'], ShuffleProperties>> = {
   sample: { groups: null, hasOneReduce: true, isListed: false },
   exactTrial: { groups: null, hasOneReduce: true, isListed: false },
   joinKeys: { groups: null, hasOneReduce: true, isListed: false },
+  joinSample: { groups: null, hasOneReduce: true, isListed: false },
   byteOrder: { groups: null, hasOneReduce: false, isListed: false },
 };
 

@@ -56,6 +56,7 @@ function mapParents(node: Node, replace: (parent: Node) => Node): Node {
     case 'trial':
     case 'exactTrial':
     case 'joinKeys':
+    case 'joinSample':
     case 'runtimeFilter':
       return { ...node, left: replace(node.left), other: replace(node.other) };
     case 'loop':

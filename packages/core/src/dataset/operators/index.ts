@@ -9,6 +9,7 @@ import { findings, verdict } from './expectations.ts';
 import { aggregate } from './folds.ts';
 import { createGrouping, ONE_GROUP } from './grouping.ts';
 import { broadcastJoin } from './joins/broadcast.ts';
+import { sampleJoinKeys } from './joins/hot-keys.ts';
 import { joinKeys, runtimeFilter } from './joins/runtime-filter.ts';
 import { shuffleJoin } from './joins/shuffle.ts';
 import { exactTrial, trial } from './joins/trial.ts';
@@ -103,7 +104,9 @@ export function createShuffle(
     }
     case 'join':
       if (node.isSetOperation) return setOperation(operator, codec, node);
-      return shuffleJoin(operator, node);
+      return shuffleJoin(operator, node, mayReorder);
+    case 'joinSample':
+      return sampleJoinKeys(operator, node);
     case 'exactTrial':
       return exactTrial(operator, node);
     case 'joinKeys':

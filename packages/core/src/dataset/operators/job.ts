@@ -218,14 +218,17 @@ class JobBuilder {
     const mayReorder = isOptimized && registry === undefined && this.#pass.output === null;
     const shuffle = createShuffle(node, this.#createOperator, codec, { mayReorder });
     assert(shuffle.mapSides.length === inputs.length, 'a shuffle has a map side for each parent');
-    let partOf = hashPartOf; // a map task of a total sort replaces it with its own ranges
+    // A map task of a total sort replaces it with its own ranges.
+    let partOf = (key: ByteWriter, parts: number): number =>
+      shuffle.partOf?.(key, parts) ?? hashPartOf(key, parts);
     const mappers = shuffle.mapSides.flatMap(({ open, encodes }, parent) =>
       (inputs[parent] ?? []).map((branch) => {
         const { steps, projection } = fuseLastCopy(branch.steps, encodes);
         return this.#mapper({ ...branch, steps }, (emit, context) => {
-          if (sample !== null)
+          if (sample !== null && node.kind === 'totalSort')
             partOf = createRangePartitioner(() => this.#tasks.readAll(sample, context));
-          const task = this.#tasks.create(node.call, context);
+          const hasSample = sample !== null && this.#tasks.hasOutput(sample, context);
+          const task = this.#tasks.create(node.call, context, { side: hasSample ? sample : null });
           const auditor = groupsOf(node) !== null ? this.#options.registry?.auditor : undefined;
           const push = auditor
             ? reportingRows(auditor, (to) => open(to, task, projection), emit)

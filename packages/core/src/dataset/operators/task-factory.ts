@@ -1,7 +1,6 @@
 // Implements `Task`, through which an operator reaches the engine, the host and the outputs of
 // earlier passes.
 import {
-  assert,
   blockOf,
   counterOf,
   instructionsOf,
@@ -68,8 +67,7 @@ export class TaskFactory {
       warn: context.warn,
       codec: this.#options.codec,
       readSide: (visit) => {
-        assert(side !== undefined && side !== null, 'a step that reads a pass has a side');
-        this.#read(side, context, visit);
+        if (side !== undefined && side !== null) this.#read(side, context, visit);
       },
       offerTests,
       rows,
@@ -123,6 +121,11 @@ export class TaskFactory {
           visit(reader.read(block, start), block, start);
       }
     }
+  }
+
+  /** Returns false if the driver has not run an auxiliary pass, or has discarded its output. */
+  hasOutput(pass: Pass, context: Context): boolean {
+    return context.hasFile?.(sideFileOfPart(this.#options.sideFileOf(pass), 0)) === true;
   }
 
   readAll(pass: Pass, context: Context): unknown[] {

@@ -4,6 +4,7 @@
 import type {
   Block,
   AnyCombine,
+  ByteWriter,
   ColumnTest,
   Context,
   Encoded,
@@ -36,7 +37,7 @@ export interface Task {
   readonly codec: RowCodec;
   /**
    * Visits, in order, the rows that an earlier pass has stored for this step, such as a join's
-   * broadcast side.
+   * broadcast side. A shuffle gets its sample, which has no rows if that pass has not run.
    */
   readonly readSide: (visit: VisitRow) => void;
   /**
@@ -129,6 +130,8 @@ export interface Shuffle {
   readonly hasRowsInKeys?: true;
   /** The reduce side pushes rows that are still encoded, so no step may follow the shuffle. */
   readonly givesEncodedRows?: true;
+  /** Returns the reduce task of a key, or undefined to leave that to the key's hash. */
+  readonly partOf?: (key: ByteWriter, parts: number) => number | undefined;
   /** Opens the reduce side in a task. */
   readonly openReduce: (push: Push, task: Task) => Reduce;
   /** Formats an encoded key for messages to the user. */

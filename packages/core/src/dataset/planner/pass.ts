@@ -48,8 +48,8 @@ export interface ShufflePass extends BasePass {
   /** The steps in the reduce tasks, after the shuffle. */
   readonly steps: readonly FusedStep[];
   /**
-   * For a total sort: the auxiliary pass that samples the keys, from which the range of each part
-   * is chosen.
+   * The auxiliary pass that samples the keys. A total sort chooses the range of each part from it,
+   * and a join finds its hot keys.
    */
   readonly sample: Pass | null;
   /**
@@ -166,7 +166,7 @@ export function auxiliaryPassesOf(main: Pass): AuxiliaryPass[] {
   const withRole = (role: PassRole, pass: Pass | null | undefined): AuxiliaryPass[] =>
     pass ? [{ pass, role, main }] : [];
   return [
-    ...withRole('sample', sample),
+    ...withRole(mainNodeOf(main)?.kind === 'join' ? 'join-sample' : 'sample', sample),
     ...withRole('trial', join?.trial),
     ...withRole('trial', join?.fixed?.exactTrial),
     ...withRole('merge', join?.merge),

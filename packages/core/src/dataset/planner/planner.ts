@@ -196,7 +196,8 @@ class Planner {
       const branches = yield* this.#branches(parent, shuffle);
       inputs.push(branches.map((branch) => asInputOf(shuffle, at, branch)));
     }
-    const sample = shuffle.kind === 'totalSort' ? yield* this.#samplePass(shuffle) : null;
+    const sample =
+      shuffle.kind === 'totalSort' ? yield* this.#samplePass(shuffle) : joinSample(shuffle, inputs);
     const fused = yield* this.#fuseAll(steps);
     return { ...shufflePass(shuffle, inputs), steps: fused, sample };
   }
@@ -223,9 +224,14 @@ class Planner {
     const other = yield* this.#branches(join.other, join);
     const fixedShare = this.#fixedShares.get(join);
     const { passes, shuffled, broadcast } = planAlternatives(join, { left, other }, fixedShare);
+    // The sample sees the rows before any Bloom filter, since only some hosts may use one.
+    const unfiltered = [left, other].map((branches, at) =>
+      branches.map((branch) => asInputOf(join, at, branch)),
+    );
+    const sample = joinSample(join, unfiltered);
     const fused = yield* this.#fuseAll(steps);
     return {
-      pass: { ...shufflePass(join, shuffled), steps: fused, join: passes },
+      pass: { ...shufflePass(join, shuffled), steps: fused, sample, join: passes },
       broadcast: broadcast.map((branch) => withSteps(branch, fused)),
     };
   }
@@ -421,6 +427,17 @@ class Planner {
     if (!isKnown) this.#counted.set(node.call, [...counted, node]);
     return isKnown;
   }
+}
+
+/**
+ * Returns the pass that finds the hot keys among the `inputs` of a join, or null for any other
+ * shuffle. A merge needs all changes of a key in one task, and a set operation has no hot keys,
+ * since its map tasks combine equal rows.
+ */
+function joinSample(shuffle: ShuffleNode, inputs: ShufflePass['inputs']): Pass | null {
+  if (shuffle.kind !== 'join' || shuffle.type === 'merge' || shuffle.isSetOperation) return null;
+  const branches = inputs.map((ofSide) => ofSide.map(repeated));
+  return shufflePass({ ...shuffle, kind: 'joinSample' }, branches);
 }
 
 /** Returns true if running both nodes of one call would increment the same counters twice. */

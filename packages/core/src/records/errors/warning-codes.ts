@@ -290,6 +290,11 @@ export const WARNINGS = {
     summary: 'sortValues sorted the numbers in strings of JSON as text',
     hint: 'Emit the array or object itself, without JSON.stringify(), and set `value: json()`. Its numbers then sort by value, so put the fields to sort by first.',
   },
+  LISPING_W_SKEW: {
+    severity: 'note',
+    summary: 'One task has got most rows of a pass, since one key is very frequent',
+    hint: 'One task handles all rows of a group. Filter that key out, add a column such as the day to the key, or use aggregate(), which does most of its work before the shuffle.',
+  },
   LISPING_W_SORT_IGNORED: {
     severity: 'doubt',
     summary: 'Nothing uses the order of a sortBy()',

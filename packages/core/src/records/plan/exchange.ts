@@ -53,6 +53,8 @@ export interface TaskInstructions {
   readonly quota?: TrialQuota | undefined;
   /** For the pass that samples the keys of a sort: the size of the sample. */
   readonly sampleSize?: SampleSize | undefined;
+  /** For the pass that samples the keys of a join. */
+  readonly keySample?: KeySample | undefined;
   /** For a pass that writes to a Delta Lake or Iceberg table: the layout of the table's files. */
   readonly target?: TableTarget | undefined;
   /**
@@ -89,6 +91,16 @@ export interface ColumnSet {
   readonly isComplement: boolean;
 }
 
+/** How the sample of a join finds the hot keys. */
+export interface KeySample {
+  /** The number of reduce tasks of the join. */
+  readonly reduces: number;
+  /** Each map task counts only this many of its first rows, or all if it is null. */
+  readonly rowsPerTask: number | null;
+  /** A key with fewer rows in the sample is not hot. */
+  readonly hotRowsMin: number;
+}
+
 /** The limits for one map task of a trial, in bytes of a broadcast table. */
 export interface TrialQuota {
   /** The most that the task may collect. */
@@ -102,6 +114,7 @@ const SEARCHED = 'lisping.searched';
 const UPDATED = 'lisping.updated';
 const QUOTA = 'lisping.quota';
 const SAMPLE = 'lisping.sample';
+const KEY_SAMPLE = 'lisping.key_sample';
 const TARGET = 'lisping.target';
 const REWRITTEN = 'lisping.rewritten';
 const UPDATE = 'lisping.update';
@@ -128,6 +141,7 @@ export function withInstructions(
     updatedInput,
     quota,
     sampleSize,
+    keySample,
     target,
     rewrittenInputs = [],
     isUpdate,
@@ -146,6 +160,7 @@ export function withInstructions(
     ...(searchedInput !== undefined && { [SEARCHED]: searchedInput }),
     ...(updatedInput !== undefined && { [UPDATED]: updatedInput }),
     ...(sampleSize !== undefined && { [SAMPLE]: JSON.stringify(sampleSize) }),
+    ...(keySample !== undefined && { [KEY_SAMPLE]: JSON.stringify(keySample) }),
     ...(quota !== undefined && { [QUOTA]: JSON.stringify(quota) }),
     ...(target !== undefined && { [TARGET]: JSON.stringify(target) }),
     ...(rewrittenInputs.length > 0 && { [REWRITTEN]: rewrittenInputs.join() }),
@@ -189,6 +204,7 @@ export function instructionsOf(context: {
     // `withInstructions` has written these values.
     quota: decode(QUOTA, (text) => JSON.parse(text) as TrialQuota),
     sampleSize: decode(SAMPLE, (text) => JSON.parse(text) as SampleSize),
+    keySample: decode(KEY_SAMPLE, (text) => JSON.parse(text) as KeySample),
     target: decode(TARGET, (text) => JSON.parse(text) as TableTarget),
     rewrittenInputs: decode(REWRITTEN, (text) => text.split(',').map(Number)),
     isUpdate: decode(UPDATE, Boolean),
@@ -243,6 +259,9 @@ const PRIVATE_COUNTERS = {
   skippedRecords: 'lisping.skipped_records',
   /** The memory that the output rows of the pass would take in a broadcast table. */
   tableBytes: 'lisping.table_bytes',
+  /** Sums over the reduce tasks, of the squares and the cubes of their input in `LOAD_UNIT`s. */
+  loadSquares: 'lisping.load_squares',
+  loadCubes: 'lisping.load_cubes',
   /** The tasks of a trial that have stopped at their quota. */
   stoppedTasks: 'lisping.stopped_tasks',
   /**
@@ -261,6 +280,9 @@ const PRIVATE_COUNTERS = {
   /** The map tasks that have read `context.input` on CSV files whose header defines the columns. */
   tasksReadingFileName: 'lisping.reads_file_name',
 } as const;
+
+/** In records. A smaller reduce task reports no load, and the cube of a huge one stays exact. */
+export const LOAD_UNIT = 50_000;
 
 export type Statistic = keyof typeof PUBLIC_COUNTERS | keyof typeof PRIVATE_COUNTERS;
 

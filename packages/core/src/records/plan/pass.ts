@@ -10,12 +10,21 @@ import type { FinalShuffle } from './output-parts.ts';
  * - `merge` merges the many parts of such a side for a broadcast.
  * - `filter` builds a Bloom filter from the keys of such a side.
  * - `sample` samples the keys of a sort.
+ * - `join-sample` samples the keys of a shuffle join, to find those that are hot.
  * - `stand-in` runs in place of its main pass, for example when a join becomes a broadcast.
  * - `store` does the work of its main pass, and stores the rows for a `final-shuffle`.
  * - `final-shuffle` divides the stored rows into the parts of an output.
  */
 export type PassRole =
-  'main' | 'trial' | 'merge' | 'filter' | 'sample' | 'stand-in' | 'store' | 'final-shuffle';
+  | 'main'
+  | 'trial'
+  | 'merge'
+  | 'filter'
+  | 'sample'
+  | 'join-sample'
+  | 'stand-in'
+  | 'store'
+  | 'final-shuffle';
 
 /**
  * Returns true if a pass is a main pass, or does its work. The other roles only prepare that work,
@@ -23,6 +32,11 @@ export type PassRole =
  */
 export function doesMainWork({ role }: { readonly role: PassRole }): boolean {
   return role === 'main' || role === 'stand-in' || role === 'store';
+}
+
+/** Returns true if a pass reads rows only to sample their keys. */
+export function isSample({ role }: { readonly role: PassRole }): boolean {
+  return role === 'sample' || role === 'join-sample';
 }
 
 /** The place of a job in a graph of passes. */
@@ -48,8 +62,8 @@ export interface PassLinks {
    */
   readonly finalShuffle?: FinalShuffle | undefined;
   /**
-   * For a sort: the index of the pass that samples its keys. That pass runs only if the output has
-   * several parts.
+   * For a sort or a join: the index of the pass that samples its keys. That pass runs only if there
+   * are enough reduce tasks.
    */
   readonly sample?: number | undefined;
   /**

@@ -97,6 +97,7 @@ export async function runInMemory(
     readonly parts?: number | undefined;
     /** As in `RunRequest`. */
     readonly fixedTableBytes?: number | undefined;
+    readonly hotKeyMinimums?: { readonly inputBytes: number; readonly rows: number } | undefined;
   } = {},
 ) {
   const { splitBytes = null, memoryBytes = 100_000, parallelism = 1, taskMemoryBytes } = options;
@@ -228,6 +229,7 @@ export async function runInMemory(
       splitBytes: splitBytes ?? undefined,
     }),
     fixedTableBytes: options.fixedTableBytes,
+    hotKeyMinimums: options.hotKeyMinimums,
     environment: { passed: { TZ: 'UTC' }, unpassed: [] },
     warnings: [],
   };

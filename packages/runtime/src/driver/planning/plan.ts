@@ -9,6 +9,7 @@ import {
   SOURCE_FILE,
   withInstructions,
   type InputOutline,
+  type KeySample,
   type PassOutline,
 } from '@lisping/core';
 import type { FileRef } from '@lisping/storage/io';
@@ -23,6 +24,7 @@ import {
   bytesOf,
   planFileGroups,
   planMapTasks,
+  planSampledRanges,
   planWholeFiles,
   usefulSlots,
   type Capacity,
@@ -112,20 +114,50 @@ export function filesOf(
 interface RunState extends RemoteCsvInputs {
   readonly cursor: PassCursor;
   readonly sizer: OutputSizer;
+  /** Present for the sample of a join. `mayCut` is as for `planSampledRanges`. */
+  readonly sampling?: { readonly keySample: KeySample; readonly mayCut: boolean } | undefined;
+}
+
+function activeFilesOf(
+  outline: PassOutline,
+  cursor: PassCursor,
+  request: ReadRequest,
+): PassPlan['files'] {
+  return outline.inputs.flatMap((each, input) =>
+    cursor.isActive(each) ? filesOf(each, cursor, request).map((file) => ({ ...file, input })) : [],
+  );
+}
+
+/** Returns the number of reduce tasks of a pass. */
+export function countReduces(
+  program: Program,
+  outline: PassOutline,
+  { cursor, sizer }: Pick<RunState, 'cursor' | 'sizer'>,
+  request: PlanRequest,
+  capacity: Capacity,
+): number {
+  const { parts, reduces } = request.settings;
+  if (outline.destination.kind === 'output') {
+    // After a broadcast, `orderingStandIn` writes the output in place of the join's own pass. The
+    // number of parts must not depend on the strategy, so it is estimated from the join's own pass.
+    const estimated = outline === cursor.outline.join?.orderingStandIn ? cursor.outline : outline;
+    return reducesOfPass(outline, program.passes, parts ?? reduces, sizer.partsOf(estimated));
+  }
+  const files = activeFilesOf(outline, cursor, request);
+  const sized = Math.max(usefulSlots(bytesOf(files), capacity), reducesFor(outline, files));
+  return reducesOfPass(outline, program.passes, reduces, sized);
 }
 
 /** Plans the pass `outline`, which is the cursor's current pass or one of its auxiliary passes. */
 export async function planPass(
   program: Program,
   outline: PassOutline,
-  { cursor, sizer, ...remote }: RunState,
+  { cursor, sizer, sampling, ...remote }: RunState,
   request: PlanRequest,
   capacity: Capacity & Pick<Engine, 'lacksRows' | 'chooseSplitBytes'>,
 ): Promise<PassPlan> {
   const { settings, inputs, environment } = request;
-  const allFiles = outline.inputs.flatMap((each, input) =>
-    cursor.isActive(each) ? filesOf(each, cursor, request).map((file) => ({ ...file, input })) : [],
-  );
+  const allFiles = activeFilesOf(outline, cursor, request);
   const { destination } = outline;
   const isOutput = destination.kind === 'output';
   const limit = isOutput ? request.limit : undefined;
@@ -134,6 +166,8 @@ export async function planPass(
     request.output?.rewrittenInputs.some((name) => name === origin?.input) ?? false;
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
   const planMaps = async (): Promise<MapTasks> => {
+    if (sampling !== undefined && sampling.keySample.rowsPerTask !== null)
+      return await planSampledRanges(program, outline, allFiles, sampling.mayCut);
     const taskFiles = request.output?.taskFiles;
     if (taskFiles !== undefined) return planFileGroups(taskFiles);
     if (readsOnlyStart) return planWholeFiles(outline, allFiles);
@@ -145,14 +179,6 @@ export async function planPass(
     return await planMapTasks(program, outline, allFiles, splitBytes, { capacity, ...remote });
   };
   const maps = await planMaps();
-
-  const wanted = isOutput ? (settings.parts ?? settings.reduces) : settings.reduces;
-  // After a broadcast, `orderingStandIn` writes the output in place of the join's own pass. The
-  // number of parts must not depend on the strategy, so it is estimated from the join's own pass.
-  const estimated = outline === cursor.outline.join?.orderingStandIn ? cursor.outline : outline;
-  const sized = isOutput
-    ? sizer.partsOf(estimated)
-    : Math.max(usefulSlots(bytesOf(maps.files), capacity), reducesFor(outline, maps.files));
   return {
     ...outline,
     ...maps,
@@ -162,7 +188,7 @@ export async function planPass(
     pass: cursor.pass,
     ...(limit !== undefined && { limit }),
     ...(target !== undefined && { target }),
-    reduces: reducesOfPass(outline, program.passes, wanted, sized),
+    reduces: countReduces(program, outline, { cursor, sizer }, request, capacity),
     parameters: withInstructions(settings.parameters, {
       analysis: program.facts.analysis ?? undefined,
       target,
@@ -176,6 +202,7 @@ export async function planPass(
       allowedWarnings: settings.allow,
       returnsPairs: isOutput && request.returnsPairs === true,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
+      keySample: sampling?.keySample,
     }),
     environment,
     sideFiles: { ...inputs.sideFiles, ...broadcastFilesOf(outline, cursor) },

@@ -154,6 +154,11 @@ export class OutputSizer {
     return parts ?? reduces ?? partsFor(this.#estimate(outline).bytes);
   }
 
+  /** Estimates the bytes that a pass reads, in the same way on every host. */
+  inputBytesOf(outline: PassOutline): number {
+    return this.#estimate(outline).bytes;
+  }
+
   /** Returns true if an output needs one more shuffle to get the right number of parts. */
   needsFinalShuffle(outline: PassOutline): boolean {
     const { parts, reduces } = this.#request.settings;

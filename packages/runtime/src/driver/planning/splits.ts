@@ -54,6 +54,8 @@ const TASK_BYTES_MIN = 4 * 1024 * 1024;
  */
 const PART_INPUT_BYTES_MIN = 24 * 1024 * 1024;
 const SMALL_PARTS_MAX = 16;
+/** A sample reads `count` ranges of `bytes`. They grow rather than be chosen `among` more. */
+const SAMPLED_RANGES = { count: 64, bytes: 256 * 1024, among: 100_000 } as const;
 /** The most splits that a pass may have, since the driver holds them all in memory. */
 const SPLITS_MAX = 1_000_000;
 
@@ -136,6 +138,39 @@ export function planWholeFiles(outline: PassOutline, allFiles: readonly PassFile
   const ranges = planSplits(files, null, () => false);
   const splits = packSplits(ranges, files, { taskBytes: BLOCK_BYTES_DEFAULT, keepsOrder: true });
   return { files, splits, splitBytes: null };
+}
+
+/**
+ * Plans one split for each of a few evenly spaced ranges of the input. They are the same on every
+ * host, whatever its capacity and `--split-bytes`.
+ *
+ * @param mayCut - True to divide CSV files without a scan, in a tentative pass.
+ */
+export async function planSampledRanges(
+  program: Pick<Program, 'planSplits'>,
+  outline: PassOutline,
+  allFiles: readonly PassFile[],
+  mayCut: boolean,
+): Promise<MapTasks> {
+  const spacing = bytesOf(allFiles) / SAMPLED_RANGES.count;
+  // The offsets of the sampled bytes, in each file that has any.
+  const offsets = new Map<PassFile, number[]>();
+  let next = spacing / 2;
+  for (const file of allFiles) {
+    for (; next < file.size; next += spacing) offsets.getOrInsert(file, []).push(next);
+    next -= file.size;
+  }
+  if (offsets.size === 0) return planWholeFiles(outline, allFiles);
+  const files = [...offsets.keys()];
+  const splitBytes = Math.ceil(
+    Math.max(Math.min(spacing, SAMPLED_RANGES.bytes), bytesOf(files) / SAMPLED_RANGES.among),
+  );
+  const csv: CsvSplitting = () => (mayCut ? 'tentative' : 'scan');
+  const { ranges, isTentative } = await divide(program, outline, files, splitBytes, csv);
+  const splits = ranges.filter(({ file, start, length }) =>
+    offsets.get(files[file]!)?.some((offset) => start <= offset && offset < start + length),
+  );
+  return { files, splits, splitBytes, ...(isTentative && { isTentative }) };
 }
 
 /** Plans one split for each group of whole files, in a pass with a single input. */

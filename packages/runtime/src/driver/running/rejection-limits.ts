@@ -5,7 +5,7 @@
 // pass needless. If it has rejected 20, the verdict pass runs at once, and fails the run with
 // examples of them. Without complete counts, as on a Hadoop cluster that reports no counters, it
 // runs in its place at the end. The output is committed only after that.
-import { failedRowsCounterOf, rowCountsIn, type ProgramOperator } from '@lisping/core';
+import { failedRowsCounterOf, isSample, rowCountsIn, type ProgramOperator } from '@lisping/core';
 import type { Program } from '../program.ts';
 import type { FinishedPass } from '../summary/summary.ts';
 
@@ -61,5 +61,5 @@ export function findCountedVerdictPasses({ passes, facts }: Program): Set<number
 
 /** An abandoned trial may stop before the end of its input, and a sample reads only a part. */
 function hasCountedAll({ plan, result, trial }: FinishedPass): boolean {
-  return result.isPartial !== true && trial !== 'abandoned' && plan.role !== 'sample';
+  return result.isPartial !== true && trial !== 'abandoned' && !isSample(plan);
 }

@@ -2,7 +2,7 @@
 // through its reduce phase is 0.6 + 0.4 / 2 = 80% done. `PassCursor.fractionOfRun` turns that into
 // the fraction of the whole run.
 import type { OnProgress, PassPlan, RunProgress } from '../engine.ts';
-import { doesMainWork } from '@lisping/core';
+import { doesMainWork, isSample } from '@lisping/core';
 
 type PhaseProgress = Parameters<OnProgress>[0];
 
@@ -37,7 +37,7 @@ export function relateToRun(
   const lastPhase = plan.reduces === 0 ? 'map' : 'reduce';
   return {
     fraction: end - (end - start) * (1 - weighPhase(plan, progress)),
-    ...(plan.role === 'sample' && { isSampling: true }),
+    ...(isSample(plan) && { isSampling: true }),
     ...(end === 1 && progress.phase === lastPhase && { isLastPhase: true }),
   };
 }

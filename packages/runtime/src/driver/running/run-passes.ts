@@ -14,6 +14,7 @@ import {
   rejectWarnings,
   withInstructions,
   type AdaptiveJoin,
+  type KeySample,
   type PassOutline,
   type PassRef,
   type Warning,
@@ -39,7 +40,13 @@ import { skippedInputWarnings } from '../inputs/skipped-input.ts';
 import { CsvScans } from '../planning/csv-scans.ts';
 import { JoinChooser, type JoinSummary } from '../planning/joins/chooser.ts';
 import type { Quota } from '../planning/joins/trials.ts';
-import { planPass, type PlanRequest } from '../planning/plan.ts';
+import {
+  HOT_KEY_MINIMUMS,
+  planKeySample,
+  type HotKeyMinimums,
+} from '../planning/joins/hot-keys.ts';
+import { bytesOf } from '../planning/splits.ts';
+import { countReduces, planPass, type PlanRequest } from '../planning/plan.ts';
 import type { EndsLoop } from '../planning/loops.ts';
 import { PassCursor } from '../planning/pass-cursor.ts';
 import { storedOutput, type Stored } from '../planning/stored-outputs.ts';
@@ -60,6 +67,8 @@ export interface RunRequest extends PlanRequest {
    * output.
    */
   readonly fixedTableBytes?: number | undefined;
+  /** Only tests set it, for the same reason. */
+  readonly hotKeyMinimums?: HotKeyMinimums | undefined;
   /** The warnings from before the first pass, such as those about the job file. */
   readonly warnings: readonly Warning[];
   readonly endsLoop?: EndsLoop | undefined;
@@ -144,6 +153,13 @@ function assertSideFilesBound({ facts }: Program, { inputs }: RunRequest): void 
   throw new LispingError('LISPING_E_SIDE_FILE', message, { hint: `Pass \`${flags}\`.` });
 }
 
+interface PassOptions {
+  /** For a trial. */
+  readonly quota?: Quota | undefined;
+  /** For the sample of a join. */
+  readonly sampling?: { readonly keySample: KeySample; readonly mayCut: boolean } | undefined;
+}
+
 /** The state of one call of `runPasses`. */
 class Run {
   /** The passes that have run, in order, without the discarded ones. */
@@ -196,7 +212,7 @@ class Run {
       hasCheapPasses: engine.parallelism !== undefined,
       taskMemoryBytes: engine.taskMemoryBytes,
       fixedTableBytes: request.fixedTableBytes,
-      run: (pass, quota) => this.#runPass(pass, quota),
+      run: (pass, quota) => this.#runPass(pass, { quota }),
     });
   }
 
@@ -206,6 +222,7 @@ class Run {
     while (!cursor.isAtEnd) {
       const firstStep = this.finished.length;
       if (!(await this.#chooseJoin())) return false;
+      if (!(await this.#findHotKeys())) return false;
       const outlines = this.#passesToRun();
       if (outlines.length === 0) this.#sizer.notePass(cursor.outline, undefined);
       let stored: Stored | undefined;
@@ -284,6 +301,41 @@ class Run {
   }
 
   /**
+   * Samples the keys of the current pass, if that is a large enough shuffle join. Its map tasks get
+   * the result only if a key is hot. Returns false if the engine has ended the run.
+   */
+  async #findHotKeys(): Promise<boolean> {
+    const cursor = this.#cursor;
+    const { outline } = cursor;
+    const { sample } = outline;
+    if (sample?.role !== 'join-sample') return true;
+    cursor.outputs.set(sample.index, undefined); // that of the previous round of a loop
+    const isShuffled = outline.inputs.some((input) => cursor.isActive(input));
+    if (!isShuffled || !isOptimized(this.#program)) return true;
+    const state = { cursor, sizer: this.#sizer };
+    const facts = {
+      reduces: countReduces(this.#program, outline, state, this.#request, this.#engine),
+      bytes: this.#sizer.inputBytesOf(outline),
+      hasFixedOrder: this.#chooser.hasFixedOrder(sample),
+    };
+    const keySample = planKeySample(
+      outline,
+      facts,
+      this.#request.hotKeyMinimums ?? HOT_KEY_MINIMUMS,
+    );
+    if (keySample === null) return true;
+    const mayCut = this.#engine.runsTentativePasses === true;
+    const result = await this.#runPass(sample, { sampling: { keySample, mayCut } });
+    if (result.parts === null) return false;
+    const hot = storedOutput(cursor.step - 1, result);
+    if (bytesOf(hot.files) > 0) cursor.outputs.set(sample.index, hot);
+    else await hot.discard?.();
+    // The join reads the same rows again, and a sample of them could give false warnings.
+    this.finished.push({ ...withoutCounts(this.finished.pop()!), hotKeys: hot.records });
+    return true;
+  }
+
+  /**
    * Marks each trial since `firstStep` as collected, if it has stored the chosen side, or else as
    * abandoned.
    */
@@ -291,7 +343,7 @@ class Run {
     for (const pass of this.finished.splice(firstStep)) {
       if (pass.plan.role !== 'trial') this.finished.push(pass);
       else if (pass.plan.step === storedAt) this.finished.push({ ...pass, trial: 'collected' });
-      else this.finished.push(abandoned(pass));
+      else this.finished.push({ ...withoutCounts(pass), trial: 'abandoned' });
     }
   }
 
@@ -304,7 +356,7 @@ class Run {
     const { outline } = this.#cursor;
     if (this.#limits.isNeedless(outline.index)) return [];
     const { sample, join, finalShuffle } = outline;
-    if (sample !== undefined && this.#sizer.partsOf(sample) > 1) return [sample, outline];
+    if (sample?.role === 'sample' && this.#sizer.partsOf(sample) > 1) return [sample, outline];
     if (finalShuffle !== undefined && this.#sizer.needsFinalShuffle(outline))
       return [finalShuffle.store, finalShuffle.write].filter((each) => each !== null);
     if (outline.inputs.some((input) => this.#cursor.isActive(input))) return [outline];
@@ -323,8 +375,8 @@ class Run {
     return [needsShuffle ? orderingStandIn : standIn];
   }
 
-  /** Plans one pass and runs it on the engine. `quota` is given only for a trial. */
-  async #runPass(outline: PassOutline, quota?: Quota): Promise<PassResult> {
+  /** Plans one pass and runs it on the engine. */
+  async #runPass(outline: PassOutline, { quota, sampling }: PassOptions = {}): Promise<PassResult> {
     const program = this.#program;
     const cursor = this.#cursor;
     const request = this.#request;
@@ -338,6 +390,7 @@ class Run {
         {
           cursor,
           sizer: this.#sizer,
+          sampling,
           tentativeInputs: this.#tentativeInputs,
           discardedInputs: this.#discardedInputs,
         },
@@ -345,8 +398,8 @@ class Run {
         this.#engine,
       );
       const limited = quota === undefined ? planned : withQuota(planned, quota);
-      // Only a preview without a reduce stops before the end of its input.
-      const readsAll = limited.limit === undefined || limited.hasReduce;
+      // A preview without a reduce stops before the end of its input.
+      const readsAll = sampling === undefined && (limited.limit === undefined || limited.hasReduce);
       if (readsAll) this.#warnOfPlan(limited);
       const headers = readsAll ? await sampleHeaders(program, limited) : [];
       const tableBytes = this.#chooser.tableBytesOf(outline);
@@ -376,7 +429,10 @@ class Run {
       cursor.step++;
       if (result.isDiscarded === true) {
         this.#switchToScans(plan);
-        return await this.#runPass(outline, quota);
+        return await this.#runPass(outline, {
+          quota,
+          sampling: sampling && { ...sampling, mayCut: false },
+        });
       }
       const wallMilliseconds = Math.round(performance.now() - began);
       this.finished.push({ plan, result, headers, wallMilliseconds });
@@ -421,16 +477,12 @@ function withQuota(plan: PassPlan, quota: Quota): PassPlan {
   return { ...plan, parameters: withInstructions(plan.parameters, instructions) };
 }
 
-/**
- * Marks a trial as abandoned, and drops its counters, row counts and warnings, since a later pass
- * reads the same rows again.
- */
-function abandoned(trial: FinishedPass): FinishedPass {
+/** Drops the counters, row counts and warnings of a pass whose rows a later pass reads again. */
+function withoutCounts(pass: FinishedPass): FinishedPass {
   return {
-    ...trial,
-    trial: 'abandoned',
-    plan: { ...trial.plan, broadcasts: [] },
-    result: { ...trial.result, counters: {} },
+    ...pass,
+    plan: { ...pass.plan, broadcasts: [] },
+    result: { ...pass.result, counters: {} },
     headers: [],
   };
 }

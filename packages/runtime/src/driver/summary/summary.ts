@@ -17,6 +17,7 @@ import {
   type ProgramOutline,
   type Statistic,
   type Warning,
+  isSample,
 } from '@lisping/core';
 import { zoneRulesWarnings } from '@lisping/runtime/host';
 import type { PassPlan, PassResult } from '../engine.ts';
@@ -24,6 +25,7 @@ import { warningsWithHeaders } from '../inputs/headers.ts';
 import { listFailedExports } from '../inputs/missing-input.ts';
 import type { JoinSummary } from '../planning/joins/chooser.ts';
 import { allRejectedWarnings, summarizeOperators, type OperatorSummary } from './operator-rows.ts';
+import { skewWarnings } from './skew.ts';
 import { listPassOperators, type PassOperator } from './pass-operators.ts';
 import type { PlanRequest } from '../planning/plan.ts';
 import type { Header } from '../program.ts';
@@ -103,6 +105,8 @@ export interface FinishedPass extends Pick<PassSummary, 'trial' | 'wallMilliseco
   readonly result: PassResult;
   /** The CSV headers of a sample of the pass's input files. */
   readonly headers: readonly Header[];
+  /** For the sample of a join: the number of hot keys that it has found. */
+  readonly hotKeys?: number;
 }
 
 /** What has happened in a run. */
@@ -142,7 +146,9 @@ export function summarize(
     inputRecords: finished.reduce((sum, pass) => sum + countInputRecords(pass), 0),
     ...(skippedRecords > 0 && { skippedRecords }),
     passes,
-    joins: [...forcedJoins, ...history.joins].sort((a, b) => a.pass - b.pass),
+    joins: [...forcedJoins, ...history.joins]
+      .map((join) => withHotKeys(join, finished))
+      .sort((a, b) => a.pass - b.pass),
     operators: summarizeOperators(program.facts.operators, finished),
     ...(program.kind === 'dataset' && {
       passOperators: listPassOperators(program, finished.filter(producesRows)),
@@ -150,6 +156,14 @@ export function summarize(
     counters: sumCounters(passes.map(({ counters }) => counters)),
     warnings: collectWarnings(program, request, history),
   };
+}
+
+/** In a loop, the number is that of the last round with a sample. */
+function withHotKeys(join: JoinSummary, finished: readonly FinishedPass[]): JoinSummary {
+  const isItsSample = ({ plan }: FinishedPass): boolean =>
+    plan.role === 'join-sample' && plan.mainIndex === join.pass;
+  const { hotKeys = 0 } = finished.findLast(isItsSample) ?? {};
+  return hotKeys > 0 && join.strategy !== 'broadcast' ? { ...join, hotKeys } : join;
 }
 
 /** Returns the summary of a run that was skipped, because its output already has its rows. */
@@ -171,7 +185,7 @@ export function summarizeSkippedRun({ facts }: ProgramOutline): RunSummary {
  * all rows.
  */
 function producesRows({ plan, trial }: FinishedPass): boolean {
-  return plan.role !== 'sample' && trial !== 'abandoned';
+  return !isSample(plan) && trial !== 'abandoned';
 }
 
 /** Returns true if a pass over all its rows has reported a statistic, or has lost its counters. */
@@ -210,6 +224,7 @@ function collectWarnings(
     const found = [
       ...ignoredReducesWarnings(program, request, pass.plan),
       ...taskWarnings(pass).map((each) => withAllowedInput(each, pass.plan, request)),
+      ...skewWarnings(pass.plan, pass.result.counters),
       ...zoneRulesWarnings(pass.result.counters),
     ];
     for (const warning of found) {

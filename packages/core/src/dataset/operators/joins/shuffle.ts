@@ -6,7 +6,7 @@
 //
 // It buffers the rows of `other`, and streams those of `left` past them. This is the repartition
 // join of Blanas et al., "A Comparison of Join Algorithms for Log Processing in MapReduce" (SIGMOD
-// 2010).
+// 2010). The rows of a hot key are spread over several tasks, as hot-keys.ts explains.
 import {
   ByteWriter,
   decodeKey,
@@ -20,7 +20,8 @@ import { needsOnlyKeys, keepsUnmatched } from '../../logical/properties.ts';
 import { hashOf, SEPARATOR, textOf } from '../encoding.ts';
 import { createKeyEncoder } from '../keys.ts';
 import type { Operator, Push } from '../operator.ts';
-import type { MapSide, Shuffle, Task } from '../task.ts';
+import type { Emit, MapSide, Shuffle, Task } from '../task.ts';
+import { parsePiece, partOfPiece, readHotKeys, type Pieces } from './hot-keys.ts';
 import {
   hasNull,
   keyGetter,
@@ -36,6 +37,13 @@ import { RowBuffer } from '../row-buffer.ts';
 const OTHER = '0';
 const LEFT = '1';
 /**
+ * The value with which a map task tells the first piece of a hot key that the spread side has that
+ * key, although all its rows may have gone to other pieces. It sorts before the rows.
+ */
+const SEEN = '/';
+/** A map task remembers this many hot keys for which it has sent what is needed only once. */
+const SENT_KEYS_MAX = 10_000;
+/**
  * The prefix of the shuffle key for a row whose join key has a null. No encoded key starts with
  * this character.
  */
@@ -49,11 +57,13 @@ const UNMATCHED_KEYS = 1024;
  */
 const EXAMPLES = '';
 
-export function shuffleJoin(operator: Operator, join: Join): Shuffle {
+/** With `mayReorder`, no output shows which reduce task has joined a row. */
+export function shuffleJoin(operator: Operator, join: Join, mayReorder: boolean): Shuffle {
   const openMatch = matcherOf(operator, join);
   const openMerger = join.type === 'merge' ? mergerOf(operator, join) : undefined;
   return {
-    mapSides: [tagRows(operator, join, 'left'), tagRows(operator, join, 'other')],
+    mapSides: (['left', 'other'] as const).map((side) => tagRows(operator, join, side, mayReorder)),
+    partOf: partOfPiece,
     sortsValues: true,
     openReduce(push, task) {
       const output = { push, match: openMatch(push, task) };
@@ -64,20 +74,24 @@ export function shuffleJoin(operator: Operator, join: Join): Shuffle {
         else joinGroup(join, key, values, output, task);
       };
     },
-    showKey: (key) =>
-      recordText(key === EXAMPLES || key.startsWith(UNMATCHED) ? null : decodeKey(key)),
+    showKey(key) {
+      if (key === EXAMPLES || key.startsWith(UNMATCHED)) return recordText(null);
+      return recordText(decodeKey(parsePiece(key)?.key ?? key));
+    },
   };
 }
 
 /** The map side of a shuffle join. */
-function tagRows(operator: Operator, join: Join, side: JoinSide): MapSide {
+function tagRows(operator: Operator, join: Join, side: JoinSide, mayReorder: boolean): MapSide {
   const keyOf = keyGetter(operator, join, side);
   const encodeKey = createKeyEncoder(operator);
   const tag = side === 'left' ? LEFT : OTHER;
   const isKeyOnly = side === 'other' && needsOnlyKeys(join);
   const keepsNullKeys = keepsUnmatched(join, side);
-  const open: MapSide['open'] = (emit, { codec }, projection) => {
-    const writer = codec.createWriter({ projection });
+  const open: MapSide['open'] = (emit, task, projection) => {
+    const findPieces = readHotKeys(task);
+    const emitHot = createHotEmitter(emit, join, side, mayReorder);
+    const writer = task.codec.createWriter({ projection });
     const types = keyTypesOf(join);
     const value = new ByteWriter();
     return (row) => {
@@ -95,10 +109,42 @@ function tagRows(operator: Operator, join: Join, side: JoinSide): MapSide {
       }
       if (types.add(side, key))
         emit(EXAMPLES, tag + textOf(encoded) + SEPARATOR + numericTypesOf(key));
-      emit(encoded, value);
+      const pieces = findPieces?.(encoded);
+      if (pieces === undefined) emit(encoded, value);
+      else emitHot(pieces, textOf(encoded), value);
     };
   };
   return isKeyOnly ? { open } : { open, encodes: 'projected' };
+}
+
+/** Returns the function that sends a row of a hot key to one of its pieces, or to all. */
+function createHotEmitter(
+  emit: Emit,
+  join: Join,
+  side: JoinSide,
+  mayReorder: boolean,
+): (pieces: Pieces, key: string, value: ByteWriter) => void {
+  const sent = new Set<string>();
+  const isFirstOf = (key: string): boolean => {
+    if (sent.has(key)) return false;
+    if (sent.size === SENT_KEYS_MAX) sent.clear();
+    sent.add(key);
+    return true;
+  };
+  let rows = 0;
+  return ({ spread, prefixes }, key, value) => {
+    if (side !== spread) {
+      // If only the keys of `other` matter, its rows are all alike.
+      if (needsOnlyKeys(join) && !isFirstOf(key)) return;
+      for (const prefix of prefixes) emit(prefix + key, value);
+      return;
+    }
+    if (isFirstOf(key)) emit(prefixes[0] + key, SEEN);
+    // If an output shows a row's task, the task must not depend on the splits. Otherwise identical
+    // rows take turns, in an order that a retry of the map task repeats.
+    const turn = mayReorder ? rows++ : 0;
+    emit(prefixes[(hashOf(value) + turn) % prefixes.length] + key, value);
+  };
 }
 
 /** Warns if the example keys from the map tasks have different types on the two sides. */
@@ -137,17 +183,23 @@ function joinGroup(
   { push, match }: { readonly push: Push; readonly match: Match },
   task: Task,
 ): void {
-  const { codec } = task;
+  const { codec, rows } = task;
+  const piece = parsePiece(key);
   const others = new RowBuffer(task);
-  let isMatched = false;
+  const matchedBefore = rows.matched;
+  let isSeen = false;
+  let leftRows = 0;
   let otherRows = 0;
   try {
     for (const { block, start } of values) {
-      if (block.bytes[start] === LEFT.charCodeAt(0)) {
+      const tag = block.bytes[start];
+      if (tag === LEFT.charCodeAt(0)) {
         // All remaining values are left rows too, so none of them has a match if `others` is empty.
-        if (others.isEmpty && !keepsUnmatched(join, 'left')) return;
-        isMatched = true;
+        if (others.isEmpty && !isSeen && !keepsUnmatched(join, 'left')) return;
+        leftRows++;
         match(codec.read(block, start + 1), others.isEmpty ? null : others);
+      } else if (tag === SEEN.charCodeAt(0)) {
+        isSeen = true;
       } else if (key.startsWith(UNMATCHED)) {
         push([null, codec.read(block, start + 1)]);
       } else if (!needsOnlyKeys(join)) {
@@ -159,9 +211,12 @@ function joinGroup(
         others.add(null);
       }
     }
-    if (isMatched) task.rows.secondMatched += otherRows;
-    if (!isMatched && keepsUnmatched(join, 'other'))
-      for (const other of others) push([null, other]);
+    // Every piece of a hot key has the rows of the copied side, so only the first accounts for them.
+    if (piece?.spread === 'other') rows.matched = matchedBefore + (isSeen ? leftRows : 0);
+    if (piece?.spread === 'left' && !piece.isFirst) return;
+    const isMatched = piece?.spread === 'left' ? isSeen : leftRows > 0;
+    if (isMatched) rows.secondMatched += otherRows;
+    else if (keepsUnmatched(join, 'other')) for (const other of others) push([null, other]);
   } finally {
     others.close();
   }

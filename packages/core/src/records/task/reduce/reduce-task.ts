@@ -5,7 +5,7 @@ import { readValue, wireOf } from '../../codec/wire.ts';
 import { assert } from '../../errors/assert.ts';
 import type { RecordRef } from '../../errors/lisping-error.ts';
 import { surplusEmitError } from '../../errors/surplus-arguments.ts';
-import type { Counters } from '../../plan/exchange.ts';
+import { LOAD_UNIT, type Counters } from '../../plan/exchange.ts';
 import { FailureTracker } from '../failure-tracker.ts';
 import { CounterSet } from '../counters.ts';
 import { guards, withGuards } from '../guard-listener.ts';
@@ -164,6 +164,11 @@ function reduceSegments(
   counters.report('reduceInputGroups', groups);
   counters.report('reduceInputRecords', merge.valueCount);
   counters.report('reduceOutputRecords', records);
+  const load = Math.floor(merge.valueCount / LOAD_UNIT);
+  if (load > 0 && job.kind === 'dataset') {
+    counters.report('loadSquares', load ** 2);
+    counters.report('loadCubes', load ** 3);
+  }
   return { counters: counters.snapshot(), records };
 }
 

@@ -58,6 +58,8 @@ export interface JoinSummary {
    * method was called.
    */
   readonly loaded?: { readonly dataset: 'first' | 'second'; readonly rows: number };
+  /** The number of keys whose rows a shuffle has spread over several tasks, if there were any. */
+  readonly hotKeys?: number;
 }
 
 /**

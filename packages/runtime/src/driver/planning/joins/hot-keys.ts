@@ -1,0 +1,43 @@
+// Decides whether a shuffle join samples its keys to find the hot ones, and what that sample reads.
+//
+// The sample usually reads the first rows of 64 ranges, which are evenly spaced in the join's input.
+// They depend only on the sizes of the files, so all hosts find the same hot keys. That matters if
+// the join writes an output, whose parts then show how the rows were spread. The output of an
+// earlier pass, however, has other files on each host. If such a join reads one, its sample counts
+// all rows.
+import type { KeySample, PassOutline } from '@lisping/core';
+
+/** With fewer reduce tasks, a hot key cannot slow a join down by much. */
+export const SPREAD_REDUCES_MIN = 8;
+/** With 64 ranges, a task's share of the sample has 1,024 rows, and so is known to a few percent. */
+const ROWS_PER_RANGE = { perReduce: 16, min: 512 } as const;
+
+/** The sizes below which a join, or one of its keys, is too small to be worth spreading. */
+export interface HotKeyMinimums {
+  readonly inputBytes: number;
+  /** The key's rows in the sample. */
+  readonly rows: number;
+}
+
+export const HOT_KEY_MINIMUMS: HotKeyMinimums = { inputBytes: 128 * 1024, rows: 100 };
+
+/** What the driver knows of a join before its shuffle. */
+interface JoinFacts {
+  readonly reduces: number;
+  /** The estimated size of both sides, which is the same on every host. */
+  readonly bytes: number;
+  /** True if the map tasks get the same rows, in the same order, on every host. */
+  readonly hasFixedOrder: boolean;
+}
+
+/** Returns the instructions for the sample of a join's pass, or null if it needs none. */
+export function planKeySample(
+  { destination }: PassOutline,
+  { reduces, bytes, hasFixedOrder }: JoinFacts,
+  minimums: HotKeyMinimums,
+): KeySample | null {
+  if (reduces < SPREAD_REDUCES_MIN || bytes < minimums.inputBytes) return null;
+  const needsAllRows = destination.kind === 'output' && !hasFixedOrder;
+  const rows = Math.max(ROWS_PER_RANGE.min, ROWS_PER_RANGE.perReduce * reduces);
+  return { reduces, rowsPerTask: needsAllRows ? null : rows, hotRowsMin: minimums.rows };
+}

@@ -1,0 +1,23 @@
+// Notes a large join, window or `flatMapGroups` in which one reduce task has got most of the rows.
+//
+// Counters are sums, so they cannot carry the largest load of a task. But the sum of the loads'
+// cubes, divided by that of their squares, is never above it, and is close to it if one task
+// dominates. For the loads 60, 5 and 5, that gives 59.
+import { createWarning, LOAD_UNIT, statisticsOf, type Counters, type Warning } from '@lisping/core';
+import type { PassPlan } from '../engine.ts';
+
+const LARGE_PASS = { rows: 500_000, reduces: 4 } as const;
+
+const JOIN_HINT =
+  "Lisping spreads a join's hot keys from eight reduce tasks on, so try `--reduces 8`. It spreads the second dataset only in an inner join. If the key is a placeholder, such as a guest's id, turn it into null, or filter it out.";
+
+export function skewWarnings(plan: PassPlan, counters: Counters): Warning[] {
+  const { reduceInputRecords: rows = 0, loadSquares = 1, loadCubes = 0 } = statisticsOf(counters);
+  const isJoin = plan.sample?.role === 'join-sample';
+  const streamsGroups = plan.operators?.groupsByKey === true && !plan.hasCombine;
+  const isLarge = rows >= LARGE_PASS.rows && plan.reduces >= LARGE_PASS.reduces;
+  const share = (LOAD_UNIT * loadCubes) / loadSquares / rows;
+  if (!(isJoin || streamsGroups) || !isLarge || share <= 0.5) return [];
+  const message = `One of the ${plan.reduces} reduce tasks of ${plan.name} got at least ${Math.floor(100 * share)}% of the rows`;
+  return [createWarning('LISPING_W_SKEW', message, isJoin ? JOIN_HINT : undefined)];
+}
