@@ -1,4 +1,5 @@
 // Shuffle joins that spread the rows of their hot keys.
+import { gzipSync } from 'node:zlib';
 import { csv, jsonLines } from '@lisping/core/formats';
 import { caseCount } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
@@ -94,6 +95,15 @@ test.each([
   const sizes = Object.values(run.parts).map((text) => text.split('\n').length - 1);
   expect(Math.max(...sizes)).toBeLessThan((2 * SIZE) / 32);
   expect(hotKeysOf(run)).toBeGreaterThan(0);
+});
+
+test('a file that cannot be divided gets its share of the sample', async () => {
+  const inputs = { a: [{ path: 'a.jsonl.gz', bytes: gzipSync(guests.join('')) }], b: users };
+  const program = a.join(b, 'k', SHUFFLED);
+  const hotKeyMinimums = { inputBytes: 0, rows: 100 };
+  expect(
+    hotKeysOf(await runInMemory(program, inputs, { optimize: true, reduces: 8, hotKeyMinimums })),
+  ).toBe(1);
 });
 
 test('identical rows are spread if a later shuffle hides their tasks', async () => {

@@ -57,6 +57,7 @@ export class TaskFactory {
   create(call: MethodCall, context: Context, step: StepOptions = {}): Task {
     const { side, reader, offerTests, rows = new RowCounts() } = step;
     return {
+      index: context.task,
       context: this.#createRowContext(call, context, step),
       place() {
         if (reader === undefined) return { file: null, offset: null };

@@ -24,6 +24,8 @@ import type { Push } from './operator.ts';
 
 /** The services that a task provides to one operator. */
 export interface Task {
+  /** The task's number among the map or the reduce tasks. */
+  readonly index: number;
   /** The `context` argument of the user's functions. */
   readonly context: RowContext;
   /**

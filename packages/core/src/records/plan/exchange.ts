@@ -95,8 +95,10 @@ export interface ColumnSet {
 export interface KeySample {
   /** The number of reduce tasks of the join. */
   readonly reduces: number;
-  /** Each map task counts only this many of its first rows, or all if it is null. */
-  readonly rowsPerTask: number | null;
+  /** A "probe" is this many consecutive rows. If it is null, the sample counts all rows. */
+  readonly rowsPerProbe: number | null;
+  /** The number of probes that each map task takes from the start of its split. */
+  readonly probesOfTasks?: readonly number[] | undefined;
   /** A key with fewer rows in the sample is not hot. */
   readonly hotRowsMin: number;
 }

@@ -165,8 +165,8 @@ export async function planPass(
   const isRewritten = ({ origin }: InputOutline): boolean =>
     request.output?.rewrittenInputs.some((name) => name === origin?.input) ?? false;
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
-  const planMaps = async (): Promise<MapTasks> => {
-    if (sampling !== undefined && sampling.keySample.rowsPerTask !== null)
+  const planMaps = async (): Promise<MapTasks & Pick<KeySample, 'probesOfTasks'>> => {
+    if (sampling !== undefined && sampling.keySample.rowsPerProbe !== null)
       return await planSampledRanges(program, outline, allFiles, sampling.mayCut);
     const taskFiles = request.output?.taskFiles;
     if (taskFiles !== undefined) return planFileGroups(taskFiles);
@@ -178,7 +178,7 @@ export async function planPass(
     const splitBytes = settings.splitBytes ?? chosen ?? null;
     return await planMapTasks(program, outline, allFiles, splitBytes, { capacity, ...remote });
   };
-  const maps = await planMaps();
+  const { probesOfTasks, ...maps } = await planMaps();
   return {
     ...outline,
     ...maps,
@@ -202,7 +202,7 @@ export async function planPass(
       allowedWarnings: settings.allow,
       returnsPairs: isOutput && request.returnsPairs === true,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
-      keySample: sampling?.keySample,
+      keySample: sampling && { ...sampling.keySample, probesOfTasks },
     }),
     environment,
     sideFiles: { ...inputs.sideFiles, ...broadcastFilesOf(outline, cursor) },

@@ -16,6 +16,7 @@ import {
   type FileRange,
   type InputFile,
   type InputOutline,
+  type KeySample,
   type PassOutline,
 } from '@lisping/core';
 import { isRowFile } from '@lisping/core/formats';
@@ -55,7 +56,7 @@ const TASK_BYTES_MIN = 4 * 1024 * 1024;
 const PART_INPUT_BYTES_MIN = 24 * 1024 * 1024;
 const SMALL_PARTS_MAX = 16;
 /** A sample reads `count` ranges of `bytes`. They grow rather than be chosen `among` more. */
-const SAMPLED_RANGES = { count: 64, bytes: 256 * 1024, among: 100_000 } as const;
+const SAMPLED_RANGES = { count: 64, bytes: 256 * 1024, among: 100_000, wholeFiles: 16 } as const;
 /** The most splits that a pass may have, since the driver holds them all in memory. */
 const SPLITS_MAX = 1_000_000;
 
@@ -142,7 +143,8 @@ export function planWholeFiles(outline: PassOutline, allFiles: readonly PassFile
 
 /**
  * Plans one split for each of a few evenly spaced ranges of the input. They are the same on every
- * host, whatever its capacity and `--split-bytes`.
+ * host, whatever its capacity and `--split-bytes`. A split that could not be divided further may
+ * stand for several ranges, and then takes as many probes.
  *
  * @param mayCut - True to divide CSV files without a scan, in a tentative pass.
  */
@@ -151,7 +153,7 @@ export async function planSampledRanges(
   outline: PassOutline,
   allFiles: readonly PassFile[],
   mayCut: boolean,
-): Promise<MapTasks> {
+): Promise<MapTasks & Pick<KeySample, 'probesOfTasks'>> {
   const spacing = bytesOf(allFiles) / SAMPLED_RANGES.count;
   // The offsets of the sampled bytes, in each file that has any.
   const offsets = new Map<PassFile, number[]>();
@@ -166,11 +168,24 @@ export async function planSampledRanges(
     Math.max(Math.min(spacing, SAMPLED_RANGES.bytes), bytesOf(files) / SAMPLED_RANGES.among),
   );
   const csv: CsvSplitting = () => (mayCut ? 'tentative' : 'scan');
-  const { ranges, isTentative } = await divide(program, outline, files, splitBytes, csv);
-  const splits = ranges.filter(({ file, start, length }) =>
-    offsets.get(files[file]!)?.some((offset) => start <= offset && offset < start + length),
+  // Dividing a file such as Parquet takes a request for its footer, and many files vary enough.
+  const inputs = outline.inputs.map((input): InputOutline => {
+    const staysWhole = input.splitting === 'format' && files.length >= SAMPLED_RANGES.wholeFiles;
+    return staysWhole ? { ...input, splitting: 'none' } : input;
+  });
+  const { ranges, isTentative } = await divide(
+    program,
+    { ...outline, inputs },
+    files,
+    splitBytes,
+    csv,
   );
-  return { files, splits, splitBytes, ...(isTentative && { isTentative }) };
+  const countProbes = ({ file, start, length }: FileRange): number =>
+    offsets.get(files[file]!)!.filter((offset) => start <= offset && offset < start + length)
+      .length;
+  const splits = ranges.filter((range) => countProbes(range) > 0);
+  const probesOfTasks = splits.map(countProbes);
+  return { files, splits, splitBytes, probesOfTasks, ...(isTentative && { isTentative }) };
 }
 
 /** Plans one split for each group of whole files, in a pass with a single input. */

@@ -23,21 +23,21 @@ const BUCKETS = 2 ** 16;
  * more than a whole share. It then cuts every key that has more than `PIECE_SHARE` into such pieces.
  */
 const PIECE_SHARE = 1 / 4;
-/** With fewer ranges of the input, a sample cannot tell a hot key from a run of sorted rows. */
-const COMPARED_RANGES_MIN = 4;
+/** With fewer probes, a sample cannot tell a hot key from a run of sorted rows. */
+const COMPARED_PROBES_MIN = 4;
 /** The settings of a sample that runs without the driver, as when a failure is minimized. */
-const NO_SAMPLE: KeySample = { reduces: 1, rowsPerTask: 0, hotRowsMin: Infinity };
+const NO_SAMPLE: KeySample = { reduces: 1, rowsPerProbe: null, hotRowsMin: Infinity };
 
 /** A row of the sample's output. The pieces of a bucket go to consecutive tasks from `firstSlot`. */
 type HotBucket = readonly [bucket: number, side: JoinSide, firstSlot: number, pieces: number];
 
-/** What one map task of the sample has seen: the rows of each bucket, for one side. */
+/** What one probe of the sample has seen: the rows of each bucket, for one side. */
 type Histogram = readonly [side: JoinSide, counts: readonly (readonly [number, number])[]];
 
-/** The rows of one side in one bucket: in all map tasks, and in the task that had the most. */
+/** The rows of one side in one bucket: in all probes, and in the probe that had the most. */
 interface Count {
   rows: number;
-  inOneTask: number;
+  inOneProbe: number;
 }
 
 function bucketOf(key: ByteWriter): number {
@@ -64,12 +64,19 @@ function countBuckets(operator: Operator, join: Join, side: JoinSide): MapSide {
   const keyOf = keyGetter(operator, join, side);
   const encodeKey = createKeyEncoder(operator);
   return {
-    open(emit, { codec, instructions: { keySample = NO_SAMPLE }, atEnd, skipRest }) {
+    open(emit, { codec, index, instructions: { keySample = NO_SAMPLE }, atEnd, skipRest }) {
+      const rowsPerProbe = keySample.rowsPerProbe ?? Infinity;
+      const rowsMax = rowsPerProbe * (keySample.probesOfTasks?.[index] ?? 1);
       const counts = new Map<number, number>();
-      let rowsLeft = keySample.rowsPerTask ?? Infinity;
-      atEnd(() => emit('', codec.toText([side, [...counts]] satisfies Histogram)));
+      const flush = (): void => {
+        if (counts.size > 0) emit('', codec.toText([side, [...counts]] satisfies Histogram));
+        counts.clear();
+      };
+      atEnd(flush);
+      let rows = 0;
       return (row) => {
-        if (rowsLeft-- <= 0) return skipRest();
+        if (rows === rowsMax) return skipRest();
+        if (rows++ % rowsPerProbe === 0) flush();
         const key = keyOf(row);
         // The shuffle spreads the rows with null keys anyway.
         if (hasNull(key)) return;
@@ -83,23 +90,22 @@ function countBuckets(operator: Operator, join: Join, side: JoinSide): MapSide {
 function chooseHotBuckets(
   { type }: Join,
   histograms: Iterable<Histogram>,
-  { reduces, rowsPerTask, hotRowsMin }: KeySample,
+  { reduces, rowsPerProbe, hotRowsMin }: KeySample,
 ): HotBucket[] {
   const sides = { left: new Map<number, Count>(), other: new Map<number, Count>() };
   let total = 0;
-  let tasks = 0;
+  let probes = 0;
   for (const [side, counts] of histograms) {
-    tasks++;
+    probes++;
     for (const [bucket, rows] of counts) {
-      const count = sides[side].getOrInsertComputed(bucket, () => ({ rows: 0, inOneTask: 0 }));
+      const count = sides[side].getOrInsertComputed(bucket, () => ({ rows: 0, inOneProbe: 0 }));
       count.rows += rows;
-      count.inOneTask = Math.max(count.inOneTask, rows);
+      count.inOneProbe = Math.max(count.inOneProbe, rows);
       total += rows;
     }
   }
-  // If the tasks have read only the start of some ranges, a key that fills one of them need not be
-  // frequent elsewhere.
-  const isPartial = rowsPerTask !== null && tasks >= COMPARED_RANGES_MIN;
+  // A key that fills one probe need not be frequent elsewhere, so its best probe is left out.
+  const isPartial = rowsPerProbe !== null && probes >= COMPARED_PROBES_MIN;
   // With very many tasks, even an average bucket would exceed a piece.
   const share = Math.max(total / reduces, (16 * total) / BUCKETS);
   const hot: HotBucket[] = [];
@@ -110,7 +116,7 @@ function chooseHotBuckets(
     const side = type === 'inner' && rowsOf('other') > rowsOf('left') ? 'other' : 'left';
     const count = sides[side].get(bucket);
     if (count === undefined) continue;
-    const certainRows = count.rows - (isPartial ? count.inOneTask : 0);
+    const certainRows = count.rows - (isPartial ? count.inOneProbe : 0);
     if (certainRows < hotRowsMin || certainRows <= PIECE_SHARE * share) continue;
     isSkewed ||= certainRows > share;
     const pieces = Math.min(reduces, Math.ceil(count.rows / (PIECE_SHARE * share)));

@@ -1,6 +1,6 @@
 // Decides whether a shuffle join samples its keys to find the hot ones, and what that sample reads.
 //
-// The sample usually reads the first rows of 64 ranges, which are evenly spaced in the join's input.
+// The sample usually reads 64 probes, runs of rows that are evenly spaced in the join's input.
 // They depend only on the sizes of the files, so all hosts find the same hot keys. That matters if
 // the join writes an output, whose parts then show how the rows were spread. The output of an
 // earlier pass, however, has other files on each host. If such a join reads one, its sample counts
@@ -9,8 +9,8 @@ import type { KeySample, PassOutline } from '@lisping/core';
 
 /** With fewer reduce tasks, a hot key cannot slow a join down by much. */
 export const SPREAD_REDUCES_MIN = 8;
-/** With 64 ranges, a task's share of the sample has 1,024 rows, and so is known to a few percent. */
-const ROWS_PER_RANGE = { perReduce: 16, min: 512 } as const;
+/** With 64 probes, a task's share of the sample has 1,024 rows, and so is known to a few percent. */
+const ROWS_PER_PROBE = { perReduce: 16, min: 512 } as const;
 
 /** The sizes below which a join, or one of its keys, is too small to be worth spreading. */
 export interface HotKeyMinimums {
@@ -38,6 +38,6 @@ export function planKeySample(
 ): KeySample | null {
   if (reduces < SPREAD_REDUCES_MIN || bytes < minimums.inputBytes) return null;
   const needsAllRows = destination.kind === 'output' && !hasFixedOrder;
-  const rows = Math.max(ROWS_PER_RANGE.min, ROWS_PER_RANGE.perReduce * reduces);
-  return { reduces, rowsPerTask: needsAllRows ? null : rows, hotRowsMin: minimums.rows };
+  const rows = Math.max(ROWS_PER_PROBE.min, ROWS_PER_PROBE.perReduce * reduces);
+  return { reduces, rowsPerProbe: needsAllRows ? null : rows, hotRowsMin: minimums.rows };
 }
