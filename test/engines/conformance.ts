@@ -66,7 +66,7 @@ export function argumentsOf(plan: Plan, flags: readonly string[], inputs: string
     ...flags.slice(0, 1),
     plan,
     ...Object.entries(inputsOf(plan)).map(([name, path]) => `--input=${name}=${inputs}/${path}`),
-    '--reduces=2',
+    plan === 'skewed.mjs' ? '--reduces=8' : '--reduces=2',
     `--split-bytes=${splitBytesOf(plan)}`,
     '--param=unused=1',
     '--env=ROUNDS=2',

@@ -134,6 +134,12 @@ export default ({ parameter }) => parameter('throws', 'yes') && orders
   .map(([{ user, amount }, { city }]) => ({ user, amount, city }))
   .write(csv({ header: true }));`,
 
+  // The join writes its output, whose parts show how it has spread the rows of the user 7.
+  'skewed.mjs': `import { csv, read } from 'lisping';
+const clicks = read('clicks', csv({ header: true, schema: { id: 'int', user: 'int' } }));
+export default ({ parameter }) => parameter('throws', 'yes') && clicks
+  .fullJoin(clicks.filter(({ id }) => id % 5 === 4).map(({ id }) => ({ user: id + 3 })), 'user');`,
+
   // Odd values and varying shapes cross every kind of shuffle. `inspect` shows their types.
   'values.mjs': `import { inspect } from 'node:util';
 import { decimal, json, lines, read } from 'lisping';
@@ -343,6 +349,7 @@ export function tripsTable(size: number): Record<string, string | Buffer> {
 export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
   if (plan === 'parquet.mjs')
     return { trips: 'trips.parquet', sales: 'sales.orc', returns: '000000_0' };
+  if (plan === 'skewed.mjs') return { clicks: 'clicks.csv' };
   if (plan === 'types.mjs') return { trips: 'trips.parquet' };
   if (plan === 'table.mjs') return { trips: 'table' };
   if (plan === 'filtered.mjs') return { users: 'users.jsonl', notes: 'notes.csv' };
@@ -356,7 +363,7 @@ export function inputsOf(plan: keyof typeof PLANS): Record<string, string> {
 
 /** Small splits divide the files of a plan, and large ones let a task read several. */
 export function splitBytesOf(plan: keyof typeof PLANS): string {
-  if (plan === 'filtered.mjs') return '2MiB';
+  if (plan === 'filtered.mjs' || plan === 'skewed.mjs') return '2MiB';
   return plan === 'empty.mjs' || plan === 'partitions.mjs' ? '8MiB' : '80';
 }
 
@@ -399,6 +406,7 @@ export const INPUTS = {
   'in/edges.csv': EDGES,
   'in/inner.csv': INNER,
   'in/notes.csv': NOTES,
+  'in/clicks.csv': `id,user\n${Array.from({ length: 10_000 }, (_, n) => `${n},${n % 5 < 2 ? 7 : n}\n`).join('')}`,
   'in/000000_0': Array.from({ length: 40 }, (_, n) => `${300 + n}\n`).join(''),
   'in/sales.orc': readFileSync(
     new URL('../../packages/core/testdata/formats/orc/hive-sales-zlib.orc', import.meta.url),

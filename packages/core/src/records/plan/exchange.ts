@@ -95,7 +95,9 @@ export interface ColumnSet {
 export interface KeySample {
   /** The number of reduce tasks of the join. */
   readonly reduces: number;
-  /** A "probe" is this many consecutive rows. If it is null, the sample counts all rows. */
+  /** The number of "probes", which are runs of consecutive rows. */
+  readonly probes: number;
+  /** If it is null, the sample counts all rows. */
   readonly rowsPerProbe: number | null;
   /** The number of probes that each map task takes from the start of its split. */
   readonly probesOfTasks?: readonly number[] | undefined;

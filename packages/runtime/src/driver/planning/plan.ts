@@ -166,8 +166,13 @@ export async function planPass(
     request.output?.rewrittenInputs.some((name) => name === origin?.input) ?? false;
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
   const planMaps = async (): Promise<MapTasks & Pick<KeySample, 'probesOfTasks'>> => {
-    if (sampling !== undefined && sampling.keySample.rowsPerProbe !== null)
-      return await planSampledRanges(program, outline, allFiles, sampling.mayCut);
+    if (sampling !== undefined && sampling.keySample.rowsPerProbe !== null) {
+      const {
+        keySample: { probes },
+        mayCut,
+      } = sampling;
+      return await planSampledRanges(program, outline, allFiles, { probes, mayCut });
+    }
     const taskFiles = request.output?.taskFiles;
     if (taskFiles !== undefined) return planFileGroups(taskFiles);
     if (readsOnlyStart) return planWholeFiles(outline, allFiles);

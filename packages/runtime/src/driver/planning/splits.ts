@@ -55,8 +55,8 @@ const TASK_BYTES_MIN = 4 * 1024 * 1024;
  */
 const PART_INPUT_BYTES_MIN = 24 * 1024 * 1024;
 const SMALL_PARTS_MAX = 16;
-/** A sample reads `count` ranges of `bytes`. They grow rather than be chosen `among` more. */
-const SAMPLED_RANGES = { count: 64, bytes: 256 * 1024, among: 100_000, wholeFiles: 16 } as const;
+/** A sample reads ranges of `bytes`, which grow rather than be chosen `among` more. */
+const SAMPLED_RANGES = { bytes: 256 * 1024, among: 100_000, wholeFiles: 16 } as const;
 /** The most splits that a pass may have, since the driver holds them all in memory. */
 const SPLITS_MAX = 1_000_000;
 
@@ -145,16 +145,15 @@ export function planWholeFiles(outline: PassOutline, allFiles: readonly PassFile
  * Plans one split for each of a few evenly spaced ranges of the input. They are the same on every
  * host, whatever its capacity and `--split-bytes`. A split that could not be divided further may
  * stand for several ranges, and then takes as many probes.
- *
- * @param mayCut - True to divide CSV files without a scan, in a tentative pass.
+ * With `mayCut`, CSV files are divided without a scan, in a tentative pass.
  */
 export async function planSampledRanges(
   program: Pick<Program, 'planSplits'>,
   outline: PassOutline,
   allFiles: readonly PassFile[],
-  mayCut: boolean,
+  { probes, mayCut }: { readonly probes: number; readonly mayCut: boolean },
 ): Promise<MapTasks & Pick<KeySample, 'probesOfTasks'>> {
-  const spacing = bytesOf(allFiles) / SAMPLED_RANGES.count;
+  const spacing = bytesOf(allFiles) / probes;
   // The offsets of the sampled bytes, in each file that has any.
   const offsets = new Map<PassFile, number[]>();
   let next = spacing / 2;

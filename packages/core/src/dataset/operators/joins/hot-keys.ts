@@ -26,7 +26,7 @@ const PIECE_SHARE = 1 / 4;
 /** With fewer probes, a sample cannot tell a hot key from a run of sorted rows. */
 const COMPARED_PROBES_MIN = 4;
 /** The settings of a sample that runs without the driver, as when a failure is minimized. */
-const NO_SAMPLE: KeySample = { reduces: 1, rowsPerProbe: null, hotRowsMin: Infinity };
+const NO_SAMPLE: KeySample = { reduces: 1, probes: 0, rowsPerProbe: null, hotRowsMin: Infinity };
 
 /** A row of the sample's output. The pieces of a bucket go to consecutive tasks from `firstSlot`. */
 type HotBucket = readonly [bucket: number, side: JoinSide, firstSlot: number, pieces: number];

@@ -1,6 +1,6 @@
 // Decides whether a shuffle join samples its keys to find the hot ones, and what that sample reads.
 //
-// The sample usually reads 64 probes, runs of rows that are evenly spaced in the join's input.
+// The sample usually reads up to 64 probes, runs of rows that are evenly spaced in the input.
 // They depend only on the sizes of the files, so all hosts find the same hot keys. That matters if
 // the join writes an output, whose parts then show how the rows were spread. The output of an
 // earlier pass, however, has other files on each host. If such a join reads one, its sample counts
@@ -9,8 +9,10 @@ import type { KeySample, PassOutline } from '@lisping/core';
 
 /** With fewer reduce tasks, a hot key cannot slow a join down by much. */
 export const SPREAD_REDUCES_MIN = 8;
-/** With 64 probes, a task's share of the sample has 1,024 rows, and so is known to a few percent. */
-const ROWS_PER_PROBE = { perReduce: 16, min: 512 } as const;
+/** Each probe costs a task, so a small join gets only one for each `inputBytes`, or `reduces`. */
+const PROBES = { min: 8, max: 64, inputBytes: 4 * 1024 * 1024, reduces: 4 } as const;
+/** With this many rows in a task's share of the sample, that share is known to a few percent. */
+const ROWS_PER_REDUCE = 1024;
 
 /** The sizes below which a join, or one of its keys, is too small to be worth spreading. */
 export interface HotKeyMinimums {
@@ -38,6 +40,8 @@ export function planKeySample(
 ): KeySample | null {
   if (reduces < SPREAD_REDUCES_MIN || bytes < minimums.inputBytes) return null;
   const needsAllRows = destination.kind === 'output' && !hasFixedOrder;
-  const rows = Math.max(ROWS_PER_PROBE.min, ROWS_PER_PROBE.perReduce * reduces);
-  return { reduces, rowsPerProbe: needsAllRows ? null : rows, hotRowsMin: minimums.rows };
+  const affordable = Math.floor(Math.max(bytes / PROBES.inputBytes, reduces / PROBES.reduces));
+  const probes = Math.min(Math.max(PROBES.min, affordable), PROBES.max);
+  const rowsPerProbe = needsAllRows ? null : Math.ceil((ROWS_PER_REDUCE * reduces) / probes);
+  return { reduces, probes, rowsPerProbe, hotRowsMin: minimums.rows };
 }
