@@ -9,5 +9,6 @@ const WITH_SPECIAL_SPLITS: readonly Plan[] = ['partitions.mjs', 'rejected.mjs', 
 testOnHadoop([
   ...[...WITH_FAILED_TASKS, ...WITH_SPECIAL_SPLITS].map((plan) => runOf(plan, 'YARN via http')),
   { plan: 'dataset.mjs', route: 'YARN via http', passes: 'every pass, resumed' },
+  runOf('skewed.mjs', 'YARN via http'),
   runOf('one-pass.mjs', 'YARN with Kerberos'),
 ]);
