@@ -68,7 +68,7 @@ export async function explainJob(
     passes: passes.map((pass) => ({
       ...explainPass(visiblePass(pass), parts.get(pass.index) ?? null, locateSite),
       mayBroadcast: mayBroadcast(outline, pass),
-      maySpread: isOptimized(outline) && maySpread(pass, sizer),
+      maySpread: isOptimized(outline) && maySpread(pass, sizer, options),
     })),
     loops: passes.flatMap(({ index: last, loops = [] }) =>
       loops.map(({ site, ...loop }) => ({ ...loop, last, where: locateSite(site) })),
@@ -182,8 +182,9 @@ function mayBroadcast(program: ProgramOutline, { join }: PassOutline): boolean {
 }
 
 /** Only a run finds the hot keys, and only a run knows the tasks of an intermediate pass. */
-function maySpread(pass: PassOutline, sizer: OutputSizer): boolean {
-  return pass.sample?.role === 'join-sample' && sizer.partsOf(pass) >= SPREAD_REDUCES_MIN;
+function maySpread(pass: PassOutline, sizer: OutputSizer, { settings }: Explain): boolean {
+  const reduces = pass.destination.kind === 'output' ? sizer.partsOf(pass) : settings.reduces;
+  return pass.sample?.role === 'join-sample' && (reduces ?? 0) >= SPREAD_REDUCES_MIN;
 }
 
 function explainPass(

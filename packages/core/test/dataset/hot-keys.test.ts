@@ -106,6 +106,20 @@ test('a file that cannot be divided gets its share of the sample', async () => {
   ).toBe(1);
 });
 
+test.each([
+  [
+    'at the end of each of many equal files',
+    Array.from({ length: 16 }, () => fileOf(rowsOf(5000, (n) => (n < 3000 ? n % 2000 : 7)))).flat(),
+    users,
+  ],
+  ['in the smaller input', guests, [users.join('').replaceAll('}', `${' '.repeat(3000)}}`)]],
+])('a hot key is found %s', async (_, left, other) => {
+  const options = { optimize: true, reduces: 8 };
+  expect(
+    hotKeysOf(await runInMemory(a.join(b, 'k', SHUFFLED), { a: left, b: other }, options)),
+  ).toBe(1);
+});
+
 test('identical rows are spread if a later shuffle hides their tasks', async () => {
   const program = a
     .semiJoin(b, 'k', SHUFFLED)
@@ -142,7 +156,7 @@ test('a lookup still fails for a hot key with two matches', async () => {
   ).rejects.toThrow('lookup() found more than one match for the key 7');
 });
 
-test('a sample that has cut a quoted field is repeated with exact ranges', async () => {
+test('a probe that starts within a quoted field does not fail the run', async () => {
   const notes = read('a', csv({ header: true, schema: { k: 'int', note: 'string' } }));
   const text = rowsOf(SIZE, (n) => (n % 2 ? 7 : n)).map(({ k }) => `${k},"first\nsecond"\n`);
   const inputs = { a: [`k,note\n${text.join('')}`], b: users };
@@ -150,5 +164,5 @@ test('a sample that has cut a quoted field is repeated with exact ranges', async
     optimize: true,
     reduces: 8,
   });
-  expect([run.discarded, hotKeysOf(run), linesOf(run).length - 1]).toEqual([1, 1, SIZE]);
+  expect([hotKeysOf(run), linesOf(run).length - 1]).toEqual([1, SIZE]);
 });

@@ -35,11 +35,11 @@ export function belongsOnClient(plan: PassPlan, localBytes: number): boolean {
   const { step, kind, role, files, splits, sideFiles, isTentative } = plan;
   const sideBytes = Object.values(sideFiles).reduce((sum, { size }) => sum + size, 0);
   const bytes = files.reduce((sum, { size }) => sum + size, sideBytes);
-  if (kind !== 'dataset' || localBytes === 0) return false;
+  if (kind !== 'dataset' || localBytes === 0 || isTentative === true) return false;
   // If the files are large, the join itself will test the cluster.
   if (role === 'join-sample' && (step > 0 || bytes > localBytes))
     return splits.reduce((sum, split) => sum + splitLength(split), sideBytes) <= localBytes;
-  return step > 0 && isTentative !== true && bytes <= localBytes;
+  return step > 0 && bytes <= localBytes;
 }
 
 export class ClientPasses implements ClientRunner {

@@ -290,7 +290,7 @@ describe('a loop', () => {
 test.each<[string, unknown, number]>([
   ['a sort', t.sortBy('n'), 2],
   ['an aggregate', totals(t), 2],
-  ['a join', t.join(u, 'k', 'k'), 8],
+  ['a join', t.join(u, 'k', 'k'), 7],
 ])('the most steps of a run include the auxiliary passes of %s', async (_, exported, steps) => {
   expect(stepsMax((await dryRun(exported, { t: 1, u: 1 })).program.passes)).toBe(steps);
 });

@@ -16,6 +16,7 @@ import {
   asJob,
   assert,
   ByteWriter,
+  instructionsOf,
   packedCodec,
   RowCounts,
   shorten,
@@ -58,7 +59,7 @@ import { assertSameConstants, ReaderTests } from './reader-tests.ts';
 import { countingOut, RowCounter, type Consumer } from './row-counter.ts';
 import { RunningTask } from './running-task.ts';
 import { createRangePartitioner } from './sort.ts';
-import { formatOf } from './source-format.ts';
+import { endingAtError, formatOf } from './source-format.ts';
 import { openChain } from './step-chain.ts';
 import { report, TaskFactory, type TaskOptions } from './task-factory.ts';
 import type { Emit, MapSide, Reduce, Shuffle } from './task.ts';
@@ -294,7 +295,10 @@ class JobBuilder {
     const blamed = mainNodeOf(this.#pass)?.call;
     const isCounted = this.#options.isCounted(source);
     const ofRead = isCounted && node !== null ? this.#rows.countsOf(node) : new RowCounts();
-    const format = formatOf(source, isCounted ? { counts: ofRead, rows: this.#rows } : null);
+    const exact = formatOf(source, isCounted ? { counts: ofRead, rows: this.#rows } : null);
+    let isProbing = false;
+    const isSample = mainNodeOf(this.#pass)?.kind === 'joinSample';
+    const format = exact && isSample ? endingAtError(exact, () => isProbing) : exact;
     const countDropped = (rows: number): void => {
       ofRead.in += rows;
       dropped += this.#rows.addDropped(tests?.skippedSteps ?? [], rows);
@@ -310,6 +314,7 @@ class JobBuilder {
       source: node?.kind === 'rows' ? node.rows : null,
       mapSetup: (context) => {
         assertSameConstants(this.#options.findOtherConstant, context);
+        isProbing = isSample && instructionsOf(context).keySample?.tasks !== undefined;
         records = 0;
         dropped = 0;
         this.#rows.beginTask();

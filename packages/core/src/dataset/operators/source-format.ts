@@ -1,6 +1,13 @@
 // Adapts the format of a `read`, so that its records are counted once, however many branches read
 // them.
-import { adaptParsers, counterOf, type InputFormat, type RowCounts } from '@lisping/core';
+import {
+  adaptParsers,
+  counterOf,
+  withOverrides,
+  type InputFormat,
+  type RecordParser,
+  type RowCounts,
+} from '@lisping/core';
 import type { Source } from '../planner/pass.ts';
 import { countingRejected, type RowCounter } from './row-counter.ts';
 
@@ -43,4 +50,34 @@ function withoutInputCount(format: InputFormat<unknown>): InputFormat<unknown> {
 function silent(format: InputFormat<unknown>): InputFormat<unknown> {
   const quiet = { count() {}, warn() {} };
   return adaptParsers(format, ({ emit, context }) => ({ emit, context: { ...context, ...quiet } }));
+}
+
+/**
+ * Returns a format that ends its split at the first error, if the task `isProbing` for the sample
+ * of a join. Such a split may start within a quoted field of CSV.
+ * The join itself then reports any real error.
+ */
+export function endingAtError(
+  format: InputFormat<unknown>,
+  isProbing: () => boolean,
+): InputFormat<unknown> {
+  return withOverrides(format, {
+    open(split, emit, context): RecordParser {
+      const parser = format.open(split, emit, context);
+      if (!isProbing()) return parser;
+      let hasFailed = false;
+      const attempt = <T>(step: () => T): T | undefined => {
+        try {
+          return hasFailed ? undefined : step();
+        } catch {
+          hasFailed = true;
+          return undefined;
+        }
+      };
+      return withOverrides(parser, {
+        write: (chunk) => attempt(() => parser.write(chunk)) ?? false,
+        end: () => attempt(() => parser.end()),
+      });
+    },
+  });
 }

@@ -292,7 +292,7 @@ export const WARNINGS = {
   },
   LISPING_W_SKEW: {
     severity: 'note',
-    summary: 'One task has got most rows of a pass, since one key is very frequent',
+    summary: 'One task received most of the rows of a pass, since one key is very frequent',
     hint: 'One task handles all rows of a group. Filter that key out, add a column such as the day to the key, or use aggregate(), which does most of its work before the shuffle.',
   },
   LISPING_W_SORT_IGNORED: {

@@ -95,12 +95,13 @@ export interface ColumnSet {
 export interface KeySample {
   /** The number of reduce tasks of the join. */
   readonly reduces: number;
-  /** The number of "probes", which are runs of consecutive rows. */
-  readonly probes: number;
-  /** If it is null, the sample counts all rows. */
+  /** A "probe" is at most this many consecutive rows. If null, the sample counts all rows. */
   readonly rowsPerProbe: number | null;
-  /** The number of probes that each map task takes from the start of its split. */
-  readonly probesOfTasks?: readonly number[] | undefined;
+  /**
+   * For each map task: the number of probes that it takes from the start of its split, and an
+   * integer in proportion to the input for which each of them stands.
+   */
+  readonly tasks?: readonly (readonly [probes: number, weight: number])[] | undefined;
   /** A key with fewer rows in the sample is not hot. */
   readonly hotRowsMin: number;
 }

@@ -25,10 +25,8 @@ export class CsvScans {
 
   /** Returns the program with which to plan a pass. It answers from earlier scans where it can. */
   programFor(outline: Omit<PassOutline, 'sideFiles'>): Program {
-    // The size of a split matters if each map task writes a part of the output, or if only some
-    // splits are read.
-    const writesParts = !outline.hasReduce && outline.destination.kind === 'output';
-    const needsExactSize = writesParts || outline.role === 'join-sample';
+    // The size of a split matters only if each map task writes a part of the output.
+    const needsExactSize = !outline.hasReduce && outline.destination.kind === 'output';
     const planSplits: Program['planSplits'] = async ({ pass, files }) => {
       const known = files.map(({ file, splitBytes }) => {
         const bySize = this.#scansOf(outline, file);
@@ -55,8 +53,6 @@ export class CsvScans {
    * have read any file.
    */
   async mayBlameCut(plan: PassPlan, { record }: LispingError): Promise<boolean> {
-    // A sample lacks the ranges before its cuts, so only a pass with exact ranges can tell.
-    if (plan.role === 'join-sample') return true;
     // A reduce task starts only if all map tasks have succeeded, which shows that all cuts were
     // right.
     if (record?.kind === 'key' && record.input.startsWith('reduce-')) return false;

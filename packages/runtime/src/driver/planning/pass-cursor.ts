@@ -24,9 +24,7 @@ const PREPARING_PASSES_MAX = 5;
 export function stepsMax(passes: readonly PassOutline[]): number {
   return passes.reduce((sum, { join, finalShuffle, sample }, at) => {
     const preparing = join === undefined ? 0 : PREPARING_PASSES_MAX;
-    // The sample of a join may be tentative, and then repeated.
-    const sampling = sample?.role === 'join-sample' ? 2 : Number(sample !== undefined);
-    const stepsPerRound = 1 + preparing + sampling + (finalShuffle?.store ? 1 : 0);
+    const stepsPerRound = 1 + preparing + (sample ? 1 : 0) + (finalShuffle?.store ? 1 : 0);
     return sum + stepsPerRound * runsMax(passes, at);
   }, 0);
 }

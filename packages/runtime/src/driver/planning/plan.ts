@@ -16,6 +16,8 @@ import type { FileRef } from '@lisping/storage/io';
 import type { Engine, PassPlan } from '../engine.ts';
 import { inputFilesOf, type ReadRequest, type ResolvedInputs } from '../inputs/inputs.ts';
 import type { OutputPlan } from '../output/output-target.ts';
+import type { Sampling } from './joins/hot-keys.ts';
+import { planProbes } from './joins/probes.ts';
 import type { PassCursor } from './pass-cursor.ts';
 import type { Program } from '../program.ts';
 import type { RunSettings } from '../settings.ts';
@@ -24,7 +26,6 @@ import {
   bytesOf,
   planFileGroups,
   planMapTasks,
-  planSampledRanges,
   planWholeFiles,
   usefulSlots,
   type Capacity,
@@ -114,8 +115,7 @@ export function filesOf(
 interface RunState extends RemoteCsvInputs {
   readonly cursor: PassCursor;
   readonly sizer: OutputSizer;
-  /** Present for the sample of a join. `mayCut` is as for `planSampledRanges`. */
-  readonly sampling?: { readonly keySample: KeySample; readonly mayCut: boolean } | undefined;
+  readonly sampling?: Sampling | undefined;
 }
 
 function activeFilesOf(
@@ -165,14 +165,9 @@ export async function planPass(
   const isRewritten = ({ origin }: InputOutline): boolean =>
     request.output?.rewrittenInputs.some((name) => name === origin?.input) ?? false;
   const readsOnlyStart = limit !== undefined && !outline.hasReduce && outline.independentOfSplits;
-  const planMaps = async (): Promise<MapTasks & Pick<KeySample, 'probesOfTasks'>> => {
-    if (sampling !== undefined && sampling.keySample.rowsPerProbe !== null) {
-      const {
-        keySample: { probes },
-        mayCut,
-      } = sampling;
-      return await planSampledRanges(program, outline, allFiles, { probes, mayCut });
-    }
+  const planMaps = async (): Promise<MapTasks & Pick<KeySample, 'tasks'>> => {
+    if (sampling !== undefined && sampling.probes > 0 && bytesOf(allFiles) > 0)
+      return await planProbes(program, outline, allFiles, sampling.probes);
     const taskFiles = request.output?.taskFiles;
     if (taskFiles !== undefined) return planFileGroups(taskFiles);
     if (readsOnlyStart) return planWholeFiles(outline, allFiles);
@@ -183,7 +178,7 @@ export async function planPass(
     const splitBytes = settings.splitBytes ?? chosen ?? null;
     return await planMapTasks(program, outline, allFiles, splitBytes, { capacity, ...remote });
   };
-  const { probesOfTasks, ...maps } = await planMaps();
+  const { tasks, ...maps } = await planMaps();
   return {
     ...outline,
     ...maps,
@@ -203,11 +198,11 @@ export async function planPass(
       mayValuesWait: outline.mayValuesWait,
       needsSameConstants: inputs.tables?.some((scan) => scan.needsSameConstants),
       lacksRows: capacity.lacksRows,
-      allowedStops: request.publishes === true ? settings.allow : undefined,
+      allowedStops: request.publishes === true && !sampling ? settings.allow : undefined,
       allowedWarnings: settings.allow,
       returnsPairs: isOutput && request.returnsPairs === true,
       sampleSize: outline.role === 'sample' ? sizer.sampleSizeOf(outline) : undefined,
-      keySample: sampling && { ...sampling.keySample, probesOfTasks },
+      keySample: sampling && { ...sampling.keySample, tasks },
     }),
     environment,
     sideFiles: { ...inputs.sideFiles, ...broadcastFilesOf(outline, cursor) },

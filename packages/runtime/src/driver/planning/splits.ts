@@ -16,7 +16,6 @@ import {
   type FileRange,
   type InputFile,
   type InputOutline,
-  type KeySample,
   type PassOutline,
 } from '@lisping/core';
 import { isRowFile } from '@lisping/core/formats';
@@ -25,7 +24,7 @@ import type { Engine, PassPlan } from '../engine.ts';
 import type { Program } from '../program.ts';
 import { isRemote } from './tentative.ts';
 
-type PassFile = PassPlan['files'][number];
+export type PassFile = PassPlan['files'][number];
 export type MapTasks = Pick<PassPlan, 'files' | 'splits' | 'splitBytes' | 'isTentative'>;
 
 /** The properties of an engine that determine how many tasks it can use. */
@@ -55,8 +54,6 @@ const TASK_BYTES_MIN = 4 * 1024 * 1024;
  */
 const PART_INPUT_BYTES_MIN = 24 * 1024 * 1024;
 const SMALL_PARTS_MAX = 16;
-/** A sample reads ranges of `bytes`, which grow rather than be chosen `among` more. */
-const SAMPLED_RANGES = { bytes: 256 * 1024, among: 100_000, wholeFiles: 16 } as const;
 /** The most splits that a pass may have, since the driver holds them all in memory. */
 const SPLITS_MAX = 1_000_000;
 
@@ -139,52 +136,6 @@ export function planWholeFiles(outline: PassOutline, allFiles: readonly PassFile
   const ranges = planSplits(files, null, () => false);
   const splits = packSplits(ranges, files, { taskBytes: BLOCK_BYTES_DEFAULT, keepsOrder: true });
   return { files, splits, splitBytes: null };
-}
-
-/**
- * Plans one split for each of a few evenly spaced ranges of the input. They are the same on every
- * host, whatever its capacity and `--split-bytes`. A split that could not be divided further may
- * stand for several ranges, and then takes as many probes.
- * With `mayCut`, CSV files are divided without a scan, in a tentative pass.
- */
-export async function planSampledRanges(
-  program: Pick<Program, 'planSplits'>,
-  outline: PassOutline,
-  allFiles: readonly PassFile[],
-  { probes, mayCut }: { readonly probes: number; readonly mayCut: boolean },
-): Promise<MapTasks & Pick<KeySample, 'probesOfTasks'>> {
-  const spacing = bytesOf(allFiles) / probes;
-  // The offsets of the sampled bytes, in each file that has any.
-  const offsets = new Map<PassFile, number[]>();
-  let next = spacing / 2;
-  for (const file of allFiles) {
-    for (; next < file.size; next += spacing) offsets.getOrInsert(file, []).push(next);
-    next -= file.size;
-  }
-  if (offsets.size === 0) return planWholeFiles(outline, allFiles);
-  const files = [...offsets.keys()];
-  const splitBytes = Math.ceil(
-    Math.max(Math.min(spacing, SAMPLED_RANGES.bytes), bytesOf(files) / SAMPLED_RANGES.among),
-  );
-  const csv: CsvSplitting = () => (mayCut ? 'tentative' : 'scan');
-  // Dividing a file such as Parquet takes a request for its footer, and many files vary enough.
-  const inputs = outline.inputs.map((input): InputOutline => {
-    const staysWhole = input.splitting === 'format' && files.length >= SAMPLED_RANGES.wholeFiles;
-    return staysWhole ? { ...input, splitting: 'none' } : input;
-  });
-  const { ranges, isTentative } = await divide(
-    program,
-    { ...outline, inputs },
-    files,
-    splitBytes,
-    csv,
-  );
-  const countProbes = ({ file, start, length }: FileRange): number =>
-    offsets.get(files[file]!)!.filter((offset) => start <= offset && offset < start + length)
-      .length;
-  const splits = ranges.filter((range) => countProbes(range) > 0);
-  const probesOfTasks = splits.map(countProbes);
-  return { files, splits, splitBytes, probesOfTasks, ...(isTentative && { isTentative }) };
 }
 
 /** Plans one split for each group of whole files, in a pass with a single input. */
@@ -274,7 +225,7 @@ export function estimateTasks(files: readonly InputFile[], splitBytes: number | 
 }
 
 /** Divides each file into ranges, as far as its format allows. */
-async function divide(
+export async function divide(
   program: Pick<Program, 'planSplits'>,
   { index: pass, inputs }: PassOutline,
   files: readonly PassFile[],

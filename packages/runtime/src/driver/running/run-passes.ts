@@ -14,7 +14,6 @@ import {
   rejectWarnings,
   withInstructions,
   type AdaptiveJoin,
-  type KeySample,
   type PassOutline,
   type PassRef,
   type Warning,
@@ -44,6 +43,7 @@ import {
   HOT_KEY_MINIMUMS,
   planKeySample,
   type HotKeyMinimums,
+  type Sampling,
 } from '../planning/joins/hot-keys.ts';
 import { bytesOf } from '../planning/splits.ts';
 import { countReduces, planPass, type PlanRequest } from '../planning/plan.ts';
@@ -157,7 +157,7 @@ interface PassOptions {
   /** For a trial. */
   readonly quota?: Quota | undefined;
   /** For the sample of a join. */
-  readonly sampling?: { readonly keySample: KeySample; readonly mayCut: boolean } | undefined;
+  readonly sampling?: Sampling | undefined;
 }
 
 /** The state of one call of `runPasses`. */
@@ -318,14 +318,13 @@ class Run {
       bytes: this.#sizer.inputBytesOf(outline),
       hasFixedOrder: this.#chooser.hasFixedOrder(sample),
     };
-    const keySample = planKeySample(
+    const sampling = planKeySample(
       outline,
       facts,
       this.#request.hotKeyMinimums ?? HOT_KEY_MINIMUMS,
     );
-    if (keySample === null) return true;
-    const mayCut = this.#engine.runsTentativePasses === true;
-    const result = await this.#runPass(sample, { sampling: { keySample, mayCut } });
+    if (sampling === null) return true;
+    const result = await this.#runPass(sample, { sampling });
     if (result.parts === null) return false;
     const hot = storedOutput(cursor.step - 1, result);
     if (bytesOf(hot.files) > 0) cursor.outputs.set(sample.index, hot);
@@ -431,7 +430,7 @@ class Run {
         this.#switchToScans(plan);
         return await this.#runPass(outline, {
           quota,
-          sampling: sampling && { ...sampling, mayCut: false },
+          sampling,
         });
       }
       const wallMilliseconds = Math.round(performance.now() - began);

@@ -158,11 +158,11 @@ export function summarize(
   };
 }
 
-/** In a loop, the number is that of the last round with a sample. */
+/** In a loop, the number is the greatest of any round. */
 function withHotKeys(join: JoinSummary, finished: readonly FinishedPass[]): JoinSummary {
   const isItsSample = ({ plan }: FinishedPass): boolean =>
     plan.role === 'join-sample' && plan.mainIndex === join.pass;
-  const { hotKeys = 0 } = finished.findLast(isItsSample) ?? {};
+  const hotKeys = Math.max(0, ...finished.filter(isItsSample).map((pass) => pass.hotKeys ?? 0));
   return hotKeys > 0 && join.strategy !== 'broadcast' ? { ...join, hotKeys } : join;
 }
 

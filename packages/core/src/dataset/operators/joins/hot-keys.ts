@@ -1,10 +1,10 @@
 // Finds the hot keys of a shuffle join, and spreads their rows over several reduce tasks, as Pig's
 // skewed join does.
 //
-// Say 40% of the clicks in `clicks.join(users, 'user')` are those of the user 7, and the join has 32
-// reduce tasks. A sample pass counts the rows of each key, and gives 7 all 32 tasks. Each click of 7
-// then goes to one of them, and the user's row to all. `left` is here the "spread" side, and `other`
-// the "copied" side. An inner join may spread either side.
+// Say 40% of the clicks in `clicks.join(users, 'user')` are those of the user 7, and the join has
+// 32 reduce tasks. A sample pass counts the rows of each key, and gives 7 all 32 tasks. Each click
+// of 7 then goes to one of them, and the user's row to all. The clicks are here the "spread" side,
+// and the users the "copied" side. An inner join may spread either side, and any other only `left`.
 //
 // The sample counts "buckets", which are ranges of the keys' hashes, and not keys. So its memory is
 // bounded, and its sums do not depend on how the rows are divided among tasks. The few rare keys
@@ -19,25 +19,38 @@ import { hasNull, keyGetter } from './matching.ts';
 
 const BUCKETS = 2 ** 16;
 /**
- * Measured in fair shares, that is, in the rows of an average task. A join is skewed if one key has
- * more than a whole share. It then cuts every key that has more than `PIECE_SHARE` into such pieces.
+ * A "share" is the rows of one side that an average task gets. The join is skewed if a key has more
+ * than a share. Every key is then cut into pieces of at most this fraction of a share.
  */
 const PIECE_SHARE = 1 / 4;
 /** With fewer probes, a sample cannot tell a hot key from a run of sorted rows. */
 const COMPARED_PROBES_MIN = 4;
 /** The settings of a sample that runs without the driver, as when a failure is minimized. */
-const NO_SAMPLE: KeySample = { reduces: 1, probes: 0, rowsPerProbe: null, hotRowsMin: Infinity };
+const NO_SAMPLE: KeySample = { reduces: 1, rowsPerProbe: null, hotRowsMin: Infinity };
 
 /** A row of the sample's output. The pieces of a bucket go to consecutive tasks from `firstSlot`. */
 type HotBucket = readonly [bucket: number, side: JoinSide, firstSlot: number, pieces: number];
 
-/** What one probe of the sample has seen: the rows of each bucket, for one side. */
-type Histogram = readonly [side: JoinSide, counts: readonly (readonly [number, number])[]];
+/** What one probe has seen: the rows of each bucket, for one side. */
+type Histogram = readonly [
+  side: JoinSide,
+  weight: number,
+  counts: readonly (readonly [number, number])[],
+];
 
-/** The rows of one side in one bucket: in all probes, and in the probe that had the most. */
+/** The rows of one side in one bucket. A "load" is a number of rows times their probe's weight. */
 interface Count {
   rows: number;
-  inOneProbe: number;
+  load: number;
+  /** The greatest load that one probe has seen. */
+  loadOfOneProbe: number;
+}
+
+/** What the sample has seen of one side. */
+interface SideCounts {
+  readonly buckets: Map<number, Count>;
+  load: number;
+  probes: number;
 }
 
 function bucketOf(key: ByteWriter): number {
@@ -66,16 +79,17 @@ function countBuckets(operator: Operator, join: Join, side: JoinSide): MapSide {
   return {
     open(emit, { codec, index, instructions: { keySample = NO_SAMPLE }, atEnd, skipRest }) {
       const rowsPerProbe = keySample.rowsPerProbe ?? Infinity;
-      const rowsMax = rowsPerProbe * (keySample.probesOfTasks?.[index] ?? 1);
+      const [probes, weight] = keySample.tasks?.[index] ?? [1, 1];
       const counts = new Map<number, number>();
       const flush = (): void => {
-        if (counts.size > 0) emit('', codec.toText([side, [...counts]] satisfies Histogram));
+        if (counts.size > 0)
+          emit('', codec.toText([side, weight, [...counts]] satisfies Histogram));
         counts.clear();
       };
       atEnd(flush);
       let rows = 0;
       return (row) => {
-        if (rows === rowsMax) return skipRest();
+        if (rows === probes * rowsPerProbe) return skipRest();
         if (rows++ % rowsPerProbe === 0) flush();
         const key = keyOf(row);
         // The shuffle spreads the rows with null keys anyway.
@@ -87,39 +101,47 @@ function countBuckets(operator: Operator, join: Join, side: JoinSide): MapSide {
   };
 }
 
+function sumHistograms(histograms: Iterable<Histogram>): Record<JoinSide, SideCounts> {
+  const empty = (): SideCounts => ({ buckets: new Map(), load: 0, probes: 0 });
+  const sides = { left: empty(), other: empty() };
+  for (const [side, weight, counts] of histograms) {
+    const total = sides[side];
+    total.probes++;
+    for (const [bucket, rows] of counts) {
+      const count = total.buckets.getOrInsert(bucket, { rows: 0, load: 0, loadOfOneProbe: 0 });
+      count.rows += rows;
+      count.load += weight * rows;
+      count.loadOfOneProbe = Math.max(count.loadOfOneProbe, weight * rows);
+      total.load += weight * rows;
+    }
+  }
+  return sides;
+}
+
 function chooseHotBuckets(
   { type }: Join,
   histograms: Iterable<Histogram>,
   { reduces, rowsPerProbe, hotRowsMin }: KeySample,
 ): HotBucket[] {
-  const sides = { left: new Map<number, Count>(), other: new Map<number, Count>() };
-  let total = 0;
-  let probes = 0;
-  for (const [side, counts] of histograms) {
-    probes++;
-    for (const [bucket, rows] of counts) {
-      const count = sides[side].getOrInsertComputed(bucket, () => ({ rows: 0, inOneProbe: 0 }));
-      count.rows += rows;
-      count.inOneProbe = Math.max(count.inOneProbe, rows);
-      total += rows;
-    }
-  }
-  // A key that fills one probe need not be frequent elsewhere, so its best probe is left out.
-  const isPartial = rowsPerProbe !== null && probes >= COMPARED_PROBES_MIN;
-  // With very many tasks, even an average bucket would exceed a piece.
-  const share = Math.max(total / reduces, (16 * total) / BUCKETS);
+  const sides = sumHistograms(histograms);
   const hot: HotBucket[] = [];
   let isSkewed = false;
   let slot = 0;
   for (let bucket = 0; bucket < BUCKETS; bucket++) {
-    const rowsOf = (side: JoinSide): number => sides[side].get(bucket)?.rows ?? 0;
-    const side = type === 'inner' && rowsOf('other') > rowsOf('left') ? 'other' : 'left';
-    const count = sides[side].get(bucket);
-    if (count === undefined) continue;
-    const certainRows = count.rows - (isPartial ? count.inOneProbe : 0);
-    if (certainRows < hotRowsMin || certainRows <= PIECE_SHARE * share) continue;
-    isSkewed ||= certainRows > share;
-    const pieces = Math.min(reduces, Math.ceil(count.rows / (PIECE_SHARE * share)));
+    const loadOf = (side: JoinSide): number => sides[side].buckets.get(bucket)?.load ?? 0;
+    const side = type === 'inner' && loadOf('other') > loadOf('left') ? 'other' : 'left';
+    const { buckets, load, probes } = sides[side];
+    const count = buckets.get(bucket);
+    if (count === undefined || count.rows < hotRowsMin) continue;
+    // With very many tasks, even an average bucket would exceed a piece.
+    const share = load / Math.min(reduces, BUCKETS / 16);
+    // A key that fills one probe need not be frequent elsewhere, so its best probe is left out.
+    const isPartial = rowsPerProbe !== null && probes >= COMPARED_PROBES_MIN;
+    const certainLoad = count.load - (isPartial ? count.loadOfOneProbe : 0);
+    if (certainLoad <= PIECE_SHARE * share) continue;
+    isSkewed ||= certainLoad > share;
+    // With no more pieces than rows, there are never more copies than pairs of rows.
+    const pieces = Math.min(reduces, count.rows, Math.ceil(count.load / (PIECE_SHARE * share)));
     hot.push([bucket, side, slot, pieces]);
     slot += pieces;
   }
