@@ -327,6 +327,8 @@ class JobBuilder {
         try {
           task.to(emit)(row);
         } catch (error) {
+          // The join itself reports the error of a real row. A probe may have got a false one.
+          if (isProbing) return;
           throw blamed ? restateInvalid(blamed, 'row', error) : error;
         }
       },

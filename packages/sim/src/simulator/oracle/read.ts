@@ -8,10 +8,15 @@
  */
 import {
   createAllows,
+  HEADER_BYTES_MAX,
+  headerOf,
   inputNameOf,
+  instructionsIn,
+  isLispingError,
   runParser,
   SOURCE_FILE,
   type AnyJob,
+  type ByteRange,
   type FormatContext,
   type InputBytes,
   type Split,
@@ -59,6 +64,13 @@ export function readTasks({ job, inputs, splits, parameters }: OracleInput): Tas
     const format = layoutOf(inputFormatOf(mapper), input.path);
     const own = ranges.filter(({ range }) => range.file === file);
     if (mapper.source !== null) return;
+    // The sample of a join cuts CSV without a scan. A cut within quotes gives records that the whole
+    // file lacks, so each such probe is parsed by itself.
+    const isProbed = instructionsIn(parameters).keySample?.tasks !== undefined;
+    if (isProbed && !format.splittable && inputFormatOf(mapper).csv?.scanSplits) {
+      for (const each of own) each.records = readProbe(mapper, input, parameters, each.range);
+      return;
+    }
     const isWhole = !format.splittable && own.length === 1;
     if (!format.splittable)
       for (const each of own) each.range = alignToLines(each.range, input.bytes);
@@ -142,18 +154,37 @@ function contains({ start, length }: Split, offset: number): boolean {
   return start <= offset && offset < start + length;
 }
 
+/** Returns the records of a range up to its first error, as the sample of a join reads them. */
+function readProbe(
+  job: AnyJob,
+  input: InputBytes,
+  parameters: OracleInput['parameters'],
+  range: ByteRange,
+): OracleRecord[] {
+  const records: OracleRecord[] = [];
+  try {
+    readFile(job, input, parameters, range, records);
+  } catch (error) {
+    if (!isLispingError(error)) throw error;
+  }
+  return records;
+}
+
 function readFile(
   job: AnyJob,
   { path, base, bytes }: InputBytes,
   parameters: OracleInput['parameters'],
+  { start, length }: ByteRange = { start: 0, length: bytes.length },
+  records: OracleRecord[] = [],
 ): OracleRecord[] {
-  const records: OracleRecord[] = [];
-  const parser = inputFormatOf(job).open(
-    { file: path, fileSize: bytes.length, start: 0, length: bytes.length },
+  const format = inputFormatOf(job);
+  const parser = format.open(
+    { file: path, fileSize: bytes.length, start, length },
     (record, offset) => records.push({ record, offset }),
     {
       ...FORMAT_CONTEXT,
       base,
+      header: start > 0 ? headerOf(format, path, bytes.subarray(0, HEADER_BYTES_MAX)) : undefined,
       allows: createAllows(parameters, inputNameOf(job)),
       readFile(other) {
         other.write(bytes);
@@ -163,10 +194,11 @@ function readFile(
   );
   for (let range; (range = parser.nextRange?.());)
     parser.write(bytes.subarray(range.start, range.start + range.length));
-  for (let at = 0; at < bytes.length && !parser.nextRange;) {
+  for (let at = start; at < bytes.length && !parser.nextRange;) {
     let end = at;
     while (end < bytes.length && bytes[end] !== LF && bytes[end] !== CR) end++;
-    parser.write(bytes.subarray(at, ++end));
+    const hasMore = parser.write(bytes.subarray(at, ++end));
+    if (!hasMore && length < bytes.length) break;
     at = end;
   }
   parser.end();
