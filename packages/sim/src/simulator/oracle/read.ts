@@ -64,8 +64,8 @@ export function readTasks({ job, inputs, splits, parameters }: OracleInput): Tas
     const format = layoutOf(inputFormatOf(mapper), input.path);
     const own = ranges.filter(({ range }) => range.file === file);
     if (mapper.source !== null) return;
-    // The sample of a join cuts CSV without a scan. A cut within quotes gives records that the whole
-    // file lacks, so each such probe is parsed by itself.
+    // The sample of a join cuts CSV without a scan. A cut within quotes gives records that the
+    // whole file lacks, so each such probe is parsed by itself.
     const isProbed = instructionsIn(parameters).keySample?.tasks !== undefined;
     if (isProbed && !format.splittable && inputFormatOf(mapper).csv?.scanSplits) {
       for (const each of own) each.records = readProbe(mapper, input, parameters, each.range);

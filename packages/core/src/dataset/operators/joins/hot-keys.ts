@@ -28,7 +28,7 @@ const COMPARED_PROBES_MIN = 4;
 /** The settings of a sample that runs without the driver, as when a failure is minimized. */
 const NO_SAMPLE: KeySample = { reduces: 1, rowsPerProbe: null, hotRowsMin: Infinity };
 
-/** A row of the sample's output. The pieces of a bucket go to consecutive tasks from `firstSlot`. */
+/** A row of the sample's output. A bucket's pieces go to consecutive tasks from `firstSlot`. */
 type HotBucket = readonly [bucket: number, side: JoinSide, firstSlot: number, pieces: number];
 
 /** What one probe has seen: the rows of each bucket, for one side. */

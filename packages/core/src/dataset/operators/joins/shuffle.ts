@@ -211,7 +211,7 @@ function joinGroup(
         others.add(null);
       }
     }
-    // Every piece of a hot key has the rows of the copied side, so only the first accounts for them.
+    // Every piece of a hot key has the copied side's rows, so only the first accounts for them.
     if (piece?.spread === 'other') rows.matched = matchedBefore + (isSeen ? leftRows : 0);
     if (piece?.spread === 'left' && !piece.isFirst) return;
     const isMatched = piece?.spread === 'left' ? isSeen : leftRows > 0;

@@ -1,4 +1,4 @@
-// Chooses the splits that the sample of a join reads. Each "probe" is a run of rows from one offset.
+// Chooses the splits that the sample of a join reads. A "probe" is a run of rows from one offset.
 //
 // For example, 16 probes of a file of 160 MiB start in each 10 MiB of it, at an irregular place.
 // Regular places would line up with files of equal sizes, and miss what they all have at their end.
