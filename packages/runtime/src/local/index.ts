@@ -18,23 +18,15 @@ export {
 } from './run/context.ts';
 export type { AttemptEnded, AttemptEvent, AttemptStarted, RunObserver } from './run/observer.ts';
 export { processWarnings, timeZoneWarning } from './run/process-warnings.ts';
-export { watchForAsyncWork } from './run/async-work.ts';
+export { watchForAsyncWork } from './task/async-work.ts';
 export { runMapAttempt, runReduceAttempt, type Attempt } from './task/attempts.ts';
 export type { TaskResult, TaskSettings } from './task/messages.ts';
 
-export {
-  JobEvaluator,
-  type EvaluatedJob,
-  type JobEvaluatorOptions,
-} from './worker/job-evaluator.ts';
-export { createGarbageLimiter } from './worker/release-buffers.ts';
+export { JobEvaluator, type EvaluatedJob, type JobEvaluatorOptions } from './run/job-evaluator.ts';
+export { processExitError } from './task/exit-errors.ts';
+export { createGarbageLimiter } from './task/release-buffers.ts';
 export { workerMain } from './worker/worker-main.ts';
-export {
-  processExitError,
-  supervise,
-  type Supervised,
-  type SupervisorOptions,
-} from './worker/supervise.ts';
+export { supervise, type Supervised, type SupervisorOptions } from './worker/supervise.ts';
 export { superviseTest } from './worker/test-thread.ts';
 export { testWorkerMain, type EvaluateJobFile } from './worker/test-worker-main.ts';
 export { keepNoThreads } from './worker/warm-threads.ts';

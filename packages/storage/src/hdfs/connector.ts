@@ -5,8 +5,8 @@ import type { HdfsOptions } from './client/options.ts';
 import { createHdfsResolver, selectClient } from './client/resolve.ts';
 import { hdfsFileSystem } from './file-system.ts';
 import { principalAt } from './security/authenticate.ts';
-import { cancelToken, getToken } from './security/delegation-token.ts';
-import { areNamed, type NamedClusters } from './security/named-clusters.ts';
+import { cancelToken, getToken } from './client/delegation-token.ts';
+import { areNamed, type NamedClusters } from './client/named-clusters.ts';
 
 interface ConnectorOptions extends NamedClusters {
   /** Receives a message for the user before each retry. */

@@ -52,7 +52,7 @@ export {
   sessionPrincipal,
   withKerberosSession,
 } from './security/authenticate.ts';
-export { cancelToken, getToken } from './security/delegation-token.ts';
+export { cancelToken, getToken } from './client/delegation-token.ts';
 export { GssapiContext } from './security/gssapi.ts';
 export type { GssapiRequest } from './security/gssapi-process.ts';
 export {
@@ -61,5 +61,5 @@ export {
   noTokenError,
   rejectedError,
 } from './security/kerberos-error.ts';
-export { asksForPassword, passwordError } from './security/password.ts';
-export { resolveUser } from './security/resolve-user.ts';
+export { asksForPassword, passwordError } from './client/http/password.ts';
+export { resolveUser } from './client/resolve-user.ts';

@@ -4,7 +4,7 @@ export { catalogFileSystem } from './catalog/file-system.ts';
 export type { TableCommitter } from './write/committer.ts';
 export { TableOutput, type TablePlan, type TableOutputOptions } from './write/output.ts';
 export { assertReadsTable } from './read/check-format.ts';
-export { openInputTable, type InputTable, type ListFiles } from './read/input-table.ts';
+export { openInputTable, type InputTable, type ListFiles } from './input-table.ts';
 export type { TableSource } from './read/open.ts';
 export type { TableVersion, RetainedVersion } from './lake-table.ts';
 export type { FileFilter, Table, TableFiles, TableKind } from './table.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { FileSystems } from '@lisping/storage/io';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createHdfsResolver, hdfsConnector } from '../../src/hdfs/index.ts';
-import { areNamed, type NamedClusters } from '../../src/hdfs/security/named-clusters.ts';
+import { areNamed, type NamedClusters } from '../../src/hdfs/client/named-clusters.ts';
 import { serve } from './support/serve.ts';
 
 const TOKEN = Buffer.from('\x02id\x06secret\x12WEBHDFS delegation\x07nn:8020').toString(

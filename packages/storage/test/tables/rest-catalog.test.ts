@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Backoff } from '@lisping/storage/http';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { Variables } from '../../src/tables/catalog/authorization.ts';
+import type { Variables } from '../../src/tables/metadata/trust.ts';
 import { restTable } from '../../src/tables/catalog/catalog.ts';
 import { RestClient } from '../../src/tables/catalog/rest-client.ts';
 import { CommitRefusedError } from '../../src/tables/errors.ts';

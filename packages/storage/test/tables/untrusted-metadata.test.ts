@@ -6,7 +6,7 @@ import { contentOf, locateTable, MemoryFileSystem, type Metastore } from '@lispi
 import { findMetastore } from '@lisping/storage/metastore';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { catalogFileSystem } from '../../src/tables/catalog/file-system.ts';
-import { openInputTable } from '../../src/tables/read/input-table.ts';
+import { openInputTable } from '../../src/tables/input-table.ts';
 import { MemoryMetastore } from './support/memory-metastore.ts';
 import { MetadataBudget } from '../../src/tables/metadata/budget.ts';
 import { decodeDeletionVector } from '../../src/tables/metadata/deletion-vector.ts';

@@ -3,7 +3,7 @@ import { GUARD_PREFIX } from '@lisping/runtime/host';
 import { parse } from 'acorn';
 import { analyze, type Scope, type ScopeManager, type Variable } from 'eslint-scope';
 import type { Function as FunctionNode, Node, Program } from 'estree';
-import { ALLOW_MARK, removeGuard } from '../guards/kinds.ts';
+import { ALLOW_MARK, removeGuard } from '../guard-kinds.ts';
 
 export interface Script {
   readonly source: string;

@@ -8,7 +8,7 @@
 import type { AnyNode } from 'acorn';
 import type { Scope, Variable } from 'eslint-scope';
 import type { Edit } from '../code-edits.ts';
-import { HOOK, nameGuard } from './kinds.ts';
+import { HOOK, nameGuard } from '../guard-kinds.ts';
 import type { Locator } from './locator.ts';
 import type { Tree } from './tree.ts';
 

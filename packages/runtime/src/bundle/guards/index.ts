@@ -12,7 +12,7 @@ import { decodeSourceName, GUARD_HOOK, isLibraryFile } from '@lisping/runtime/ho
 import { applyEdits, LINE_BREAK, type GeneratedCode } from '../code-edits.ts';
 import { isVirtualModule } from '../input-names.ts';
 import { REQUIRE_BANNER } from '../require-plugin.ts';
-import { HOOK } from './kinds.ts';
+import { HOOK } from '../guard-kinds.ts';
 import { createLocator } from './locator.ts';
 import { planGuards } from './plan.ts';
 

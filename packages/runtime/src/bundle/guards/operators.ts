@@ -4,7 +4,7 @@ import type { Variable } from 'eslint-scope';
 import type { OperatorSite } from '@lisping/runtime/host';
 import type { Edit } from '../code-edits.ts';
 import { expectsNaN, findDecidingNulls, isReplaced, isZeroHarmless } from './excuses.ts';
-import { BINARY, type Kind } from './kinds.ts';
+import { BINARY, type Kind } from '../guard-kinds.ts';
 import { isNullish, nameOf, unwrap, type Tree } from './tree.ts';
 import { ValueTests } from './value-tests.ts';
 

@@ -7,7 +7,7 @@ import { nullOnError } from '../cache-directory.ts';
 import { PARSER_OPTIONS, type Edit } from '../code-edits.ts';
 import { CLOSURE_DEFINITION, registerClosures, type Wrapping } from './closures.ts';
 import { findDeclaredNames, readTypeScriptFiles } from './declared-names.ts';
-import { ALLOW_MARK, nameGuard, writeGuard } from './kinds.ts';
+import { ALLOW_MARK, nameGuard, writeGuard } from '../guard-kinds.ts';
 import type { Locator } from './locator.ts';
 import { findOperators } from './operators.ts';
 import { findReads, listDefinedNames } from './reads.ts';

@@ -49,7 +49,7 @@ import {
 } from '@lisping/storage/io';
 import { inCallingThread, Pool } from '../worker/pool.ts';
 import { RunThreads } from '../worker/warm-threads.ts';
-import { programIn } from '../worker/job-evaluator.ts';
+import { programIn } from './job-evaluator.ts';
 import {
   resultsOf,
   type ClusterSession,

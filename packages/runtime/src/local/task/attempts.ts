@@ -40,7 +40,7 @@ import {
   type FileWriter,
   type OpenFile,
 } from '@lisping/storage/io';
-import { createGarbageLimiter } from '../worker/release-buffers.ts';
+import { createGarbageLimiter } from './release-buffers.ts';
 import type { MapRequest, ReduceRequest, TaskResult, TaskSettings } from './messages.ts';
 import { segmentIn, SegmentStore } from './segment-store.ts';
 

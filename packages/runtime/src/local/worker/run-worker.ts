@@ -19,8 +19,8 @@ import {
   type ZoneMismatch,
 } from '@lisping/runtime/host';
 import { createRequestHandler } from './handle-request.ts';
-import { releaseBuffers } from './release-buffers.ts';
-import { processExitError } from './supervise.ts';
+import { releaseBuffers } from '../task/release-buffers.ts';
+import { processExitError } from '../task/exit-errors.ts';
 import { enterHost, resetVariables, watchThreadState } from './thread-state.ts';
 import { workerMain, type WorkerContext } from './worker-main.ts';
 

@@ -3,15 +3,10 @@
 // advance (see `OutputCommitter` and `makeJobDirectory`), so the main thread can clean up after it.
 import { Worker, type MessagePort, type ResourceLimits } from 'node:worker_threads';
 import { removeJobDirectories } from '@lisping/runtime/bundle/evaluate';
-import {
-  errorCode,
-  LispingError,
-  toLispingError,
-  type ErrorReport,
-  type RecordRef,
-} from '@lisping/core';
+import { errorCode, LispingError, toLispingError, type ErrorReport } from '@lisping/core';
 import { shareDebuggingState } from '@lisping/runtime/host';
 import { createFileChannel, portsOf, serveFiles, type FileSystem } from '@lisping/storage/io';
+import { unexpectedExitError } from '../task/exit-errors.ts';
 
 /** A worker sends any number of `progress` and `print` messages, then one `done` or `failed`. */
 export type WorkerMessage<Progress, Result> =
@@ -141,29 +136,6 @@ function workerError(error: Error, place: string): LispingError {
         cause: error,
       })
     : toLispingError(error);
-}
-
-/**
- * Node's exit code for an unsettled top-level await. Only the job file's top level can cause it.
- */
-const UNSETTLED_TOP_LEVEL_AWAIT = 13;
-
-/** The error for a job that ended its thread or process outside a task. */
-export function unexpectedExitError(code: number): LispingError {
-  if (code === UNSETTLED_TOP_LEVEL_AWAIT) {
-    return new LispingError('LISPING_E_JOB_LOAD', 'The job file never finished loading', {
-      hint: 'Check its top-level `await` expressions for a promise that never settles.',
-    });
-  }
-  return processExitError(code);
-}
-
-/** The error for a job that called `process.exit()`. */
-export function processExitError(code: number, record?: RecordRef): LispingError {
-  return new LispingError('LISPING_E_TASK_DIED', `The job called process.exit(${code})`, {
-    hint: 'Remove the call. To fail the job, throw an error instead.',
-    record,
-  });
 }
 
 type ServedFiles = Required<Pick<FileSystem, 'status' | 'list' | 'read' | 'openMetastore'>>;

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { toLispingError, type LispingError } from '@lisping/core';
 import { connectToThread, FileSystems, type FileChannel } from '@lisping/storage/io';
-import { listenForAsyncErrors } from '../run/async-work.ts';
+import { listenForAsyncErrors } from '../task/async-work.ts';
 import { isolateStandardStreams, redirectStdout } from './standard-streams.ts';
 import type { WorkerMessage } from './supervise.ts';
 

@@ -44,7 +44,7 @@ export interface HdfsOptions {
   readonly token?: string;
   /**
    * True if the user has not named the cluster. No request then has a token, a ticket or a cookie
-   * (`hdfs/security/named-clusters.ts`).
+   * (`named-clusters.ts`).
    */
   readonly isUntrusted?: boolean;
   /** The user to impersonate. The cluster must allow it (hadoop.proxyuser.*). */

@@ -1,5 +1,5 @@
 // The built-in HDFS client, for WebHDFS and HttpFS.
-import { withSharedToken } from '../security/delegation-token.ts';
+import { withSharedToken } from './delegation-token.ts';
 import { createClient } from './http/client.ts';
 import type { Hdfs } from './hdfs.ts';
 import { normalizePath } from './hdfs-path.ts';

@@ -1,8 +1,7 @@
 // Authorizes the requests to a REST catalog: with a bearer token, with OAuth's client credentials,
 // or with AWS Signature Version 4. No error here may quote a secret.
 import { LispingError } from '@lisping/core';
-
-export type Variables = Readonly<Record<string, string | undefined>>;
+import type { Variables } from '../metadata/trust.ts';
 
 export interface CatalogRequest {
   readonly url: string;

@@ -4,12 +4,12 @@ import { errorCode, errorMessage, isLispingError, LispingError, shorten } from '
 import { Backoff, Transport } from '@lisping/storage/http';
 import * as v from 'valibot';
 import { stringifyExactJson, tryParseExactJson, type Schema } from '../metadata/json.ts';
+import type { Variables } from '../metadata/trust.ts';
 import {
   authorizationFor,
   withTableToken,
   type Authorization,
   type CatalogRequest,
-  type Variables,
 } from './authorization.ts';
 
 const TIMEOUT_MS = 60_000;

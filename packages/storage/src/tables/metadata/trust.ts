@@ -18,11 +18,12 @@ import {
   resolveLinks,
   splitOrigin,
 } from '@lisping/storage/io';
-import type { Variables } from '../catalog/authorization.ts';
 import type { LakeTable } from '../lake-table.ts';
 import { isLocalUrl } from './files.ts';
 
 const LOOPBACK_HOST = /^(localhost|127(\.\d{1,3}){3}|\[::1\])$/;
+
+export type Variables = Readonly<Record<string, string | undefined>>;
 
 /** The settings that say where a client's catalog and cluster are. */
 export interface ClientSettings {

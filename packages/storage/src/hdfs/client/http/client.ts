@@ -6,7 +6,7 @@
 import { parseJson } from '@lisping/core';
 import { cookieHeader, sendAuthenticated } from '../../security/authenticate.ts';
 import { isKerberosError } from '../../security/kerberos-error.ts';
-import { asksForPassword, passwordError } from '../../security/password.ts';
+import { asksForPassword, passwordError } from './password.ts';
 import { redactTokens } from '../../conf/redact-url.ts';
 import { excerpt, readText, type TextResponse } from './body.ts';
 import type { HttpResponse } from './exchange.ts';

@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { LispingError } from '@lisping/core';
 import { redactUrl } from '../../conf/redact-url.ts';
-import { PASSWORD_HINT } from '../../security/password.ts';
+import { PASSWORD_HINT } from './password.ts';
 
 /** One web server of the cluster. */
 export interface Server {

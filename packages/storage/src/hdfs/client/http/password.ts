@@ -1,8 +1,8 @@
 // Recognizes a server that asks for a password, such as a Knox gateway. Lisping has no such login.
 import type { IncomingHttpHeaders } from 'node:http';
 import type { LispingError } from '@lisping/core';
-import { permanentFailure } from '../client/failure.ts';
-import { redactUrl } from '../conf/redact-url.ts';
+import { permanentFailure } from '../failure.ts';
+import { redactUrl } from '../../conf/redact-url.ts';
 
 export const PASSWORD_HINT =
   'Lisping cannot log in to a gateway such as Knox with a password. Run the command on a machine that reaches the cluster directly, such as an edge node, with HADOOP_CONF_DIR or the web addresses of the NameNode and the ResourceManager themselves.';

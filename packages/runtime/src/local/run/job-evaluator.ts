@@ -11,10 +11,10 @@ import {
 import { assert, type ProgramOutline, type Warning } from '@lisping/core';
 import { LocalCopies, type Engine, type Program, type RunSettings } from '@lisping/runtime/driver';
 import { FileSystems, removeQuietly, type FileRef, type FileSystem } from '@lisping/storage/io';
-import { clientEngine, type ClientEngineOptions } from '../run/client-engine.ts';
+import { clientEngine, type ClientEngineOptions } from './client-engine.ts';
 import type { OnTaskEvent, WorkerRequest } from '../task/messages.ts';
-import { Pool, type TaskWorker } from './pool.ts';
-import { TaskThread } from './task-thread.ts';
+import { Pool, type TaskWorker } from '../worker/pool.ts';
+import { TaskThread } from '../worker/task-thread.ts';
 
 export interface JobEvaluatorOptions {
   readonly settings: RunSettings;

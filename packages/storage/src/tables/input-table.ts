@@ -1,16 +1,16 @@
 // Opens any table that an input names, behind one interface for a run and for `lisping head`.
 import { LispingError } from '@lisping/core';
 import type { InputFinder, MetastoreReader, TableLocation } from '@lisping/storage/io';
-import { readAvroColumns } from '../hive/avro-schema.ts';
-import { previewHiveTable } from '../hive/preview.ts';
-import { listDirectories, selectDirectories } from '../hive/scan.ts';
-import { lookUpTable, type HiveTable } from '../hive/table.ts';
-import type { LakeTable } from '../lake-table.ts';
-import type { ReadableFiles } from '../metadata/files.ts';
-import type { FileFilter, TableFiles } from '../table.ts';
-import { openTable } from './open.ts';
-import { previewTable, type TablePreview } from './preview.ts';
-import { rejectsAllPartitions, scanTable } from './scan.ts';
+import { readAvroColumns } from './hive/avro-schema.ts';
+import { previewHiveTable } from './hive/preview.ts';
+import { listDirectories, selectDirectories } from './hive/scan.ts';
+import { lookUpTable, type HiveTable } from './hive/table.ts';
+import type { LakeTable } from './lake-table.ts';
+import type { ReadableFiles } from './metadata/files.ts';
+import type { FileFilter, TableFiles } from './table.ts';
+import { openTable } from './read/open.ts';
+import { previewTable, type TablePreview } from './read/preview.ts';
+import { rejectsAllPartitions, scanTable } from './read/scan.ts';
 
 export interface InputTable {
   readonly table: LakeTable | HiveTable;

@@ -1,7 +1,7 @@
 // Delegation tokens in setups that the test cluster does not cover: expiry, and a failing proxy.
 import { expect, test } from 'vitest';
 import { serve } from '../../../test/hdfs/support/serve.ts';
-import { createClient } from '../client/http/client.ts';
+import { createClient } from './http/client.ts';
 import { cancelToken, withSharedToken } from './delegation-token.ts';
 
 test('a failed cancellation is a note without the token, even if the error page quotes it', async () => {

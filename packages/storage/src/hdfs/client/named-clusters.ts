@@ -8,8 +8,8 @@
 // names no cluster, and a DNS alias counts as another cluster. A named NameNode is trusted to
 // choose its DataNodes.
 import { isLispingError } from '@lisping/core';
-import { parseServer, urlOf } from '../client/http/server.ts';
-import { createHdfsResolver, type ResolverOptions } from '../client/resolve.ts';
+import { parseServer, urlOf } from './http/server.ts';
+import { createHdfsResolver, type ResolverOptions } from './resolve.ts';
 import { configuredAuthorities } from '../conf/addresses.ts';
 import { localConfiguration } from '../conf/local-configuration.ts';
 

@@ -1,8 +1,8 @@
 // Asks HDFS who the user is. A cluster with Kerberos ignores `user.name`, and derives the name from
 // the principal by rules that only it knows (hadoop.security.auth_to_local).
-import { createClient } from '../client/http/client.ts';
-import { parsePath } from '../client/http/schemas.ts';
-import type { HdfsOptions } from '../client/options.ts';
+import { createClient } from './http/client.ts';
+import { parsePath } from './http/schemas.ts';
+import type { HdfsOptions } from './options.ts';
 
 /**
  * The name that HDFS gives to a client with these options: that of the Kerberos principal or the

@@ -2,11 +2,11 @@
 // owner: a DataNode, a YARN container or a replica. It is valid until it is canceled or expires.
 import { isLispingError, parseJson } from '@lisping/core';
 import * as v from 'valibot';
-import { invalidResponse, RejectedToken } from '../client/failure.ts';
-import { type TextResponse } from '../client/http/body.ts';
-import { createClient, type Client, type Operation } from '../client/http/client.ts';
-import type { DataLocation } from '../client/http/redirect.ts';
-import type { HdfsOptions, RetryConfig } from '../client/options.ts';
+import { invalidResponse, RejectedToken } from './failure.ts';
+import { type TextResponse } from './http/body.ts';
+import { createClient, type Client, type Operation } from './http/client.ts';
+import type { DataLocation } from './http/redirect.ts';
+import type { HdfsOptions, RetryConfig } from './options.ts';
 
 /**
  * Short timeouts for canceling a token. A cancellation delays the exit, also after Ctrl-C, and the
