@@ -205,6 +205,7 @@ const simRules = Object.entries(simLayers).map(([folder, allowed]) => ({
 const datasetStages = {
   api: ['logical/', 'compile\\.ts'],
   logical: [],
+  warnings: ['logical/'],
   rules: ['logical/'],
   planner: ['logical/'],
   operators: ['logical/', 'planner/pass\\.ts', 'api/(context-)?types\\.ts'],
@@ -301,7 +302,7 @@ module.exports = {
       comment: 'A task knows only its own pass, and what it exchanges with the driver.',
       severity: 'error',
       from: { path: `${records}task/`, pathNot: test },
-      to: { path: `${records}plan/`, pathNot: '/exchange\\.ts$' },
+      to: { path: `${records}plan/` },
     },
     {
       name: 'formats-without-files',

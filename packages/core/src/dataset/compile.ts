@@ -43,19 +43,19 @@ import {
 } from './analysis.ts';
 import type { MethodCall } from './logical/call.ts';
 import { listCarriedInputs } from './logical/carried-inputs.ts';
-import { mergeWarnings } from './logical/merge-warnings.ts';
-import { identityWarningsOf } from './logical/identity-comparisons.ts';
+import { mergeWarnings } from './warnings/merge-warnings.ts';
+import { identityWarningsOf } from './warnings/identity-comparisons.ts';
 import { listOperators } from './logical/program-operators.ts';
 import { describeNode, nameOfJoin } from './logical/describe.ts';
-import { sortWarningsOf } from './logical/ignored-sorts.ts';
-import { keyWarningsOf } from './logical/key-comparisons.ts';
+import { sortWarningsOf } from './warnings/ignored-sorts.ts';
+import { keyWarningsOf } from './warnings/key-comparisons.ts';
 import { assertNoVariableEscapes } from './logical/loop-variables.ts';
 import { listChangeColumns } from './logical/merge-changes.ts';
-import { columnWarningsOf } from './logical/missing-columns.ts';
+import { columnWarningsOf } from './warnings/missing-columns.ts';
 import type { Node, Plan, VariableNode } from './logical/nodes.ts';
 import { listOptionalInputs } from './logical/optional-inputs.ts';
 import { groupsOf, isOneToOne } from './logical/properties.ts';
-import { timeWarningsOf } from './logical/time-comparisons.ts';
+import { timeWarningsOf } from './warnings/time-comparisons.ts';
 import { nodesOf } from './logical/traverse.ts';
 import { updateFactsOf } from './logical/update-path.ts';
 import {

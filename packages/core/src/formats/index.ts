@@ -50,7 +50,7 @@ export type { Time } from './types/time-values.ts';
 export type { ZoneOptions } from './types/time-zones.ts';
 export { listOffsetChanges, listUsedZones } from './types/zone-offsets.ts';
 export { parseTime, printTime } from './types/time-text.ts';
-export { partitionerOf } from './tables/target.ts';
+export { partitionerOf } from './schema/table-target.ts';
 export {
   explainSpelling,
   findTimeType,

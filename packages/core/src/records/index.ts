@@ -103,6 +103,12 @@ export {
 export {
   counterOf,
   failedRowsCounterOf,
+  LOAD_UNIT,
+  recordsWritten,
+  type Statistic,
+  statisticsOf,
+} from './exchange/statistics.ts';
+export {
   foundCounterOf,
   isPropertyCounter,
   keyTypeCounterOf,
@@ -112,46 +118,48 @@ export {
   listZoneRules,
   zoneRulesCounterOf,
   lacksKeyType,
-  LOAD_UNIT,
-  type Counters,
+} from './exchange/findings.ts';
+export { type Counters, isReservedName, RESERVED_PREFIX } from './exchange/names.ts';
+export {
   createAllows,
   instructionsIn,
   instructionsOf,
-  isReservedName,
-  publicCounters,
-  recordsWritten,
-  RESERVED_PREFIX,
-  type Statistic,
-  statisticsOf,
   type TaskInstructions,
   type KeySample,
   type TrialQuota,
   type ColumnSet,
-  warningKindOf,
-  warningsIn,
   withInstructions,
   withoutAllowances,
-} from './plan/exchange.ts';
+} from './exchange/instructions.ts';
+export { publicCounters } from './exchange/public-counters.ts';
+export { warningKindOf, warningsIn } from './exchange/warnings.ts';
 export {
   isInOutput,
   type ImpureSource,
   type ProgramHost,
   type SpillFile,
 } from './plan/program-host.ts';
-export { type FinalShuffle, type SampleSize } from './plan/output-parts.ts';
+export type { FinalShuffle } from './plan/output-parts.ts';
+export type { SampleSize } from './exchange/instructions.ts';
 export { DECLARATION_SCOPE, declarations, type Declarations } from './plan/declarations.ts';
 export {
   type Comparison,
+  EXAMPLE_RESULT,
   type FunctionAnalyzer,
+  type ResultColumns,
+  type RowPosition,
   type RowReads,
   type SourceAnalyzer,
+  type ValueOrigin,
+} from './analysis/analyzer.ts';
+export {
   NOTHING,
   type Projection,
   projectionAt,
   projectionOnto,
   unionOf,
   WHOLE,
-} from './codec/projection.ts';
+} from './analysis/projection.ts';
 export type {
   CapturedConstant,
   ColumnComparison,
@@ -159,7 +167,7 @@ export type {
   ConditionTest,
   FilterAnalysis,
   PassedColumns,
-} from './codec/conditions.ts';
+} from './analysis/conditions.ts';
 export {
   oppositeOf,
   type AdaptiveJoin,
@@ -394,14 +402,8 @@ export {
   sideFileOfPart,
   sideFileError,
   sideFileSuffix,
-} from './input/side-files.ts';
+} from './job/side-files.ts';
 export type { ColumnTest, ColumnTests, ColumnVerdict, RangeTest } from './input/column-tests.ts';
-export {
-  EXAMPLE_RESULT,
-  type ResultColumns,
-  type RowPosition,
-  type ValueOrigin,
-} from './codec/projection.ts';
 export {
   canUnpack,
   isPackedBase,
@@ -431,6 +433,6 @@ export {
   RowCounts,
   rowCountsIn,
   type ProgramOperator,
-} from './plan/row-counts.ts';
+} from './exchange/row-counts.ts';
 export { guards, withGuards, type GuardListener } from './task/guard-listener.ts';
 export type { Untyped } from './job/untyped.ts';

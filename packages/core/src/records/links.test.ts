@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { ByteWriter } from './bytes/byte-writer.ts';
 import { deepEqual } from './codec/deep-equal.ts';
 import { encodeJson } from './codec/json.ts';
-import { WHOLE } from './codec/projection.ts';
+import { WHOLE } from './analysis/projection.ts';
 import { recordText } from './errors/describe.ts';
 import { isTangled } from './links.ts';
 import { writeKey } from './rows/key-writer.ts';

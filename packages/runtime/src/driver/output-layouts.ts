@@ -14,7 +14,7 @@ export function outputLayouts(passes: readonly PassOutline[]): OutputLayout[] {
             schema: fileSchema,
             ...(fileFormat.kind === 'text' &&
               partitionBy.length > 0 && { header: fileFormat.header }),
-            isOfJob: kind === 'job',
+            isWrittenByJob: kind === 'job',
           },
         ],
   );

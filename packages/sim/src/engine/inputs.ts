@@ -9,7 +9,7 @@ import {
   type Program,
 } from '@lisping/runtime/driver';
 import { readAll, type FileRef, type FileSystems, type OnNotice } from '@lisping/storage/io';
-import { contentHash } from './files/content-hash.ts';
+import { contentHash } from './replay/content-hash.ts';
 import type { SimRequest } from './messages.ts';
 import type { HashedFile, ReplayRecord } from './replay/record.ts';
 import { replayOf } from './subject.ts';

@@ -22,7 +22,7 @@ import type { EvaluateJobFile } from '@lisping/runtime/local';
 import { referenceWorkload } from '@lisping/sim';
 import { protocolFingerprint } from './replay/fingerprint.ts';
 import type { ReplayRecord } from './replay/record.ts';
-import { contentHash } from './files/content-hash.ts';
+import { contentHash } from './replay/content-hash.ts';
 import { prepareInputs, type PreparedInputs } from './inputs.ts';
 import type { SimProgress, SimRequest } from './messages.ts';
 import { programOf, replayOf, type Replay } from './subject.ts';

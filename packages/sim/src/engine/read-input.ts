@@ -11,7 +11,7 @@ import {
   type FileRef,
   type FileSystems,
 } from '@lisping/storage/io';
-import { isRegularFile } from './files/regular-file.ts';
+import { isRegularFile } from './replay/regular-file.ts';
 import { formatOfInput, readWithinBudget, type ReadFile } from './partial-input.ts';
 
 export interface SimInput extends InputBytes {

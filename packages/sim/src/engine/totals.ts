@@ -4,7 +4,7 @@ import type { Check, SimulationResult } from '@lisping/sim';
 import type { PassesResult, ReportedPass } from './engine.ts';
 import { allowForStops } from './expected-failures.ts';
 import { sum, sumFaultsAndTasks } from './figures.ts';
-import { contentHash } from './files/content-hash.ts';
+import { contentHash } from './replay/content-hash.ts';
 
 /** Returns the result of the last pass, with the figures and the checks of all. */
 export function sumResults({ passes, last, schedule }: PassesResult): SimulationResult {

@@ -6,7 +6,7 @@
 import type { SourceAnalyzer } from '@lisping/core';
 import { declaredColumnsOf, findTimeType, orNull, type Declaration } from '@lisping/core/formats';
 import type { Aggregation } from './aggregations.ts';
-import type { Shape } from './missing-columns.ts';
+import type { Shape } from './shapes.ts';
 import type { Node } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';
 import type { WindowColumn } from './window-columns.ts';

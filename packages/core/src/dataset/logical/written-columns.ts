@@ -9,7 +9,7 @@ import { assert, type DeclaredColumns, type SourceAnalyzer } from '@lisping/core
 import { isWithoutColumns, type Declaration } from '@lisping/core/formats';
 import { callError } from './call.ts';
 import { DeclaredTypes } from './declared-types.ts';
-import { shapeOf, shapeOfResult, type Shape } from './missing-columns.ts';
+import { shapeOf, shapeOfResult, type Shape } from './shapes.ts';
 import { hasName } from './names.ts';
 import type { Node, Plan, WriteNode } from './nodes.ts';
 import { usesOf } from './parent-uses.ts';

@@ -1,6 +1,6 @@
 // Gives Avro values the meaning of their logical types, with the same results as for Parquet.
 import { decimalOf, exactly, nanoseconds, widened, type Describe } from '../binary/description.ts';
-import { dateOf, decimalText, localTimeText, timestampText } from '../binary/exact-values.ts';
+import { dateOf, decimalText, localTimeText, timestampText } from '../types/exact-values.ts';
 import type { AdjustTime } from '../legacy-time/file-calendar.ts';
 import { adjustDay, adjustFineTime, type TimeKind } from '../legacy-time/stored-time.ts';
 import type { Field } from '../types/column-type.ts';

@@ -6,7 +6,7 @@ import {
   type MalformedRecord,
   type OnMalformed,
 } from '../malformed.ts';
-import { guessDelimiter } from '../preview/csv-dialect.ts';
+import { guessDelimiter } from './guess-dialect.ts';
 import { partitionsOf } from '../schema/partitions.ts';
 import { describeUnknown } from '../schema/unknown-fields.ts';
 import type { FileEnd } from './file-end.ts';

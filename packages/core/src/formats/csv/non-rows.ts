@@ -28,7 +28,7 @@ export function isBlankRow(row: CsvFields): boolean {
  * Returns true for a record such as `Orders for April,,`, which is how a title or a note is saved.
  */
 export function hasOnlyFirstField(fields: readonly string[]): boolean {
-  return fields.every((field, at) => isBlankField(field) === at > 0);
+  return fields.every((field, at) => (at === 0 ? !isBlankField(field) : isBlankField(field)));
 }
 
 /**

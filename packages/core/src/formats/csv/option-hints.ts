@@ -2,7 +2,7 @@
 // `csv()` that may be wrong.
 import { formatCount } from '@lisping/core';
 import type { MalformedRecord } from '../malformed.ts';
-import { guessDelimiter } from '../preview/csv-dialect.ts';
+import { guessDelimiter } from './guess-dialect.ts';
 import type { CheckedCsvOptions } from './options.ts';
 import type { Preamble } from './preamble.ts';
 

@@ -14,7 +14,7 @@ import {
 import { positionIgnoringCase } from '../schema/name-index.ts';
 import type { OutputColumns } from '../schema/write-row.ts';
 import { nameInTable, toDeclaration } from '../tables/columns.ts';
-import { fitField } from '../tables/target.ts';
+import { fitField } from '../schema/table-target.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 import { isRow } from '../types/convert.ts';
 import { parseColumn } from '../types/declaration.ts';

@@ -4,7 +4,7 @@
 // and counts that instant in the hybrid calendar. The file's metadata says how it counts, and a
 // `TimeRule` decides what a format makes of that. `parquet()` only corrects the calendar, while
 // `hive()` also returns to the local time.
-import { millisecondOf } from '../binary/exact-values.ts';
+import { millisecondOf } from '../types/exact-values.ts';
 import type { Field } from '../types/column-type.ts';
 import { DAY_MS } from '../types/time-text.ts';
 import {

@@ -1,7 +1,7 @@
 // The values of a page or a dictionary, of which a reader may need only a few.
 import type { Decoder } from '@lisping/core';
 import type { ColumnMetaData, DecodedArray, Encoding } from 'hyparquet';
-import { bigintOf } from '../binary/exact-values.ts';
+import { bigintOf } from '../types/exact-values.ts';
 import { assertWithin, LIMITS } from '../columnar/limits.ts';
 import { hyparquetDataPage } from '../libraries.ts';
 import {

@@ -17,7 +17,7 @@ import {
   type SchemaOptions,
   type Table,
 } from '../schema/schema.ts';
-import { fitToTable } from '../tables/target.ts';
+import { fitToTable } from '../schema/table-target.ts';
 import { parquetInput } from './reader.ts';
 import { PARQUET_WRITER_DIALECT } from './writer-dialect.ts';
 import { parquetOutput } from './writer.ts';

@@ -16,7 +16,7 @@ import {
   splitBetweenGroups,
 } from '../columnar/row-groups.ts';
 import type { DeclaredColumn } from '../schema/typed-values.ts';
-import { DeletedRows } from '../tables/deleted-rows.ts';
+import { DeletedRows } from './deleted-rows.ts';
 import { FlatCursor } from './flat-cursor.ts';
 import {
   leavesOf,

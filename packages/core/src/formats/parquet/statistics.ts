@@ -2,7 +2,7 @@
 // rules are those of `ColumnOrder` in parquet.thrift of apache/parquet-format.
 import { compareRanges, decodeLatin1 } from '@lisping/core';
 import type { SchemaElement, Statistics } from 'hyparquet';
-import { bigintOf } from '../binary/exact-values.ts';
+import { bigintOf } from '../types/exact-values.ts';
 import { LENGTH_BYTES, type PlainValues } from './plain.ts';
 
 /** The footer truncates longer strings, and rounds a truncated maximum up. */

@@ -11,7 +11,7 @@ import {
   localTimeText,
   millisecondOf,
   timestampText,
-} from '../binary/exact-values.ts';
+} from '../types/exact-values.ts';
 import type { AdjustTime } from '../legacy-time/file-calendar.ts';
 import { hyparquetConvert } from '../libraries.ts';
 import type { ColumnType } from '../types/column-type.ts';

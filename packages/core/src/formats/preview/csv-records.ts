@@ -3,7 +3,7 @@ import { isLispingError } from '@lisping/core';
 import { csv } from '../csv/csv.ts';
 import type { CsvDialect } from '../csv/options.ts';
 import type { TextOptions } from '../text/encodings.ts';
-import { DELIMITERS, guessDelimiter, guessDialect, type Dialect } from './csv-dialect.ts';
+import { DELIMITERS, guessDelimiter, guessDialect, type Dialect } from '../csv/guess-dialect.ts';
 import { isBlank, type Fields } from './csv-header.ts';
 import { countTitles } from './csv-titles.ts';
 import { keepLines, parseExcerpt, type Excerpt, type Rejected } from './excerpt.ts';

@@ -1,7 +1,7 @@
 // The exports of @lisping/core/formats/tables: what the table formats need to know about types and
 // Parquet files.
 export { Cursor } from '../binary/cursor.ts';
-export { timestampText } from '../binary/exact-values.ts';
+export { timestampText } from '../types/exact-values.ts';
 export { createLengthEnforcer } from '../hive/string-lengths.ts';
 export { findByName, findLimit } from '../hive/target.ts';
 export { DEFAULT_TEXT_LAYOUT } from '../hive/text/delimiters.ts';
@@ -15,7 +15,7 @@ export {
   DeletedRowsEncoder,
   encodeDeletedRows,
   mergeDeletedRows,
-} from './deleted-rows.ts';
+} from '../parquet/deleted-rows.ts';
 export { readStatistics, type ColumnStatistics, type FileStatistics } from './statistics.ts';
-export { periodOf } from './target.ts';
+export { periodOf } from '../schema/table-target.ts';
 export { parseTime } from '../types/time-text.ts';

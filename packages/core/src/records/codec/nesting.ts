@@ -3,7 +3,7 @@
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { countRepeats, DEPTH_MAX, REPEATS_MAX } from '../links.ts';
 import { formatCount } from '../strings.ts';
-import { WHOLE, type Projection } from './projection.ts';
+import { WHOLE, type Projection } from '../analysis/projection.ts';
 
 /** The parts of a value at this depth are searched as a whole. Most values have no such parts. */
 const SEARCHED_DEPTH = 4;

@@ -7,11 +7,11 @@
 // scales, and strings would sort and add wrongly without an error. The class is our own, because
 // the codecs must know it, and because Parquet, rows and sums use its integer directly. With a
 // library, each of them went through text, which made a query ten times as slow.
-import { EXAMPLE_RESULT } from '../codec/projection.ts';
+import { EXAMPLE_RESULT } from '../analysis/analyzer.ts';
 import { describeValue } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { formatCount } from '../strings.ts';
-import { DECIMAL_BRAND, hasDecimalBrand } from './brand.ts';
+import { DECIMAL_BRAND, hasDecimalBrand } from '../decimal-brand.ts';
 import { dropTrailingZeros, hasTooManyDigits, NUMBER_DIGITS_MAX, NUMERAL } from './numeral.ts';
 
 /**

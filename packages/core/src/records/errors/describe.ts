@@ -1,6 +1,6 @@
 // Formats arbitrary user values for error messages.
 import { decodeUtf8 } from '../bytes/native-text.ts';
-import { hasDecimalBrand } from '../decimal/brand.ts';
+import { hasDecimalBrand } from '../decimal-brand.ts';
 import { allParts, isTangled, type PartsOf } from '../links.ts';
 
 /** Enough bytes to fill the excerpt of a record that an error shows. */

@@ -1,7 +1,7 @@
 // The interface between the engine and input formats. A host pushes bytes into a parser, which
 // emits records. The built-in formats are in @lisping/core/formats.
 import type { Decoder } from '../bytes/native-text.ts';
-import type { Projection } from '../codec/projection.ts';
+import type { Projection } from '../analysis/projection.ts';
 import type { DescribeWarning, WarningCode, WarningKind } from '../errors/warnings.ts';
 import type { ColumnTests } from './column-tests.ts';
 import type { ColumnRange, DeclaredColumns, FileBase } from './table-file.ts';

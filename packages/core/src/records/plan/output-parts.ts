@@ -1,4 +1,4 @@
-// What the driver and a dataset program tell each other about the parts of an output.
+// What a dataset program tells the driver about the parts of an output.
 
 /**
  * The auxiliary passes that replace an output pass if the output needs one more shuffle to get the
@@ -12,14 +12,4 @@ export interface FinalShuffle<Pass = number> {
   readonly store: Pass | null;
   /** Shuffles the rows into any number of parts. */
   readonly write: Pass;
-}
-
-/** The size of the key sample from which a total sort chooses its partition boundaries. */
-export interface SampleSize {
-  /** The target number of sampled keys. */
-  readonly keys: number;
-  /** The fraction of the distinct rows to sample, which is expected to yield `keys` keys. */
-  readonly rate: number;
-  /** Sampled keys are truncated to this many characters. */
-  readonly keyLength: number;
 }

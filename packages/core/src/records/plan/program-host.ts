@@ -1,5 +1,5 @@
 // What the host of a job file provides to a dataset program.
-import type { SourceAnalyzer } from '../codec/projection.ts';
+import type { SourceAnalyzer } from '../analysis/analyzer.ts';
 import type { SourceRef } from '../errors/lisping-error.ts';
 import type { Context } from '../job/context.ts';
 

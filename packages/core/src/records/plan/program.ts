@@ -1,12 +1,12 @@
 // A compiled program: the passes of a job, a pipeline or a dataset, and the facts about the whole
 // program.
-import type { ProgramOperator } from './row-counts.ts';
+import type { ProgramOperator } from '../exchange/row-counts.ts';
 import { assert } from '../errors/assert.ts';
 import type { Warning } from '../errors/warnings.ts';
 import type { InputDirectory } from '../input/format.ts';
 import { isJob, type AnyJob } from '../job/any-job.ts';
 import type { RecompileOptions, UserFunction } from './audit.ts';
-import type { ColumnSet } from './exchange.ts';
+import type { ColumnSet } from '../exchange/instructions.ts';
 import { asOnlyPass, isPipeline, type CompiledPass, type Pipeline } from './graph.ts';
 import type { ImpureSource, ProgramHost } from './program-host.ts';
 import { markWaitingFolds } from './waiting-folds.ts';

@@ -4,7 +4,7 @@
 // added under the hour of a later record. Whether values wait depends on the task's memory, and so
 // would the result. Only the client has the analyzer, so it marks the passes whose folds are safe,
 // and the driver tells their tasks. Any other task folds each value at once.
-import type { SourceAnalyzer } from '../codec/projection.ts';
+import type { SourceAnalyzer } from '../analysis/analyzer.ts';
 import { builtInFoldName } from '../fold/fold.ts';
 import type { AnyJob } from '../job/any-job.ts';
 import type { CompiledPass } from './graph.ts';

@@ -1,7 +1,7 @@
 // Names the place of a value that a row or a key cannot hold, such as `agent.vendor`. The encoders
 // do not track where they are, which would slow down every row. Instead, the row is searched for
 // the value after an encoder has failed.
-import { projectionAt, WHOLE, type Projection } from '../codec/projection.ts';
+import { projectionAt, WHOLE, type Projection } from '../analysis/projection.ts';
 import { isRawJson } from '../errors/describe.ts';
 import { InvalidValueError } from '../errors/invalid-value.ts';
 import { DEPTH_MAX } from '../links.ts';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { caseCount } from '@lisping/test-support/cases';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { blockOf } from '../codec/codec.ts';
-import { NOTHING, projectionOnto, WHOLE } from '../codec/projection.ts';
+import { NOTHING, projectionOnto, WHOLE } from '../analysis/projection.ts';
 import { decimal, fromUnscaled } from '../decimal/decimal.ts';
 import { RowCodec } from './row-codec.ts';
 import type { CreateToObject } from './row-format.ts';

@@ -7,7 +7,7 @@
 import { appendWords, ByteWriter, WORD_SLACK } from '../bytes/byte-writer.ts';
 import { isPlainObject } from '../codec/json-check.ts';
 import { checkNesting } from '../codec/nesting.ts';
-import { projectionAt, WHOLE, type Projection } from '../codec/projection.ts';
+import { projectionAt, WHOLE, type Projection } from '../analysis/projection.ts';
 import { Decimal, isDecimal, scaleOf, unscaledOf } from '../decimal/decimal.ts';
 import { splitLowerLimbs } from './limbs.ts';
 import {

@@ -2,7 +2,7 @@
 // or plain object of these. A plain object may lack a prototype, as the rows of node:sqlite do.
 import { classOf, isPlainArray, isPlainObject } from '../codec/json-check.ts';
 import { checkNesting } from '../codec/nesting.ts';
-import { projectionAt, WHOLE, type Projection } from '../codec/projection.ts';
+import { projectionAt, WHOLE, type Projection } from '../analysis/projection.ts';
 import { Decimal, isDecimal } from '../decimal/decimal.ts';
 import { describeValue } from '../errors/describe.ts';
 import type { InvalidValueError } from '../errors/invalid-value.ts';

@@ -2,13 +2,9 @@
 // keeps only the first description of each kind of warning, so its size does not grow with the
 // number of tasks.
 import type { DescribeWarning, WarningKind } from '../errors/warnings.ts';
-import {
-  counterOf,
-  encodeWarning,
-  warningKindOf,
-  type Counters,
-  type Statistic,
-} from '../plan/exchange.ts';
+import { counterOf, type Statistic } from '../exchange/statistics.ts';
+import { encodeWarning, warningKindOf } from '../exchange/warnings.ts';
+import type { Counters } from '../exchange/names.ts';
 import { compareStrings } from '../strings.ts';
 
 /** Called with the first occurrence of each kind of warning. It may throw, to fail the task. */

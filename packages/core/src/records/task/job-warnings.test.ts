@@ -1,11 +1,8 @@
 import { expect, test } from 'vitest';
-import {
-  publicCounters,
-  trackDefaults,
-  trackReads,
-  warningsIn,
-  type Counters,
-} from '../plan/exchange.ts';
+import { publicCounters } from '../exchange/public-counters.ts';
+import { trackDefaults, trackReads } from '../exchange/read-names.ts';
+import { warningsIn } from '../exchange/warnings.ts';
+import type { Counters } from '../exchange/names.ts';
 import { CounterSet, sumCounters } from './counters.ts';
 import { unusedWarnings } from './job-warnings.ts';
 

@@ -1,13 +1,9 @@
 // The warnings about a finished job as a whole, which are the same on every host.
 import { didYouMean, isMisspelling } from '../errors/nearest.ts';
 import { createWarning, type Warning } from '../errors/warnings.ts';
-import {
-  defaultsIn,
-  statisticsOf,
-  unreadNames,
-  type Counters,
-  type TrackedNames,
-} from '../plan/exchange.ts';
+import { defaultsIn, unreadNames, type TrackedNames } from '../exchange/read-names.ts';
+import { statisticsOf } from '../exchange/statistics.ts';
+import type { Counters } from '../exchange/names.ts';
 
 /** The flag that gives each kind of name, and the hint if no task reads one. */
 const UNUSED = {

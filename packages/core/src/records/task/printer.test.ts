@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { runRecords } from '../../../test/records/support/run-records.ts';
 import { json } from '../codec/json.ts';
 import { text } from '../codec/text.ts';
-import { withInstructions, type TaskInstructions } from '../plan/exchange.ts';
+import { withInstructions, type TaskInstructions } from '../exchange/instructions.ts';
 import type { AnyJob } from '../job/any-job.ts';
 import { job } from '../job/job.ts';
 

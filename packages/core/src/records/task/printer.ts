@@ -14,7 +14,7 @@ import { recordText } from '../errors/describe.ts';
 import { missingKeyError } from '../errors/invalid-value.ts';
 import { LispingError } from '../errors/lisping-error.ts';
 import { isOutputFormat, type PartFormatter } from '../job/output-format.ts';
-import { instructionsIn } from '../plan/exchange.ts';
+import { instructionsIn } from '../exchange/instructions.ts';
 import { withOverrides } from '../with-overrides.ts';
 import type { CounterSet } from './counters.ts';
 import type { Position } from './position.ts';

@@ -10,7 +10,7 @@ import { describeThrown } from '../errors/describe.ts';
 import { isLispingError, LispingError, type RecordRef } from '../errors/lisping-error.ts';
 import type { ByteRange, FormatContext, OnRecord, RecordParser } from '../input/format.ts';
 import type { FileBase } from '../input/table-file.ts';
-import type { Counters } from '../plan/exchange.ts';
+import type { Counters } from '../exchange/names.ts';
 import type { MapConfig, TaskConfig } from './config.ts';
 import { beginMapTask, type MapOutput, type MapTask } from './map/map-task.ts';
 import { readSource } from './map/read-source.ts';

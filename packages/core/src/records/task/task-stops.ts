@@ -2,7 +2,7 @@
 // task's counters, but only after the whole pass.
 import { isAllowed, stopError } from '../errors/warning-policy.ts';
 import { createWarning } from '../errors/warnings.ts';
-import { instructionsIn } from '../plan/exchange.ts';
+import { instructionsIn } from '../exchange/instructions.ts';
 import type { TaskConfig } from './config.ts';
 import type { OnWarning } from './counters.ts';
 import type { FailureTracker } from './failure-tracker.ts';

@@ -165,7 +165,7 @@ function countsOf(index: number, tallies: Tallies): RowCounts[] | null {
  * it builds its broadcast table, and no task builds one if the join's other dataset is empty.
  */
 function addUncountedRows(counts: RowCounts, { side, rows }: PassPlan['broadcasts'][number]): void {
-  if (counts.builds > 0 || counts.secondBuilds > 0) return;
+  if (counts.tablesBuilt > 0 || counts.secondTablesBuilt > 0) return;
   if (side === 'left') counts.in += rows;
   else counts.secondIn += rows;
 }
@@ -174,9 +174,9 @@ function summarize(
   { kind, name, where, sides }: ProgramOperator,
   counts: readonly RowCounts[],
 ): OperatorSummary {
-  const firsts = counts.map((each) => sideOf(each.in, each.matched, each.builds));
+  const firsts = counts.map((each) => sideOf(each.in, each.matched, each.tablesBuilt));
   const seconds = counts.map((each) =>
-    sideOf(each.secondIn, each.secondMatched, each.secondBuilds),
+    sideOf(each.secondIn, each.secondMatched, each.secondTablesBuilt),
   );
   const rowsIn = sumOf(firsts, ({ rows }) => rows);
   const canReject = kind === 'read' || kind === 'tryMap';
@@ -210,8 +210,8 @@ interface Side {
  * its rows, so the sum is divided by the number of tasks. Several tasks may have matched the same
  * row, so the matched rows are unknown.
  */
-function sideOf(rows: number, matched: number, builds: number): Side {
-  return builds > 1 ? { rows: rows / builds, matched: null } : { rows, matched };
+function sideOf(rows: number, matched: number, tablesBuilt: number): Side {
+  return tablesBuilt > 1 ? { rows: rows / tablesBuilt, matched: null } : { rows, matched };
 }
 
 function unmatchedOf(passes: readonly Side[]): number | null {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { evict, privateDirectory, sha256Of } from '@lisping/runtime/bundle';
 import { errorCode, LispingError, shellQuote, shorten } from '@lisping/core';
-import { isRegularFile } from '../files/regular-file.ts';
+import { isRegularFile } from './regular-file.ts';
 import { packRecord, parseReplayRecord, type ReplayRecord } from './record.ts';
 
 const PREFIX = 'r1.';

@@ -4,7 +4,7 @@ import { identifyingChanges } from '@lisping/runtime/driver';
 import { mayBeSecret } from '@lisping/runtime/host';
 import { formatLatency, type SimulationResult } from '@lisping/sim';
 import type { SimFaults } from '../faults.ts';
-import { contentHash } from '../files/content-hash.ts';
+import { contentHash } from './content-hash.ts';
 import type { SimInput } from '../read-input.ts';
 import type { PreparedSimulation } from '../prepare.ts';
 import type { SimRequest } from '../messages.ts';

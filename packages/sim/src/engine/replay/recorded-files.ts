@@ -2,8 +2,8 @@
 // and must have the recorded content.
 import { isUrl, LispingError, shellCommand, type CompiledProgram } from '@lisping/core';
 import { localFile, type FileSystems } from '@lisping/storage/io';
-import { contentHash } from '../files/content-hash.ts';
-import { isRegularFile } from '../files/regular-file.ts';
+import { contentHash } from './content-hash.ts';
+import { isRegularFile } from './regular-file.ts';
 import type { SimRequest } from '../messages.ts';
 import { formatOfInput, readStart } from '../partial-input.ts';
 import type { HashedFile, ReplayRecord } from './record.ts';

@@ -30,7 +30,7 @@ import { hasLeftovers } from './leftovers.ts';
 import { ClusterMembers } from './members.ts';
 import { RunLimits } from './run-limits.ts';
 import { ROUND_TRIP } from './codec.ts';
-import { ClusterTargets } from './faults/targets.ts';
+import { ClusterTargets } from './fault-targets.ts';
 import { FaultInjector } from '../faults/injector.ts';
 import type { Fault, FaultKind } from './faults/fault.ts';
 import { ScheduleStats, type HostContext, type HostListener } from './context.ts';

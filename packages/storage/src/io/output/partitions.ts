@@ -39,7 +39,7 @@ export interface OutputLayout {
   /** The first line of each text file, if the output has partitions and a header. */
   readonly header?: string | undefined;
   /** True if a `job()` writes it, and not a dataset. */
-  readonly isOfJob?: boolean;
+  readonly isWrittenByJob?: boolean;
   /** The names of the inputs whose rows can reach this output. */
   readonly inputs?: readonly string[];
 }

@@ -22,7 +22,7 @@ const PRECISION_MAX = 38;
 export function definitionOf(layouts: readonly OutputLayout[], name: string): TableDefinition {
   const [layout, other] = layouts;
   const isOneOutput = layout?.directory === '' && other === undefined;
-  if (!isOneOutput || layout.schema?.format !== 'parquet' || layout.isOfJob === true) {
+  if (!isOneOutput || layout.schema?.format !== 'parquet' || layout.isWrittenByJob === true) {
     throw new LispingError('LISPING_E_USAGE', `The table ${name} cannot hold this output`, {
       hint: 'Export a dataset that is written as Parquet, as in `rows.write(parquet({ schema }))`. With `outputs()`, each member must be such a dataset.',
     });

@@ -104,7 +104,7 @@ function buildBroadcastTable(
     if (bytes > memoryBytes) throw tooLargeError(operator, join, count, memoryBytes);
   });
   rows[side === 'left' ? 'in' : 'secondIn'] += count;
-  rows[side === 'left' ? 'builds' : 'secondBuilds']++;
+  rows[side === 'left' ? 'tablesBuilt' : 'secondTablesBuilt']++;
   offerTests?.(createKeyTests(join, oppositeOf(side), BloomFilter.of(codes.view()), types));
   return table;
 }

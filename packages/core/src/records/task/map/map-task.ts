@@ -3,7 +3,8 @@
 import { decodeUtf8 } from '../../bytes/native-text.ts';
 import { recordText } from '../../errors/describe.ts';
 import type { FormatContext, OnRecord } from '../../input/format.ts';
-import { SuspectSlices, validRecordsOf } from '../../input/valid-records.ts';
+import { SuspectSlices } from './suspect-slices.ts';
+import { validRecordsOf } from '../../input/valid-records.ts';
 import type { InputPosition } from '../../job/context.ts';
 import { isValidRange, invalidRangeError, attachRangeEmitter } from '../../job/emit-range.ts';
 import { FailureTracker } from '../failure-tracker.ts';
@@ -22,7 +23,8 @@ import type { RecordRef } from '../../errors/lisping-error.ts';
 import { surplusEmitError } from '../../errors/surplus-arguments.ts';
 import type { FileBase } from '../../input/table-file.ts';
 import { inputNameOf } from '../../job/any-job.ts';
-import { createAllows, instructionsIn, type Counters } from '../../plan/exchange.ts';
+import { createAllows, instructionsIn } from '../../exchange/instructions.ts';
+import type { Counters } from '../../exchange/names.ts';
 
 /** The result of a map attempt. */
 export interface MapOutput {

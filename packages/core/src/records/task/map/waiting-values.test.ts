@@ -10,7 +10,7 @@ import type { FoldDefinition } from '../../fold/fold.ts';
 import type { AnyJob } from '../../job/any-job.ts';
 import type { Emit } from '../../job/functions.ts';
 import { job } from '../../job/job.ts';
-import { withInstructions } from '../../plan/exchange.ts';
+import { withInstructions } from '../../exchange/instructions.ts';
 import { runMapTask } from '../runner.ts';
 import { cloneValue, isSelfContained } from './clone-value.ts';
 import { createStreamingMapTask } from './map-task.ts';

@@ -32,7 +32,7 @@ export function fitOutput(
   isRewrite: boolean,
 ): FittedOutput {
   const { schema } = layout;
-  if (schema?.format !== 'parquet' || schema.dialect !== 'hive' || layout.isOfJob === true) {
+  if (schema?.format !== 'parquet' || schema.dialect !== 'hive' || layout.isWrittenByJob === true) {
     const message = `The Hive table ${table.location} can only hold a dataset that is written with hive()`;
     throw new LispingError('LISPING_E_TABLE_FORMAT', message, {
       hint: `Export \`rows.write(hive({ schema }))\`, which stores decimals, days and times as Hive does. ${headCommand(table)} prints the schema.`,

@@ -12,8 +12,8 @@ import {
   type Warning,
 } from '@lisping/core';
 import { ColumnTypes, type ComparedType } from './column-types.ts';
-import type { Node, Plan } from './nodes.ts';
-import { nodesOf } from './traverse.ts';
+import type { Node, Plan } from '../logical/nodes.ts';
+import { nodesOf } from '../logical/traverse.ts';
 
 type Path = readonly string[];
 

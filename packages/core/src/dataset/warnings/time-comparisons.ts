@@ -12,8 +12,8 @@ import {
   type TimeType,
 } from '@lisping/core/formats';
 import { ColumnTypes, isTimeType } from './column-types.ts';
-import type { Plan } from './nodes.ts';
-import { nodesOf } from './traverse.ts';
+import type { Plan } from '../logical/nodes.ts';
+import { nodesOf } from '../logical/traverse.ts';
 
 type Path = readonly string[];
 

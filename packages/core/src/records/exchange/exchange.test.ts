@@ -1,12 +1,8 @@
 import { expect, test } from 'vitest';
-import {
-  counterOf,
-  instructionsIn,
-  publicCounters,
-  statisticsOf,
-  unreadNames,
-  withInstructions,
-} from './exchange.ts';
+import { counterOf, statisticsOf } from './statistics.ts';
+import { instructionsIn, withInstructions } from './instructions.ts';
+import { publicCounters } from './public-counters.ts';
+import { unreadNames } from './read-names.ts';
 
 test('instructions travel beside the parameters of the user, and never count as unused', () => {
   const instructions = {

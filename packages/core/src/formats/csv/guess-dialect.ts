@@ -1,5 +1,5 @@
 // Guesses the delimiter of a CSV file, and its comments, from its first lines.
-import { FIELDS_MAX } from '../csv/width.ts';
+import { FIELDS_MAX } from './width.ts';
 
 export const DELIMITERS: readonly string[] = [',', '\t', ';', '|', '\x01'];
 const COMMENT = '#';

@@ -7,8 +7,8 @@ import {
   type TableColumn,
   type TableTarget,
 } from '@lisping/core';
-import { createPartitionNamer } from '../schema/partitions.ts';
-import type { OutputColumns } from '../schema/write-row.ts';
+import { createPartitionNamer } from './partitions.ts';
+import type { OutputColumns } from './write-row.ts';
 import type { Field, ScalarType } from '../types/column-type.ts';
 import { DATE, TIMESTAMP } from '../types/times.ts';
 

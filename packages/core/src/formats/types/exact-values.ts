@@ -1,7 +1,7 @@
 // The values of the types that JavaScript lacks, without rounding.
 import { dateAt, LispingError } from '@lisping/core';
 import { limitError } from '../limit-error.ts';
-import { printDate, printMicroseconds } from '../types/time-text.ts';
+import { printDate, printMicroseconds } from './time-text.ts';
 
 /**
  * A longer integer, as in a corrupt file, is read in halves, since shifting would take quadratic

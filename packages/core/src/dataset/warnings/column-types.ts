@@ -5,10 +5,10 @@
 // is a copy of the column `at` of `sales`, and so has the type that the schema gives to `at`.
 import { isDecimal, type RowPosition, type ValueOrigin, type SourceAnalyzer } from '@lisping/core';
 import { findTimeType, TIME_TYPES, type TimeType } from '@lisping/core/formats';
-import { lacksColumn } from './missing-columns.ts';
-import type { Node } from './nodes.ts';
-import { usesOf, type Place } from './parent-uses.ts';
-import { descend, evaluate, type Recursion } from './recursion.ts';
+import { lacksColumn } from '../logical/shapes.ts';
+import type { Node } from '../logical/nodes.ts';
+import { usesOf, type Place } from '../logical/parent-uses.ts';
+import { descend, evaluate, type Recursion } from '../logical/recursion.ts';
 
 /**
  * The types that JavaScript's operators or a join can compare wrongly. `other` is any other type,

@@ -1,7 +1,7 @@
 // The rules that every host applies to the side files of `--file NAME=PATH`.
 import { shellCommand } from '../strings.ts';
 import { LispingError } from '../errors/lisping-error.ts';
-import type { AnyJob } from '../job/any-job.ts';
+import type { AnyJob } from './any-job.ts';
 
 /** On Hadoop, a name becomes part of a file name, a URI and a comma-separated list. */
 const NAME = /^[A-Za-z0-9][\w.-]{0,99}$/;

@@ -3,18 +3,18 @@
  * and the client. Faults that can overlap are recomputed from all active faults on every change.
  */
 import type { NodeId } from '@lisping/core/protocol';
-import { CLIENT, nodeOfName, replicaIndex, SUCCESSOR } from '../nodes.ts';
-import type { OutputView } from '../observer.ts';
-import type { ClientHost } from '../client-host.ts';
-import type { FaultTargets } from '../../faults/injector.ts';
-import type { Fault, FaultKind } from './fault.ts';
-import type { ActiveFaults, FaultSet } from '../../faults/active.ts';
-import type { JournalFaults, PrimaryHost } from '../primary/host.ts';
-import type { ClusterProcess, ClusterWorld, MapReduce } from '../protocol.ts';
-import type { ReplicaHost } from '../replica/host.ts';
-import type { StoreHost } from '../store/host.ts';
-import type { WorkloadPort } from '../workload-port.ts';
-import type { CrashPoint } from '../../faults/crash-point.ts';
+import { CLIENT, nodeOfName, replicaIndex, SUCCESSOR } from './nodes.ts';
+import type { OutputView } from './observer.ts';
+import type { ClientHost } from './client-host.ts';
+import type { FaultTargets } from '../faults/injector.ts';
+import type { Fault, FaultKind } from './faults/fault.ts';
+import type { ActiveFaults, FaultSet } from '../faults/active.ts';
+import type { JournalFaults, PrimaryHost } from './primary/host.ts';
+import type { ClusterProcess, ClusterWorld, MapReduce } from './protocol.ts';
+import type { ReplicaHost } from './replica/host.ts';
+import type { StoreHost } from './store/host.ts';
+import type { WorkloadPort } from './workload-port.ts';
+import type { CrashPoint } from '../faults/crash-point.ts';
 
 const REPLICA_KINDS = new Set<FaultKind>(['disk-full', 'disk-slow', 'corrupt-reads']);
 const JOURNAL_KINDS = new Set<FaultKind>(['journal-slow', 'journal-cut', 'journal-full']);

@@ -3,6 +3,7 @@
 //
 // For example, `lisping.rows.2.out` counts the rows that leave the third counted operator.
 import type { SourceRef } from '../errors/lisping-error.ts';
+import type { Counters } from './names.ts';
 
 /** An operator of a dataset. */
 export interface ProgramOperator {
@@ -40,11 +41,11 @@ export class RowCounts {
    * 1 if the task has built a broadcast table of the first dataset. The sum over a pass says how
    * often its rows were counted.
    */
-  builds = 0;
+  tablesBuilt = 0;
   /** The next three counts are the same for the second dataset of a join. */
   secondIn = 0;
   secondMatched = 0;
-  secondBuilds = 0;
+  secondTablesBuilt = 0;
   /**
    * The rows that a reader of Parquet or ORC has dropped for several operators at once, one of
    * which is this. The other counts lack them.
@@ -52,11 +53,19 @@ export class RowCounts {
   droppedEarly = 0;
 }
 
-type Counters = Readonly<Record<string, number>>;
-
 const PREFIX = 'lisping.rows.';
 const LOST = 'lost';
 const NAMES = Object.keys(new RowCounts()) as (keyof RowCounts)[];
+
+/** The counts whose counters have other names, which journals and the logs of `--resume` store. */
+const STORED_NAMES: Partial<Record<keyof RowCounts, string>> = {
+  tablesBuilt: 'builds',
+  secondTablesBuilt: 'secondBuilds',
+};
+
+function counterName(position: number, count: keyof RowCounts): string {
+  return `${PREFIX}${position}.${STORED_NAMES[count] ?? count}`;
+}
 
 export function isRowCounter(name: string): boolean {
   return name.startsWith(PREFIX);
@@ -65,7 +74,7 @@ export function isRowCounter(name: string): boolean {
 /** Returns the counters that report the counts of the operator at a position. */
 export function rowCountersOf(position: number, counts: RowCounts): [name: string, n: number][] {
   return NAMES.filter((name) => counts[name] !== 0).map((name) => [
-    `${PREFIX}${position}.${name}`,
+    counterName(position, name),
     counts[name],
   ]);
 }
@@ -79,7 +88,7 @@ export function rowCountsIn(counters: Counters, operators: number): RowCounts[] 
   for (let position = 0; position < operators; position++) {
     if (`${PREFIX}${position}.${LOST}` in counters) break;
     const counts = new RowCounts();
-    for (const name of NAMES) counts[name] = counters[`${PREFIX}${position}.${name}`] ?? 0;
+    for (const name of NAMES) counts[name] = counters[counterName(position, name)] ?? 0;
     all.push(counts);
   }
   return all;

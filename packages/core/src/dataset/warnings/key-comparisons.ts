@@ -3,12 +3,12 @@
 // same for keys without a schema, but only once they have seen both sides.
 import { createWarning, type SourceAnalyzer, type Warning } from '@lisping/core';
 import { ColumnTypes, isTimeType, type ComparedType } from './column-types.ts';
-import { describeNode } from './describe.ts';
-import type { JoinKey } from './expressions.ts';
-import { traceColumns, type Shape } from './missing-columns.ts';
-import type { JoinNode, Node, Plan } from './nodes.ts';
-import { placeIn } from './parent-uses.ts';
-import { nodesOf } from './traverse.ts';
+import { describeNode } from '../logical/describe.ts';
+import type { JoinKey } from '../logical/expressions.ts';
+import { traceColumns, type Shape } from '../logical/shapes.ts';
+import type { JoinNode, Node, Plan } from '../logical/nodes.ts';
+import { placeIn } from '../logical/parent-uses.ts';
+import { nodesOf } from '../logical/traverse.ts';
 
 const NUMERIC: readonly ComparedType[] = ['int', 'int32', 'bigint', 'number', 'float32', 'decimal'];
 

@@ -4,12 +4,12 @@
 // For example, in `sales.sortBy('day').groupBy('shop').flatMapGroups(f)`, the shuffle loses the
 // order before `f` runs.
 import { createWarning, type Warning } from '@lisping/core';
-import { describeNode, describeOrder } from './describe.ts';
-import type { Order } from './expressions.ts';
-import type { Aggregation } from './aggregations.ts';
-import type { Node, Plan } from './nodes.ts';
-import { groupsOf, keepsOrder, sourceOfOrder } from './properties.ts';
-import { nodesOf, parentsOf } from './traverse.ts';
+import { describeNode, describeOrder } from '../logical/describe.ts';
+import type { Order } from '../logical/expressions.ts';
+import type { Aggregation } from '../logical/aggregations.ts';
+import type { Node, Plan } from '../logical/nodes.ts';
+import { groupsOf, keepsOrder, sourceOfOrder } from '../logical/properties.ts';
+import { nodesOf, parentsOf } from '../logical/traverse.ts';
 
 /** An order that a node receives, and neither keeps nor uses. */
 interface LostOrder {
