@@ -19,6 +19,8 @@ const MISTAKES = {
 /** The analysis of the plan finds a mistake in the operator's function, and a guard one in `f`. */
 const PLACES = { direct: 'f', helper: '(row) => [row].map(f)[0]' };
 
+const DOORS = ['run', 'check', 'simulate', 'toPassCheck', 'toSurviveFaults'];
+
 const CASES = Object.entries(MISTAKES).flatMap(([name, expression]) =>
   [false, true].map((isExcused) => ({ code: `LISPING_W_${name}`, expression, isExcused })),
 );
@@ -60,9 +62,10 @@ const doors = {
   toSurviveFaults: (job) => matchers.toSurviveFaults(job, { ...options, schedules: 1 }).then(match),
 };
 const results = {};
-for (const file of process.argv.slice(2))
+const [names, ...files] = process.argv.slice(2);
+for (const file of files)
   for (const [form, job] of [['path', file], ['import', (await import('./' + file)).default]])
-    for (const [door, open] of Object.entries(doors)) results[file + ' ' + form + ' ' + door] = await open(job);
+    for (const door of names.split(',')) results[file + ' ' + form + ' ' + door] = await doors[door](job);
 console.log(JSON.stringify(results));`,
 });
 
@@ -82,9 +85,11 @@ test('code outside a task runs as without the hook', async () => {
 
 test.each(CASES)('$code, excused: $isExcused', async (each) => {
   const files = Object.keys(PLACES).map((place) => `${place}-${CASES.indexOf(each)}.ts`);
-  const stdout = await runWithHook('doors.mjs', ...files);
+  // The functions treat all guards alike, so one guard goes through all of them.
+  const doors = each.code === CASES[0]?.code ? DOORS : ['run'];
+  const stdout = await runWithHook('doors.mjs', doors.join(), ...files);
   const results = Object.entries(JSON.parse(stdout) as Record<string, [boolean, unknown]>);
-  expect(results).toHaveLength(20);
+  expect(results).toHaveLength(4 * doors.length);
   for (const [door, [passes, details]] of results) {
     const text = JSON.stringify(details);
     expect([door, passes], text).toEqual([door, each.isExcused]);

@@ -26,6 +26,21 @@ export function runOf(plan: Plan, route: HadoopRun['route']): HadoopRun {
 /** These plans need the error of a failed task, which only YARN reports. */
 export const WITH_FAILED_TASKS: readonly Plan[] = ['filtered.mjs', 'converted.mjs', 'lookup.mjs'];
 
+/**
+ * The plans that `.ci/run` runs on the local runner. Between them, they have each way in which a
+ * pass reads, shuffles and writes on Hadoop. The tier `full` runs the others.
+ */
+export const HADOOP_PLANS: readonly Plan[] = [
+  'one-pass.mjs',
+  'dataset.mjs',
+  'joins.mjs',
+  'values.mjs',
+  'parquet.mjs',
+  'partitions.mjs',
+  'table.mjs',
+  'monorepo.mjs',
+];
+
 /** These plans fail their first attempt, unless a parameter prevents it. */
 const FAILING_ONCE: readonly Plan[] = ['one-pass.mjs', 'diamond.mjs'];
 

@@ -45,7 +45,7 @@ test('the verdict on a file does not depend on its splits or its compression', (
         expect(await sumOf('a.csv.deflate', deflateSync(file))).toEqual(verdict);
       },
     ),
-    { numRuns: caseCount(30, { quick: 3 }) },
+    { numRuns: caseCount(30, { quick: 3, ci: 10 }) },
   ));
 
 test('a last row of nulls reads back from `--output -`', async () => {

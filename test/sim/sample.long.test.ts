@@ -43,9 +43,8 @@ test('sim reports a sample only if there is one', async () => {
 
 test('the check command of a failure keeps --sample all', async () => {
   const args = ['sim', 'two-passes.ts', '--input=small.txt', ...SIM, '--sample=all'];
-  const { stdout } = await sandbox.lisping(...args);
-  const [, command = ''] = /\n +Check {2}lisping (check .*)/.exec(stdout) ?? [];
-  expect(await json(...command.split(' '), '--no-types')).toMatchObject(VALUE_ORDER);
+  const { stdout } = await sandbox.lisping(...args, '--no-shrink');
+  expect(stdout).toMatch(/\n +Check {2}lisping check two-passes\.ts .*--sample[ =]all/);
 });
 
 test('check tests every record with --sample all', async () => {

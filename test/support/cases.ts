@@ -1,19 +1,21 @@
 // Chooses the cases of a random or a slow test. The choice depends only on environment variables,
 // so the same tree always runs the same cases.
-import { IS_QUICK_RUN } from './tiers.ts';
+import { IS_FULL_RUN, IS_QUICK_RUN } from './tiers.ts';
 
 /** The seed of the property tests and of other generated cases. `FC_SEED` overrides it. */
 export const SEED: number = integerVariable('FC_SEED', 0) ?? 20_261_128;
 
 /**
  * Returns the number of random cases. A plain `npm test` runs `quick` of them, by default a
- * quarter, and a run with any other tier runs `all`. `FC_RUNS` overrides both.
+ * quarter. `.ci/run` runs `ci` of them, by default all, and the tier `full` runs all. `FC_RUNS`
+ * overrides the three.
  *
  * @example
- * await fc.assert(property, { numRuns: caseCount(600, { quick: 20 }) });
+ * await fc.assert(property, { numRuns: caseCount(600, { quick: 20, ci: 200 }) });
  */
-export function caseCount(all: number, { quick = Math.ceil(all / 4) } = {}): number {
-  return integerVariable('FC_RUNS', 1) ?? (IS_QUICK_RUN ? quick : all);
+export function caseCount(all: number, { quick = Math.ceil(all / 4), ci = all } = {}): number {
+  const byTier = IS_QUICK_RUN ? quick : ci;
+  return integerVariable('FC_RUNS', 1) ?? (IS_FULL_RUN ? all : byTier);
 }
 
 /**

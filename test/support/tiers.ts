@@ -17,5 +17,8 @@ function parseTiers(list: string | undefined): Tier[] {
 /** The tiers that this run includes. */
 export const SELECTED_TIERS: readonly Tier[] = parseTiers(process.env['LISPING_TIERS']);
 
+/** True if the run includes the weekly tier. */
+export const IS_FULL_RUN: boolean = SELECTED_TIERS.includes('full');
+
 /** True for a plain `npm test`. */
 export const IS_QUICK_RUN: boolean = SELECTED_TIERS.every((tier) => tier === 'quick');

@@ -350,7 +350,7 @@ test('an accepted update loses exactly the rows that its program names', async (
       if (result.tables?.some(({ skippedFiles }) => skippedFiles > 0) === true) seen.skipping++;
     },
   );
-  const numRuns = caseCount(120, { quick: 6 });
+  const numRuns = caseCount(120, { quick: 6, ci: 40 });
   await fc.assert(property, { numRuns, plugins: [fc.unbiased()] });
   if (numRuns < 120) return; // fewer cases may miss one of these
   expect(Math.min(...Object.values(seen))).toBeGreaterThan(0);

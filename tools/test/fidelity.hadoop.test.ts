@@ -12,7 +12,7 @@ import { checkCases } from '../fidelity/src/check.ts';
 import { difference } from '../fidelity/src/compare.ts';
 import { startLocalHadoop, type LocalHadoop } from '../fidelity/src/local-hadoop.ts';
 
-const CASES = 15; // hadoop-fidelity.full.test.ts runs more
+const CASES = 4; // hadoop-fidelity.full.test.ts runs more
 
 interface NamedCase extends Omit<Case, 'files'> {
   readonly title: string;

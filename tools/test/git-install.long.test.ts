@@ -3,10 +3,9 @@ import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
 import { ROOT } from '@lisping/test-support/cli';
 import { useSandbox } from '../../test/support/lisping.ts';
-import { testFirstUse } from './first-use.ts';
 import { commitWorkingTree, INSTALL_TIMEOUT_MS, runShell } from './git-repository.ts';
 
-const sandbox = useSandbox({ 'project/package.json': '{}' }, { checksTypes: true });
+const sandbox = useSandbox({ 'project/package.json': '{}' });
 const project = sandbox.file('project');
 
 beforeAll(() => {
@@ -17,7 +16,11 @@ beforeAll(() => {
   if (status !== 0) throw new Error(stderr);
 }, INSTALL_TIMEOUT_MS);
 
-testFirstUse(project);
+test('gives a command that runs', () => {
+  expect(runShell(project, 'node_modules/.bin/lisping sim --replicas 2').stdout).toContain(
+    'PASSED',
+  );
+});
 
 test('has the files of the tarball, and so its version and its entry points', () => {
   const compare = `node "$ROOT/tools/scripts/pack.mjs" lisping.tgz >&2

@@ -1,6 +1,6 @@
 // Packs Lisping, installs the tarball outside the repository, and uses it as a new user would. The
-// projects, the smoke test and the tutorial lie below that one installation and share it.
-// tutorial.full.test.ts has the other ways to install.
+// projects and the tutorial lie below that one installation and share it. tutorial.full.test.ts
+// has the other ways to install, and the smoke test.
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -218,13 +218,6 @@ describe('the tarball', () => {
     },
   );
 
-  test('passes the smoke test', () => {
-    cpSync(join(ROOT, 'tools/smoke'), join(home, 'smoke'), { recursive: true });
-    // The tutorial itself runs below.
-    const steps = '^(?!tutorial:)';
-    expect(run(home, 'node', 'smoke/run.mjs', steps)).toMatch(/^\d+ passed, 0 failed$/m);
-  });
-
   test('runs the lock service example', () => {
     const example = join(home, 'lock-service');
     cpSync(join(ROOT, 'examples/lock-service'), example, { recursive: true });
@@ -254,8 +247,9 @@ describe('a new project', () => {
     expect(read('job.ts')).toContain("name: 'word-count'");
   });
 
-  test.each(['dataset', JOB_PROJECT])('in %s passes its tests', (directory) => {
-    expect(run(join(home, directory), 'npm', 'test')).toMatch(/Tests +\d+ passed/);
+  // The tutorial below tests, type-checks and checks a project of the other template.
+  test('of the template `job` passes its tests', () => {
+    expect(run(join(home, JOB_PROJECT), 'npm', 'test')).toMatch(/Tests +\d+ passed/);
   });
 
   test('is bundled by `submit`, which then asks for a cluster', () => {
@@ -264,14 +258,6 @@ describe('a new project', () => {
     expect(JSON.parse(stdout)).toMatchObject({
       error: { hint: expect.stringMatching(/--namenode|--resource-manager/) },
     });
-  });
-
-  test('passes strict tsc', () => {
-    run(project, 'npm', 'run', 'types');
-  });
-
-  test('passes `check`', () => {
-    expect(run(project, 'npm', 'run', 'check')).toContain('PASSED');
   });
 
   test('passes `sim`, whose schedule the workspace can replay', () => {

@@ -29,9 +29,22 @@ describe('the tutorial', () => {
   });
 });
 
-test("the tutorial's project passes the steps of the smoke test that resemble the tutorial", () => {
+test('an unchanged new project passes its tests, its type check and its check', () => {
+  const env = { ...process.env, PATH: searchPath(sandbox.file('global/bin')) };
+  // Below the tutorial's project, it finds the packages that the tutorial has installed.
+  const script = 'lisping init new && cd new && npm test && npm run types && npm run check';
+  const cwd = sandbox.file('home/sales');
+  const { status, stdout, stderr } = spawnSync('sh', ['-c', script], {
+    cwd,
+    env,
+    encoding: 'utf8',
+  });
+  expect(status, stdout + stderr).toBe(0);
+});
+
+test("the tutorial's project passes the smoke test", () => {
   const cwd = sandbox.file('home/sales');
   cpSync(`${ROOT}/tools/smoke`, `${cwd}/smoke`, { recursive: true });
-  const { stdout } = spawnSync('node', ['smoke/run.mjs', '^tutorial:'], { cwd, encoding: 'utf8' });
+  const { stdout } = spawnSync('node', ['smoke/run.mjs'], { cwd, encoding: 'utf8' });
   expect(stdout).toMatch(/^\d+ passed, 0 failed$/m);
 });

@@ -180,7 +180,7 @@ test.each([
         );
       },
     ),
-    { numRuns: caseCount(250, { quick: 30 }) },
+    { numRuns: caseCount(250, { quick: 30, ci: 60 }) },
   ),
 );
 
@@ -255,7 +255,7 @@ test('a frame of months agrees with a search of all rows, where its bounds move 
       });
       expect(await rowsOf(program)).toEqual(expected);
     }),
-    { numRuns: caseCount(100, { quick: 15 }) },
+    { numRuns: caseCount(100, { quick: 15, ci: 25 }) },
   );
 });
 
@@ -294,7 +294,7 @@ test('ntile and percentRank give the results of DuckDB, also if the group spills
         );
       },
     ),
-    { numRuns: caseCount(100, { quick: 15 }) },
+    { numRuns: caseCount(100, { quick: 15, ci: 25 }) },
   ));
 
 test('only what a frame must hold counts against the memory', async () => {

@@ -1,7 +1,7 @@
 // Shuffle joins that spread the rows of their hot keys.
 import { gzipSync } from 'node:zlib';
 import { csv, jsonLines } from '@lisping/core/formats';
-import { caseCount } from '@lisping/test-support/cases';
+import { caseCount, variations } from '@lisping/test-support/cases';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { read, type Dataset, type JoinOptions } from '../../src/dataset/index.ts';
@@ -75,7 +75,7 @@ test.each(Object.entries(JOINS))('%s keeps its rows, its counts and its parts', 
       if (hotKeysOf(spread) > 0) spreadCases++;
     },
   );
-  const numRuns = caseCount(60, { quick: 8 });
+  const numRuns = caseCount(60, { quick: 8, ci: 20 });
   await fc.assert(property, { numRuns });
   expect(spreadCases).toBeGreaterThan(0);
 });
@@ -86,11 +86,13 @@ const SHUFFLED = { broadcast: false };
 const guests = fileOf(rowsOf(SIZE, (n) => (n % 5 < 2 ? 7 : (n * 7919) % 2000)));
 const zipf = fileOf(rowsOf(SIZE, (n) => Math.floor(2000 ** (((n * 7919) % SIZE) / SIZE)) - 1));
 
-test.each([
-  ['one key with 40%', a.join(b, 'k', SHUFFLED), guests],
-  ['a Zipf distribution', a.leftJoin(b, 'k', SHUFFLED), zipf],
-  ['a skewed second dataset', b.join(a, 'k', SHUFFLED), guests],
-])('with %s, no part has twice its share', async (_, program, file) => {
+test.each(
+  variations([
+    ['one key with 40%', a.join(b, 'k', SHUFFLED), guests],
+    ['a Zipf distribution', a.leftJoin(b, 'k', SHUFFLED), zipf],
+    ['a skewed second dataset', b.join(a, 'k', SHUFFLED), guests],
+  ]),
+)('with %s, no part has twice its share', async (_, program, file) => {
   const run = await runInMemory(program, { a: file, b: users }, { optimize: true, reduces: 32 });
   const sizes = Object.values(run.parts).map((text) => text.split('\n').length - 1);
   expect(Math.max(...sizes)).toBeLessThan((2 * SIZE) / 32);

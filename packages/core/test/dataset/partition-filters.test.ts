@@ -313,7 +313,7 @@ describe('random filters on random tables', () => {
   });
 
   test('give the same rows and counters', { timeout: 1_800_000 }, async () => {
-    const numRuns = caseCount(120, { quick: 8 });
+    const numRuns = caseCount(120, { quick: 8, ci: 40 });
     let skipping = 0;
     const property = fc.asyncProperty(
       fc.constantFrom(...READERS),

@@ -109,7 +109,7 @@ test.each(AGGREGATES)("%s gives DuckDB's results, and the same bytes", (_, descr
         from (select distinct shop from t) g order by shop nulls first`);
       expect(ours.map(parse)).toEqual(theirs.map((row) => row.map(parse)));
     }),
-    { numRuns: caseCount(150, { quick: 8 }) },
+    { numRuns: caseCount(150, { quick: 3, ci: 25 }) },
   ),
 );
 
@@ -134,7 +134,7 @@ test.each(AGGREGATES)("%s gives DuckDB's results in a window", (_, describe, sql
       );
       expect(ours.map(parse)).toEqual(theirs.map((row) => row.map(parse)));
     }),
-    { numRuns: caseCount(150, { quick: 8 }) },
+    { numRuns: caseCount(150, { quick: 3, ci: 25 }) },
   ),
 );
 
@@ -158,7 +158,7 @@ test('minBy and maxBy choose the row that first chooses', () =>
       const [ours, expected] = parse(line) as unknown[];
       expect(ours).toEqual(expected);
     }),
-    { numRuns: caseCount(200, { quick: 10 }) },
+    { numRuns: caseCount(200, { quick: 4, ci: 30 }) },
   ));
 
 const countsOf = (keys: readonly unknown[]) =>

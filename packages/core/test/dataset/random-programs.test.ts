@@ -690,7 +690,7 @@ test(
   'a program gives the rows and counters of the model, and the same bytes on any engine',
   () =>
     fc.assert(fc.asyncProperty(fc.noBias(cases), check), {
-      numRuns: caseCount(115, { quick: 5 }),
+      numRuns: caseCount(115, { quick: 5, ci: 55 }),
     }),
   0,
 );

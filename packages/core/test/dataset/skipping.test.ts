@@ -14,7 +14,7 @@ import { runOnTable } from './support/run-on-table.ts';
 type Row = Record<string, unknown>;
 type Step = (rows: Dataset<Row>, isInTask?: boolean) => Dataset<Row>;
 
-const RUNS = caseCount(200, { quick: 12 });
+const RUNS = caseCount(200, { quick: 12, ci: 65 });
 const STORED = {
   id: 'int',
   n: 'int?',

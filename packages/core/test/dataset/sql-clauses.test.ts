@@ -55,7 +55,7 @@ function compare(
       );
     },
   );
-  return fc.assert(property, { numRuns: caseCount(60, { quick: 10 }) });
+  return fc.assert(property, { numRuns: caseCount(60, { quick: 10, ci: 20 }) });
 }
 
 const where = (row: Row, other: Row) => row.n !== null && other.n !== null && row.n < other.n;

@@ -254,5 +254,5 @@ test('after any steps, DuckDB reads the declared types', () =>
         ]);
       },
     ),
-    { numRuns: caseCount(400, { quick: 15 }) },
+    { numRuns: caseCount(400, { quick: 15, ci: 100 }) },
   ));

@@ -143,7 +143,7 @@ test('a clean file loses no row, and is refused only if a row at its edge holds 
       holdsSum(amounts[0]!, amounts.slice(1)) || holdsSum(amounts.at(-1)!, amounts.slice(0, -1));
     expect([verdict, isTotal]).toEqual([expect.stringMatching(/^A row .* total/), true]);
   });
-  await fc.assert(property, { numRuns: caseCount(5000, { quick: 500 }) });
+  await fc.assert(property, { numRuns: caseCount(5000, { quick: 500, ci: 1250 }) });
 });
 
 test.each([{}, { malformed: 'skip' }, { schema: { region: 'string' } }] as const)(
@@ -247,7 +247,7 @@ test('the verdict does not depend on the splits, the chunks or the dialect', asy
         );
       },
     ),
-    { numRuns: caseCount(5000, { quick: 300 }) },
+    { numRuns: caseCount(5000, { quick: 300, ci: 1250 }) },
   );
 });
 

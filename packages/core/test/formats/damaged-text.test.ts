@@ -92,12 +92,12 @@ test.each(FILES)('a reader of %s survives any damage', async (_, text, formats) 
     (bytes, format, split, chunk) =>
       expectListedOutcome(() => readSplits(format, bytes, 8 * split, chunk)),
   );
-  await fc.assert(property, { numRuns: caseCount(1000, { quick: 50 }) });
+  await fc.assert(property, { numRuns: caseCount(1000, { quick: 50, ci: 300 }) });
 });
 
 test.each(FILES)('`head` of %s survives any damage', async (_, text) => {
   const property = fc.asyncProperty(damaged(text), (bytes) =>
     expectListedOutcome(() => previewSources(createSource(bytes))),
   );
-  await fc.assert(property, { numRuns: caseCount(200, { quick: 10 }) });
+  await fc.assert(property, { numRuns: caseCount(200, { quick: 10, ci: 65 }) });
 });

@@ -12,7 +12,7 @@ import { createColumnMatcher } from '../../src/formats/schema/column-matcher.ts'
 import { textFormat } from '../../src/formats/text/text-format.ts';
 import { readSplits } from './support/read-splits.ts';
 
-const numRuns = caseCount(500, { quick: 30 });
+const numRuns = caseCount(500, { quick: 30, ci: 250 });
 const TIMEOUT = 300_000 + 50 * numRuns;
 const HOSTILE_NAMES = ['"', '\\', '`${process.exit(9)}`', '": process.exit(9), "', '\\u0061', '.*'];
 const NAMES = [

@@ -7,7 +7,7 @@ import { caseCount } from '@lisping/test-support/cases';
 import { parquet, type Schema } from '../../src/formats/index.ts';
 import { nestedTables } from './support/nested-rows.ts';
 
-const numRuns = caseCount(600, { quick: 40 });
+const numRuns = caseCount(600, { quick: 40, ci: 200 });
 
 // prettier-ignore
 const ODD_VALUES = [

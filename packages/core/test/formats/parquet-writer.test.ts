@@ -13,7 +13,7 @@ import { parquet, type Schema } from '../../src/formats/index.ts';
 import { orNull, SCALAR_NAMES } from '../../src/formats/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
-const numRuns = caseCount(100, { quick: 5 });
+const numRuns = caseCount(100, { quick: 5, ci: 50 });
 /** Like the default, this only catches hangs. */
 const timeout = 300_000 + 1000 * numRuns;
 const root = useDirectory();

@@ -21,7 +21,7 @@ import { createSource, previewSources } from './support/preview.ts';
 import { orNull } from '../../src/formats/types/declaration.ts';
 import { allRecords, readSplits } from './support/read-splits.ts';
 
-const numRuns = caseCount(300, { quick: 15 });
+const numRuns = caseCount(300, { quick: 15, ci: 100 });
 /** Like the default, this only catches hangs. */
 const timeout = 300_000 + 1000 * numRuns;
 const root = useDirectory();

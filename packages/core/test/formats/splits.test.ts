@@ -82,7 +82,7 @@ test('bytes() matches the naive reader', async () => {
         naiveLines(input),
       );
     }),
-    { numRuns: caseCount(400, { quick: 50 }) },
+    { numRuns: caseCount(400, { quick: 50, ci: 200 }) },
   );
 });
 
@@ -100,7 +100,7 @@ test('lines() matches the naive reader, and counts lines with invalid UTF-8', as
       );
       expect(counters).toBe(naive.filter(([line]) => isInvalid(line)).length);
     }),
-    { numRuns: caseCount(400, { quick: 50 }) },
+    { numRuns: caseCount(400, { quick: 50, ci: 200 }) },
   );
 });
 
@@ -116,7 +116,7 @@ test('a split reads the lines that start in (start, end]', async () => {
         expect(records).toEqual(owned);
       }
     }),
-    { numRuns: caseCount(400, { quick: 50 }) },
+    { numRuns: caseCount(400, { quick: 50, ci: 200 }) },
   );
 });
 
@@ -176,7 +176,7 @@ describe('csv()', () => {
         });
         expect(allRecords(readSplits(csv(), Buffer.from(input), 10, chunkBytes))).toEqual(expected);
       }),
-      { numRuns: caseCount(400, { quick: 50 }) },
+      { numRuns: caseCount(400, { quick: 50, ci: 200 }) },
     );
   });
 
@@ -208,7 +208,7 @@ describe('csv()', () => {
         expect(readTentatively()).toEqual(scanned);
       else expect(readTentatively).toThrow('Invalid CSV');
     });
-    await fc.assert(property, { numRuns: caseCount(3000, { quick: 200 }) });
+    await fc.assert(property, { numRuns: caseCount(3000, { quick: 200, ci: 1500 }) });
   });
 
   test('rejects an invalid header that follows the first split', () => {

@@ -72,7 +72,7 @@ test('local times, periods, sums and differences are those of DuckDB', () =>
       const sql = `select ${columns.join()} from (select timestamptz '${at}' at time zone '${zone}' l)`;
       expect([ours]).toEqual(await duckdb(sql));
     }),
-    { numRuns: caseCount(600, { quick: 40 }) },
+    { numRuns: caseCount(600, { quick: 40, ci: 150 }) },
   ));
 
 // DuckDB takes the later of two equal local times, whereas Temporal and Spark take the earlier.
@@ -90,7 +90,7 @@ test('in a zone, periods and sums are those of Temporal', needsTemporal, () =>
       const sum = time.add({ days }).add({ minutes });
       expect(addTime(at, { days, minutes }, { zone })).toBe(timestamp(sum));
     }),
-    { numRuns: caseCount(5000, { quick: 300 }) },
+    { numRuns: caseCount(5000, { quick: 300, ci: 1250 }) },
   ),
 );
 
@@ -136,7 +136,7 @@ test('a series is that of DuckDB', () =>
       const expected = await duckdb(`select ${spelled('t')} from (${series})`);
       expect(timeSeries(from, to, step)).toEqual(expected.flat());
     }),
-    { numRuns: caseCount(600, { quick: 60 }) },
+    { numRuns: caseCount(600, { quick: 60, ci: 150 }) },
   ));
 
 test('in a zone, a series is that of Temporal', needsTemporal, () =>
@@ -151,7 +151,7 @@ test('in a zone, a series is that of Temporal', needsTemporal, () =>
       expect(timeSeries(at, timestamp(end), step, { zone })).toEqual(expected);
       expect(timeSeries(start, end, step)).toEqual(expected);
     }),
-    { numRuns: caseCount(2000, { quick: 100 }) },
+    { numRuns: caseCount(2000, { quick: 100, ci: 500 }) },
   ),
 );
 
@@ -166,7 +166,7 @@ test.each(['months', 'years'] as const)('%s are the total of Temporal', needsTem
       const ofDays = relativeTo.until(day(later)).total({ unit, relativeTo });
       expect(timeBetween(relativeTo, day(later), unit)).toBe(ofDays);
     }),
-    { numRuns: caseCount(5000, { quick: 300 }) },
+    { numRuns: caseCount(5000, { quick: 300, ci: 1250 }) },
   ),
 );
 

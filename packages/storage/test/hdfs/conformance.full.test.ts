@@ -1,7 +1,7 @@
-// The rest of the conformance suite: the known failures of the npm package, which must keep
+// The rest of the conformance suite: the npm package, whose known failures must keep
 // failing, and the cases that are the same through HttpFS and over TLS as on a plain HDFS.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { hadoopCluster } from '@lisping/test-support/hadoop';
 import { NPM_WEBHDFS_FAILURES } from './support/conformance/npm-webhdfs-failures.ts';
 import { CONFORMANCE_CASES } from './support/conformance/index.ts';
@@ -16,6 +16,16 @@ import { withFixture } from './support/fixture.ts';
 import { loadNpmWebHdfs } from '../../src/hdfs/client/npm-webhdfs.ts';
 
 describe('the npm package webhdfs', () => {
+  test('every expected failure names a case', () => {
+    const names = CONFORMANCE_CASES.map(({ name }) => name);
+    expect(NPM_WEBHDFS_FAILURES.filter((name) => !names.includes(name))).toEqual([]);
+  });
+
+  for (const { name, run } of CONFORMANCE_CASES) {
+    if (NPM_WEBHDFS_FAILURES.includes(name)) continue;
+    test(name, async () => await withFixture(await hadoopCluster(), await loadNpmWebHdfs(), run));
+  }
+
   for (const { name, run } of CONFORMANCE_CASES) {
     if (!NPM_WEBHDFS_FAILURES.includes(name)) continue;
     test(`expected failure: ${name}`, async () => {

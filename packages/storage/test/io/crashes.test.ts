@@ -5,5 +5,5 @@ import { test } from 'vitest';
 import { racingCommits } from './support/racing-commits.ts';
 
 test('after recovery, the table equals a serial order of whole commits, with every acknowledged one', async () => {
-  await fc.assert(racingCommits(), { numRuns: caseCount(300, { quick: 12 }) });
+  await fc.assert(racingCommits(), { numRuns: caseCount(300, { quick: 12, ci: 150 }) });
 });

@@ -239,7 +239,7 @@ test.each(FORMATS)('the commits to a table of %s are serializable', async (forma
       }
     },
   );
-  const numRuns = caseCount(600, { quick: 12 });
+  const numRuns = caseCount(600, { quick: 12, ci: 200 });
   await fc.assert(property, { numRuns });
   if (numRuns < 600) return; // fewer cases may miss an outcome
   expect([...outcomesSeen].sort()).toEqual([

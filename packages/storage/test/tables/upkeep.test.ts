@@ -263,7 +263,7 @@ test.each(['Delta Lake', 'Iceberg'] as const)(
           checkpoints++;
       },
     );
-    const numRuns = caseCount(30, { quick: 2 });
+    const numRuns = caseCount(30, { quick: 2, ci: 10 });
     await fc.assert(property, { numRuns, plugins: [fc.unbiased()] });
     if (numRuns < 30) return; // fewer cases may all be too short for a checkpoint
     expect(checkpoints > 0).toBe(format === 'Delta Lake');

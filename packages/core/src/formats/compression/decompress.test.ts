@@ -40,7 +40,7 @@ test.each(FILES)(
         return isLispingError(error) && error.message.includes(' f: ');
       }
     });
-    await fc.assert(property, { numRuns: caseCount(200, { quick: 10 }) });
+    await fc.assert(property, { numRuns: caseCount(200, { quick: 10, ci: 65 }) });
   },
 );
 

@@ -38,7 +38,7 @@ test.each(SHAPES)('no violation: $name', ({ replicas, reduces, splitBytes }) => 
     reduces,
     splitBytes,
     seed: 'no false positives',
-    schedules: caseCount(60, { quick: 2 }),
+    schedules: caseCount(60, { quick: 2, ci: 20 }),
     keepGoing: true,
     faults: swarmFaults,
     knobs: swarmKnobs,

@@ -13,7 +13,7 @@ const setting = { replicas: REPLICAS, makespan: 20_000_000, maps: 6, reduces: 2 
 const reference = referenceWorkload();
 
 test('generated schedules are valid, pass all checks, and mostly let the job succeed', async () => {
-  const numRuns = caseCount(200, { quick: 6 });
+  const numRuns = caseCount(200, { quick: 6, ci: 50 });
   let succeeded = 0;
   await fc.assert(
     fc.property(faultsArbitrary(setting), (faults) => {

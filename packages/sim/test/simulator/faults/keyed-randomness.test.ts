@@ -70,7 +70,7 @@ function delaysUnder(seed: string, faults: readonly Fault[]): Map<string, Micros
 
 test('removing a fault does not change the latency of any other message', () => {
   let compared = 0;
-  const seeds = caseCount(12, { quick: 1 });
+  const seeds = caseCount(12, { quick: 1, ci: 4 });
   for (let i = 0; i < seeds; i++) {
     const seed = `delays ${i}`;
     const faults = swarmFaults(seed, {

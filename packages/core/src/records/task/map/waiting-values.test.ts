@@ -172,7 +172,7 @@ describe.each([
           expect(mergeByKey(pairs, parts.fold)).toEqual(foldPlainly(parts, lines));
         },
       ),
-      { numRuns: caseCount(200, { quick: 8 }) },
+      { numRuns: caseCount(200, { quick: 8, ci: 50 }) },
     );
   });
 
