@@ -24,8 +24,18 @@ const ENTRY_POINTS = ['job', 'index', 'testing', 'vitest', 'vite', 'sim'];
 /** Their methods have a page of their own. */
 const ON_DATASETS_PAGE = new Set(DATASET_TYPES.map(({ name }) => name));
 
+/** The simulator's page has a table of their kinds and fields. */
+const FAULTS = new Set(['BaseFault', 'Fault']);
+
 /** Their members are left out. */
-const OPAQUE = new Set(['ERRORS', 'LispingError', 'RunOutputs', 'RunResults', ...ON_DATASETS_PAGE]);
+const OPAQUE = new Set([
+  'ERRORS',
+  'LispingError',
+  'RunOutputs',
+  'RunResults',
+  ...ON_DATASETS_PAGE,
+  ...FAULTS,
+]);
 
 /**
  * These types get no section, since they are neither options nor results, and a program need not
@@ -98,13 +108,15 @@ const LEFT_TO_DECLARATIONS = new Set([
  * A result describes each of its fields, but the types of those fields only name their own. These
  * types are exceptions, since they are also options, or since scripts depend on them.
  */
-const DESCRIBED_IN_RESULTS = new Set(['BaseFault', 'ErrorReport', 'Fault', 'Knobs', 'Warning']);
+const DESCRIBED_IN_RESULTS = new Set([...FAULTS, 'ErrorReport', 'Knobs', 'Warning']);
 
 /**
  * These get a section of their own. The members of other base types are listed where they are
  * inherited.
  */
 const BASE_TYPES = new Set(['JobProperties', 'ReduceProperties']);
+
+const LINK_TO_FAULTS = { kind: 'text', text: ' See [the kinds](simulator.md#kinds-of-fault).' };
 
 const NOT_EXPORTED = 'Types that are not exported';
 
@@ -193,6 +205,7 @@ function arrange(project, exported) {
   const reached = reachableFrom([...exported, ...bases], isHidden);
   for (const each of topLevel(project)) {
     if (ON_DATASETS_PAGE.has(each.name)) each.comment = linkToDatasetsPage(each.name);
+    if (FAULTS.has(each.name)) each.comment.summary.push(LINK_TO_FAULTS);
     if (!reached.has(each)) project.removeReflection(each);
     else if (!exported.has(each)) setGroup(each, NOT_EXPORTED);
     else if (each.kindOf([Interface, TypeAlias])) setGroup(each, 'Types');

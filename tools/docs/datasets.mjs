@@ -78,8 +78,8 @@ function formatMethod(checker, title, overloads) {
     throw new Error(
       `${title}() has no @example with a result. Add a "// => row" line for each row`,
     );
-  // The last overload is the most general one.
-  const ordered = overloads.toReversed();
+  // The last overload is the usual one, unless it has no parameters, as with `groupBy()`.
+  const ordered = overloads.at(-1).parameters.length === 0 ? overloads : overloads.toReversed();
   const signatures = new Set(ordered.map((overload) => formatSignature(checker, title, overload)));
   return [
     `### ${title}`,
@@ -111,9 +111,10 @@ function formatParameter(checker, parameter) {
   return `${label}: { ${names.join(', ')} }`;
 }
 
+/** Leaves out `@remarks`, which only tell the overloads apart in an editor. */
 function commentsOf(declarations) {
   return declarations.flatMap(({ jsDoc = [] }) =>
-    jsDoc.map(({ comment }) => ts.getTextOfJSDocComment(comment)),
+    jsDoc.flatMap(({ comment }) => ts.getTextOfJSDocComment(comment) ?? []),
   );
 }
 

@@ -55,11 +55,6 @@ function formatWarning([code, entry]) {
 export const errorsPage = `${INTRODUCTION}${[...EXIT_CODES].map(formatSection).join('')}
 ## Warnings
 
-Each warning has one of three severities. A code that covers several problems lists each as a _variant_, with its own severity.
-
-- A _note_ leaves the output right, and never fails a run.
-- A _doubt_ says that the output may be wrong. With \`--strict\`, it fails the run with \`LISPING_E_STRICT\`.
-- A _stop_ says that data would be lost, or that the output would be wrong. It fails the run with \`LISPING_E_STOPPED\`, before anything is committed.
-
-\`--allow CODE\` accepts a doubt or a stop in all its variants, and \`--allow CODE.VARIANT\` in only one. With \`--json\`, \`warnings\` lists each as a [\`Warning\`](lisping.md#warning).
+Each warning is [a note, a doubt or a stop](../guide/running.md#scripts-and-warnings). A code that covers several problems lists each as a _variant_, with its own severity.
+With \`--json\`, \`warnings\` lists each as a [\`Warning\`](lisping.md#warning).
 ${Object.entries(WARNINGS).map(formatWarning).join('')}`;

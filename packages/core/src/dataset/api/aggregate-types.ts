@@ -308,8 +308,8 @@ export interface Aggregators<T, Empty, Collected = OrderedKey> {
     q: number,
   ): Aggregator<number | (TypeOf<T, V> & null) | Empty>;
   /**
-   * The first `n` rows in this order, with ties as in `sortBy`. The default is the order of
-   * `groupBy().sortBy()`.
+   * An array of the first `n` rows in this order, with ties as in `sortBy`. The default is the
+   * order of `groupBy().sortBy()`. For one value, as SQL's `FIRST` gives, use `minBy`.
    *
    * @example
    * fromRows([{ x: 5 }, { x: 15 }, { x: 8 }]).aggregate((a) => ({

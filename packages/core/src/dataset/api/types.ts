@@ -205,7 +205,7 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K> | JoinOptions,
     options?: JoinOptions,
   ): Dataset<T>;
-  /** For a key that both datasets have. */
+  /** @remarks For a key that both datasets have. */
   deleteMatching<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<T>;
   /**
    * Replaces each row by any number of rows. `f` returns an array, or is a generator.
@@ -432,9 +432,9 @@ export interface Dataset<out T> {
   /**
    * Gives `[row, otherRow]` for each pair with equal keys. A key is a column, a list of columns or
    * a function. A list is an array, so it also matches a column that holds one. As in SQL, a key
-   * that is or contains null, also in a field of an object, matches nothing. If any two keys of the
-   * two datasets differ in type, the run warns with `LISPING_W_JOIN_KEY_TYPES`. Numbers and bigints
-   * are one type.
+   * that is or contains null, also in a field of an object, matches nothing. Keys of different types
+   * never match, so the run stops with `LISPING_W_JOIN_KEY_TYPES` if one side has a type of key
+   * that the other never has. Numbers and bigints are one type.
    *
    * If both datasets have the key, the second one may be left out, as in
    * `sales.join(offers, 'shop', { where })`. This holds for all joins but `lookup` and `merge`.
@@ -454,7 +454,7 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K> | JoinCondition<T, U>,
     options?: JoinCondition<T, U>,
   ): Dataset<[T, U]>;
-  /** For a key that both datasets have. */
+  /** @remarks For a key that both datasets have. */
   join<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<[T, U]>;
   /**
    * Like `join`, and also gives `[row, null]` for a row without a match.
@@ -465,14 +465,6 @@ export interface Dataset<out T> {
    * sales.leftJoin(shops, 'shop', 'id');
    * // => [{ shop: 1, amount: 5 }, { id: 1, town: 'Oslo' }]
    * // => [{ shop: 2, amount: 15 }, null]
-   * @example
-   * const sales = fromRows([{ shop: 1, amount: 5 }, { shop: 1, amount: 15 }]);
-   * const offers = fromRows([{ shop: 1, least: 10 }]);
-   * sales.leftJoin(offers, 'shop', {
-   *   where: (sale, offer) => sale.amount >= offer.least,
-   * });
-   * // => [{ shop: 1, amount: 5 }, null]
-   * // => [{ shop: 1, amount: 15 }, { shop: 1, least: 10 }]
    */
   leftJoin<U, const K extends JoinKey<T>>(
     other: Dataset<U>,
@@ -480,7 +472,7 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K> | JoinCondition<T, U>,
     options?: JoinCondition<T, U>,
   ): Dataset<[T, U | null]>;
-  /** For a key that both datasets have. */
+  /** @remarks For a key that both datasets have. */
   leftJoin<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<[T, U | null]>;
   /**
    * Like `leftJoin`, and also gives `[null, otherRow]` for a row of `other` without a match.
@@ -498,7 +490,7 @@ export interface Dataset<out T> {
     key: K,
     otherKey: OtherKey<U, T, K>,
   ): Dataset<[T | null, U | null]>;
-  /** For a key that both datasets have. */
+  /** @remarks For a key that both datasets have. */
   fullJoin<U, const K extends JoinKey<T | U>>(
     other: Dataset<U>,
     key: K,
@@ -518,7 +510,7 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K> | JoinCondition<T, U>,
     options?: JoinCondition<T, U>,
   ): Dataset<T>;
-  /** For a key that both datasets have. */
+  /** @remarks For a key that both datasets have. */
   semiJoin<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<T>;
   /**
    * Keeps the rows that have no match. A row whose key is or contains null matches nothing, so it
@@ -544,7 +536,7 @@ export interface Dataset<out T> {
     otherKey: OtherKey<U, T, K> | JoinCondition<T, U>,
     options?: JoinCondition<T, U>,
   ): Dataset<T>;
-  /** For a key that both datasets have. */
+  /** @remarks For a key that both datasets have. */
   antiJoin<U, const K extends JoinKey<T | U>>(other: Dataset<U>, key: K): Dataset<T>;
   /**
    * The many-to-one join. Every row stays exactly once, and gains the listed columns of its match
@@ -619,23 +611,6 @@ export interface Dataset<out T> {
    * // => { id: 1, town: 'Oslo' }
    * // => { id: 3, town: 'Milan' }
    * // => { id: 4, town: 'Lyon' }
-   * @example
-   * const sales = fromRows([
-   *   { shop: 1, amount: 5 },
-   *   { shop: 2, amount: 15 },
-   * ]);
-   * const refunds = fromRows([
-   *   { shop: 2, amount: 3 },
-   *   { shop: 4, amount: 1 },
-   * ]);
-   * sales.merge(
-   *   refunds,
-   *   'shop',
-   *   'shop',
-   *   (sale, refund) => sale && { ...sale, amount: sale.amount - refund.amount },
-   * );
-   * // => { shop: 1, amount: 5 }
-   * // => { shop: 2, amount: 12 }
    */
   merge<U, const K extends JoinKey<T>, R extends {} | null = U & {}>(
     changes: Dataset<U>,

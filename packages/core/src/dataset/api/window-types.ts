@@ -76,54 +76,39 @@ export interface WindowFunctions<T> {
    * The position of the row in its group, from 1.
    *
    * @example
-   * const sales = fromRows([
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 8 },
-   * ]);
-   * sales
-   *   .groupBy('shop')
-   *   .sortBy('amount')
+   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }])
+   *   .groupBy()
+   *   .sortBy('x')
    *   .window((w) => ({ n: w.rowNumber() }));
-   * // => { shop: 1, amount: 5, n: 1 }
-   * // => { shop: 1, amount: 5, n: 2 }
-   * // => { shop: 1, amount: 8, n: 3 }
+   * // => { x: 5, n: 1 }
+   * // => { x: 5, n: 2 }
+   * // => { x: 8, n: 3 }
    */
   rowNumber(): WindowColumn<number>;
   /**
    * The position of the first row with the same sort key, as in 1, 1, 3.
    *
    * @example
-   * const sales = fromRows([
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 8 },
-   * ]);
-   * sales
-   *   .groupBy('shop')
-   *   .sortBy('amount')
+   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }])
+   *   .groupBy()
+   *   .sortBy('x')
    *   .window((w) => ({ rank: w.rank() }));
-   * // => { shop: 1, amount: 5, rank: 1 }
-   * // => { shop: 1, amount: 5, rank: 1 }
-   * // => { shop: 1, amount: 8, rank: 3 }
+   * // => { x: 5, rank: 1 }
+   * // => { x: 5, rank: 1 }
+   * // => { x: 8, rank: 3 }
    */
   rank(): WindowColumn<number>;
   /**
    * The position of the row's sort key among the distinct ones, as in 1, 1, 2.
    *
    * @example
-   * const sales = fromRows([
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 8 },
-   * ]);
-   * sales
-   *   .groupBy('shop')
-   *   .sortBy('amount')
+   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }])
+   *   .groupBy()
+   *   .sortBy('x')
    *   .window((w) => ({ rank: w.denseRank() }));
-   * // => { shop: 1, amount: 5, rank: 1 }
-   * // => { shop: 1, amount: 5, rank: 1 }
-   * // => { shop: 1, amount: 8, rank: 2 }
+   * // => { x: 5, rank: 1 }
+   * // => { x: 5, rank: 1 }
+   * // => { x: 8, rank: 2 }
    */
   denseRank(): WindowColumn<number>;
   /**
@@ -131,18 +116,13 @@ export interface WindowFunctions<T> {
    * group may be larger than memory.
    *
    * @example
-   * const sales = fromRows([
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 8 },
-   *   { shop: 1, amount: 9 },
-   * ]);
-   * sales
-   *   .groupBy('shop')
-   *   .sortBy('amount')
+   * fromRows([{ x: 5 }, { x: 8 }, { x: 9 }])
+   *   .groupBy()
+   *   .sortBy('x')
    *   .window((w) => ({ share: w.percentRank() }));
-   * // => { shop: 1, amount: 5, share: 0 }
-   * // => { shop: 1, amount: 8, share: 0.5 }
-   * // => { shop: 1, amount: 9, share: 1 }
+   * // => { x: 5, share: 0 }
+   * // => { x: 8, share: 0.5 }
+   * // => { x: 9, share: 1 }
    */
   percentRank(): WindowColumn<number>;
   /**
@@ -151,18 +131,13 @@ export interface WindowFunctions<T> {
    * may be in different buckets. The group may be larger than memory.
    *
    * @example
-   * const sales = fromRows([
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 8 },
-   *   { shop: 1, amount: 9 },
-   * ]);
-   * sales
-   *   .groupBy('shop')
-   *   .sortBy('amount')
+   * fromRows([{ x: 5 }, { x: 8 }, { x: 9 }])
+   *   .groupBy()
+   *   .sortBy('x')
    *   .window((w) => ({ half: w.ntile(2) }));
-   * // => { shop: 1, amount: 5, half: 1 }
-   * // => { shop: 1, amount: 8, half: 1 }
-   * // => { shop: 1, amount: 9, half: 2 }
+   * // => { x: 5, half: 1 }
+   * // => { x: 8, half: 1 }
+   * // => { x: 9, half: 2 }
    */
   ntile(n: number): WindowColumn<number>;
   /**
@@ -248,18 +223,6 @@ export interface WindowFunctions<T> {
    * // => { day: '2026-03-01', amount: 5, week: 5 }
    * // => { day: '2026-03-02', amount: 8, week: 13 }
    * // => { day: '2026-03-08', amount: 2, week: 10 }
-   * @example
-   * fromRows([
-   *   { day: '2026-03-01', amount: 5 },
-   *   { day: '2026-03-02', amount: 8 },
-   *   { day: '2026-03-08', amount: 2 },
-   * ])
-   *   .groupBy()
-   *   .sortBy('day')
-   *   .window((w) => ({ around: w.aggregate((a) => a.mean('amount'), { rows: [1, 1] }) }));
-   * // => { day: '2026-03-01', amount: 5, around: 6.5 }
-   * // => { day: '2026-03-02', amount: 8, around: 5 }
-   * // => { day: '2026-03-08', amount: 2, around: 5 }
    */
   aggregate<R>(
     f: (a: Aggregators<T, never, unknown>) => Aggregator<R>,
@@ -271,18 +234,13 @@ export interface WindowFunctions<T> {
    * `decimal(0)` as `zero`, it is always a Decimal.
    *
    * @example
-   * const sales = fromRows([
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 5 },
-   *   { shop: 1, amount: 8 },
-   * ]);
-   * sales
-   *   .groupBy('shop')
-   *   .sortBy('amount')
-   *   .window((w) => ({ soFar: w.sum('amount') }));
-   * // => { shop: 1, amount: 5, soFar: 5 }
-   * // => { shop: 1, amount: 5, soFar: 10 }
-   * // => { shop: 1, amount: 8, soFar: 18 }
+   * fromRows([{ x: 5 }, { x: 5 }, { x: 8 }])
+   *   .groupBy()
+   *   .sortBy('x')
+   *   .window((w) => ({ soFar: w.sum('x') }));
+   * // => { x: 5, soFar: 5 }
+   * // => { x: 5, soFar: 10 }
+   * // => { x: 8, soFar: 18 }
    */
   sum<V extends Value<T, Numeric | null>, Zero extends Decimal & TypeOf<T, V> = never>(
     value: V,
