@@ -432,9 +432,9 @@ export interface Dataset<out T> {
   /**
    * Gives `[row, otherRow]` for each pair with equal keys. A key is a column, a list of columns or
    * a function. A list is an array, so it also matches a column that holds one. As in SQL, a key
-   * that is or contains null, also in a field of an object, matches nothing. Keys of different types
-   * never match, so the run stops with `LISPING_W_JOIN_KEY_TYPES` if one side has a type of key
-   * that the other never has. Numbers and bigints are one type.
+   * that is or contains null, also in a field of an object, matches nothing. Keys of different
+   * types never match, so the run stops with `LISPING_W_JOIN_KEY_TYPES` if one side has a type of
+   * key that the other never has. Numbers and bigints are one type.
    *
    * If both datasets have the key, the second one may be left out, as in
    * `sales.join(offers, 'shop', { where })`. This holds for all joins but `lookup` and `merge`.
