@@ -18,6 +18,7 @@ const sandbox = useSandbox({
   'in/b.txt': 'b\n',
   'word-count.ts': WORD_COUNT,
   'endless.ts': jobFile('map() { for (;;); },'),
+  'plain-tsconfig.json': '{}',
   'names.csv': 'id,name\n1,Ada\n2,Bo\n',
   'count.ts': `import { csv, read } from 'lisping';
 const names = read('names', csv({ header: true, schema: { id: 'int', name: 'string' } }));
@@ -75,7 +76,9 @@ test.each([['--import', 'tsx'], ['--import=tsx'], ['-r', 'tsx/cjs']])(
         for await (const pair of await run(file, { input })) console.log(pair.join(' '));
       });`;
     const args = [...flags, '--max-old-space-size=512', '--eval', program, wordCountFile, input];
-    const options = { cwd: import.meta.dirname, encoding: 'utf8' } as const;
+    // With the repository's tsconfig.json, tsx would load Lisping's sources, not its build.
+    const env = { ...process.env, TSX_TSCONFIG_PATH: sandbox.file('plain-tsconfig.json') };
+    const options = { cwd: import.meta.dirname, env, encoding: 'utf8' } as const;
     expect(execFileSync(process.execPath, args, options)).toBe('a 1\nb 2\n');
   },
 );
