@@ -9,7 +9,7 @@ import { SPREAD_REDUCES_MIN } from '../planning/joins/hot-keys.ts';
 
 const LARGE_PASS = { rows: 500_000, reduces: 4 } as const;
 
-const FEW_TASKS_HINT = `A join spreads its hot keys only over ${SPREAD_REDUCES_MIN} or more reduce tasks, so pass \`--reduces ${SPREAD_REDUCES_MIN}\`.`;
+const FEW_TASKS_HINT = `A join spreads its hot keys only over ${SPREAD_REDUCES_MIN} or more reduce tasks, so raise --reduces to at least that.`;
 const JOIN_HINT =
   "If the key is a placeholder, such as a guest's id, filter it out or turn it into null. If its rows are identical, keep a column that tells them apart, or call distinct() on the second dataset of a semiJoin() or antiJoin().";
 

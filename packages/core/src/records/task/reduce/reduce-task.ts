@@ -167,8 +167,8 @@ function reduceSegments(
   counters.report('reduceOutputRecords', records);
   const load = Math.floor(merge.valueCount / LOAD_UNIT);
   if (load > 0 && job.kind === 'dataset') {
-    counters.report('loadSquares', load ** 2);
-    counters.report('loadCubes', load ** 3);
+    counters.report('loadSquares', load * load);
+    counters.report('loadCubes', load * load * load);
   }
   return { counters: counters.snapshot(), records };
 }
