@@ -274,7 +274,7 @@ class Linker {
   /** The index of the first pass with each shuffle. */
   readonly #shuffleIndexes = new Map<Node, number>();
   /** The loops that end with each pass, inner loops first. */
-  readonly #endingLoops = new Map<Pass | undefined, Loop[]>();
+  readonly #endingLoops: ReadonlyMap<Pass | undefined, readonly Loop[]>;
   readonly #loops: ReadonlyMap<VariableNode, Loop>;
   readonly #auxiliary: ReadonlyMap<Pass, AuxiliaryPass>;
   /**
@@ -294,14 +294,10 @@ class Linker {
     this.passes = [...main, ...this.#auxiliary.keys()];
     this.#indexes = new Map(this.passes.map((pass, index) => [pass, index]));
     for (const [index, pass] of this.passes.entries()) {
-      if (pass.kind === 'shuffle' && !this.#shuffleIndexes.has(pass.shuffle))
-        this.#shuffleIndexes.set(pass.shuffle, index);
+      if (pass.kind === 'shuffle') this.#shuffleIndexes.getOrInsert(pass.shuffle, index);
     }
     this.#loops = new Map(listLoops(block).map((loop) => [loop.node.variable, loop]));
-    for (const loop of this.#loops.values()) {
-      const last = listPasses(loop.body).at(-1);
-      this.#endingLoops.set(last, [...(this.#endingLoops.get(last) ?? []), loop]);
-    }
+    this.#endingLoops = Map.groupBy(this.#loops.values(), ({ body }) => listPasses(body).at(-1));
     this.#host = host;
     this.#analysis = analysis;
     this.#codec = codec;

@@ -48,8 +48,7 @@ export function createPartitionFilters(
   const reads = new Map<string, Set<ReadNode>>();
   for (const { source } of passes.flatMap(branchesOf)) {
     if (source.kind !== 'input' || source.node.kind !== 'read') continue;
-    const { name } = source.node;
-    reads.set(name, (reads.get(name) ?? new Set<ReadNode>()).add(source.node));
+    reads.getOrInsert(source.node.name, new Set()).add(source.node);
   }
   const judge = new DirectoryJudge(host, host.optimize !== false);
   const filters = new Map<string, PartitionFilter>();

@@ -204,7 +204,7 @@ export { fieldNamesOf, KEY_TAGS, keyFormOf, numericTypesOf } from './rows/key-fo
 export { decodeKey } from './rows/key-reader.ts';
 export { writeKey, writeKeyPart } from './rows/key-writer.ts';
 export { blockOf } from './codec/codec.ts';
-export { ByteWriter } from './bytes/byte-writer.ts';
+export { ByteWriter, copyBytes } from './bytes/byte-writer.ts';
 export { appendVarint } from './bytes/varint.ts';
 export { compareRanges } from './bytes/compare.ts';
 export {

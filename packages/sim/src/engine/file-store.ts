@@ -26,11 +26,9 @@ export class FileStore {
     const files = new Map<string, FileRef[]>();
     for (const { name, blockSize, ...input } of inputs) {
       const file = { ...this.#add(input), ...(blockSize !== undefined && { blockSize }) };
-      const known = files.get(name);
       const sideFile = sideFileName(name);
       if (sideFile !== null) this.earlierOutputs[sideFile] = file;
-      else if (known === undefined) files.set(name, [file]);
-      else known.push(file);
+      else files.getOrInsert(name, []).push(file);
     }
     const named = Object.entries(sideFiles).map(([name, { file }]) => [name, file] as const);
     this.inputs = { bound: new Map(), files, sideFiles: Object.fromEntries(named) };

@@ -32,7 +32,7 @@ export function listOptionalInputs(plan: Plan): string[] {
   }
   const roles = new Map<Node | string, Set<Role>>(plan.map((write) => [write, new Set(['alone'])]));
   const add = (key: Node | string, role: Role): void => {
-    roles.set(key, (roles.get(key) ?? new Set<Role>()).add(role));
+    roles.getOrInsert(key, new Set()).add(role);
   };
   for (const node of nodes.toReversed()) {
     const parents = parentsOf(node);

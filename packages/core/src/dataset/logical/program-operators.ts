@@ -37,10 +37,8 @@ export function listOperators(plan: Plan): Map<MethodCall, ProgramOperator> {
       return [[call, operator]];
     }),
   );
-  for (const { call } of nodes) {
-    if (!operators.has(call))
-      operators.set(call, { kind: 'other', name: call.method, site: call.site });
-  }
+  for (const { call } of nodes)
+    operators.getOrInsert(call, { kind: 'other', name: call.method, site: call.site });
   return operators;
 }
 

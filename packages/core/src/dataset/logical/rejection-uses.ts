@@ -15,13 +15,8 @@ export interface RejectionUse {
 /** `plan` is the plan as the API has built it. */
 export function listRejectionUses(plan: Plan): Map<MethodCall, RejectionUse> {
   const uses = new Map<MethodCall, RejectionUse>();
-  const useOf = (call: MethodCall): RejectionUse => {
-    return uses.getOrInsertComputed(call, () => ({
-      usesRows: false,
-      usesRejected: false,
-      limit: undefined,
-    }));
-  };
+  const useOf = (call: MethodCall): RejectionUse =>
+    uses.getOrInsert(call, { usesRows: false, usesRejected: false, limit: undefined });
   for (const node of nodesOf(plan)) {
     const keeps = 'keeps' in node ? node.keeps : undefined;
     if (keeps === 'rows') useOf(node.call).usesRows = true;

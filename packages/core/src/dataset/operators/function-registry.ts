@@ -31,10 +31,9 @@ export class FunctionRegistry {
    * it was passed to, however many passes run it.
    */
   add(call: MethodCall, f: AnyFunction, details: FunctionDetails): Watch {
-    const ids = this.#ids.get(call) ?? new Map<AnyFunction, number>();
-    const id = ids.get(f) ?? this.functions.length;
-    if (!ids.has(f)) this.functions.push({ ...call, callee: f, source: String(f), ...details });
-    this.#ids.set(call, ids.set(f, id));
+    const ids = this.#ids.getOrInsert(call, new Map());
+    const id = ids.getOrInsert(f, this.functions.length);
+    this.functions[id] ??= { ...call, callee: f, source: String(f), ...details };
     return (invocation, ownCall) => this.auditor.watch(id, invocation, ownCall);
   }
 }

@@ -38,7 +38,7 @@ function findMissingColumn(
   for (const read of reads) {
     const path = read.path.join();
     if (!lackingPaths.has(path) || isMissing(read)) continue;
-    validCode.set(path, (validCode.get(path) ?? new Set()).add(read.f).add(codeOf(read)));
+    validCode.getOrInsert(path, new Set()).add(read.f).add(codeOf(read));
   }
   const missing = lacking.filter((read) => {
     const valid = validCode.get(read.path.join());

@@ -273,8 +273,7 @@ function record(schema: Schema, name: string, named: Names): AvroType {
     skip: readRecord(null, types.map(skipperOf), countedValues),
     adapt(struct, reading) {
       if (struct !== undefined) return adapt(struct, reading);
-      if (!undeclared.has(reading)) undeclared.set(reading, adapt(undefined, reading));
-      return undeclared.get(reading)!;
+      return undeclared.getOrInsertComputed(reading, () => adapt(undefined, reading));
     },
     describe: structOf(fields.map(([field, { describe }]) => [field, describe])),
   };

@@ -260,11 +260,7 @@ function objectScanner(members: readonly Member[], declared: Declared, rules: Sc
 function indexByFoldedName(members: readonly Member[]): Map<string, number[]> {
   const positions = new Map<string, number[]>();
   for (const [at, { field, isInPath }] of members.entries()) {
-    const name = foldName(field.name);
-    if (isInPath) continue;
-    const alike = positions.get(name);
-    if (alike === undefined) positions.set(name, [at]);
-    else alike.push(at);
+    if (!isInPath) positions.getOrInsert(foldName(field.name), []).push(at);
   }
   return positions;
 }

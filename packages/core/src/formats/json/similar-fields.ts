@@ -45,12 +45,10 @@ export class SimilarFields {
         );
       }
       if (!isSample) return;
-      const undeclared = this.#undeclared.get(fields) ?? new Map<string, unknown[]>();
-      this.#undeclared.set(fields, undeclared);
+      const undeclared = this.#undeclared.getOrInsert(fields, new Map());
       for (const key of Object.keys(struct)) {
         if (struct[key] === null || includesName(names, key)) continue;
-        if (!undeclared.has(key)) undeclared.set(key, []);
-        undeclared.get(key)?.push(struct[key]);
+        undeclared.getOrInsert(key, []).push(struct[key]);
       }
     };
     visit(record, this.#columns, this.#declared);

@@ -4,6 +4,7 @@
 // Integers are stored as a first value and blocks of differences. A block has its least difference,
 // and then miniblocks with the bit-packed excess of each difference over that. For example, 7, 9,
 // 12 are the first value 7, the least difference 2, and the bits 0 and 1.
+import { copyBytes } from '@lisping/core';
 import { Cursor } from '../binary/cursor.ts';
 
 const CORRUPT = 'a page has invalid deltas';
@@ -61,8 +62,8 @@ export function decodeDeltaPrefixes(
   const bytes = new Uint8Array(total);
   for (let at = 0, previous = 0; at < count; previous = starts[at++]!) {
     const prefix = prefixes[at]!;
-    copy(bytes, previous, previous + prefix, bytes, starts[at]!);
-    copy(
+    copyBytes(bytes, previous, previous + prefix, bytes, starts[at]!);
+    copyBytes(
       suffixes.bytes,
       suffixes.starts[at]!,
       suffixes.starts[at + 1]!,
@@ -71,20 +72,6 @@ export function decodeDeltaPrefixes(
     );
   }
   return { bytes, starts };
-}
-
-/** For fewer bytes, a loop is faster than creating a view. */
-const NATIVE_COPY_MIN = 32;
-
-function copy(
-  source: Uint8Array,
-  start: number,
-  end: number,
-  target: Uint8Array,
-  to: number,
-): void {
-  if (end - start >= NATIVE_COPY_MIN) target.set(source.subarray(start, end), to);
-  else for (let at = start; at < end; at++) target[to + at - start] = source[at]!;
 }
 
 /** Returns one word for each integer, or two with the lower first. Sums wrap around. */

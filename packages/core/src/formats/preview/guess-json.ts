@@ -42,11 +42,7 @@ interface Place {
 export function collectProperties(objects: readonly Row[]): Properties {
   const byName = new Map<string, unknown[]>();
   for (const object of objects)
-    for (const name of Object.keys(object)) {
-      const values = byName.get(name);
-      if (values === undefined) byName.set(name, [object[name]]);
-      else values.push(object[name]);
-    }
+    for (const name of Object.keys(object)) byName.getOrInsert(name, []).push(object[name]);
   return { objectCount: objects.length, byName };
 }
 

@@ -16,14 +16,7 @@ export function oncePerList<L extends readonly unknown[], T extends object>(
   build: (list: L) => T,
 ): (list: L) => T {
   const results = new WeakMap<L, T>();
-  return (list) => {
-    let result = results.get(list);
-    if (result === undefined) {
-      result = build(list);
-      results.set(list, result);
-    }
-    return result;
-  };
+  return (list) => results.getOrInsertComputed(list, build);
 }
 
 const firstPositions = oncePerList((names: readonly string[]) => {

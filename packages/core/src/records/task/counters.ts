@@ -57,8 +57,7 @@ export class CounterSet {
   merge(counters: Counters): void {
     for (const [name, n] of Object.entries(counters)) {
       const kind = warningKindOf(name);
-      if (kind !== null && !this.#warnings.has(kind)) this.#warnings.set(kind, name);
-      this.add(kind === null ? name : this.#warnings.get(kind)!, n);
+      this.add(kind === null ? name : this.#warnings.getOrInsert(kind, name), n);
     }
   }
 

@@ -82,7 +82,7 @@ export class RowCounts {
 
   /** Adds to the count of a function in a pass. The count is the sum over all inputs and rounds. */
   add(pass: number, id: number, { rows, share }: Reach): void {
-    const counts = this.#countsOf(pass);
+    const counts = this.#counts.getOrInsert(pass, []);
     const known = counts[id] ?? UNREACHED;
     counts[id] = { rows: known.rows + rows, share: Math.min(known.share, share) };
   }
@@ -92,7 +92,7 @@ export class RowCounts {
    * table from the same rows, so the count is the maximum, and not the sum.
    */
   addRepeated(id: number, reach: Reach): void {
-    const counts = this.#countsOf(BROADCASTS);
+    const counts = this.#counts.getOrInsert(BROADCASTS, []);
     counts[id] = larger(counts[id] ?? UNREACHED, reach);
   }
 
@@ -104,10 +104,6 @@ export class RowCounts {
   of(id: number): Reach {
     const counts = Array.from(this.#counts.values(), (ofPass) => ofPass[id] ?? UNREACHED);
     return counts.reduce(larger, UNREACHED);
-  }
-
-  #countsOf(pass: number): Reach[] {
-    return this.#counts.getOrInsert(pass, []);
   }
 }
 

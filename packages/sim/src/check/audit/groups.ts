@@ -22,7 +22,7 @@ import type { Budget } from '../budget.ts';
 import { hasCustomFold } from '../engine/engine.ts';
 import type { Monitor } from '../engine/monitor.ts';
 import { CALL_TIMEOUT_MS, guarded, type Tracker } from '../guard.ts';
-import { createSubject, type Subject, type SubjectOptions } from '../harness/harness.ts';
+import { createSubject, type SubjectOptions } from '../harness/harness.ts';
 import { errorFinding, sideEffectFinding } from '../properties/errors.ts';
 import { fold, screenFor } from '../properties/fold.ts';
 import { loosely, mergedByReduce } from '../properties/key-equality.ts';
@@ -124,7 +124,7 @@ export class GroupSample {
       rows < this.#rowsSeen ? `on ${plural(rows, 'row')} of ${plural(keys, 'key')}` : null,
     );
     if (suspects.length === 0) return holds;
-    const subject = subjectOf(options, suspects);
+    const subject = createSubject({ ...options, records: suspects });
     const { counterexample, ...finding } = fold(subject);
     const { blocked } = subject.history;
     if (blocked !== undefined) return sideEffectFinding(blocked.effect, options.locate);
@@ -168,15 +168,14 @@ export class GroupSample {
   testKeys(options: Omit<SubjectOptions, 'records'>): ScopedFinding {
     const { showKey = String } = options.job;
     const alike = new Map<string, InputRecord[]>();
-    for (const [key, group] of this.#groups) {
-      const form = loosely(showKey(key));
-      alike.set(form, [...(alike.get(form) ?? []), ...group.slice(0, 1)]);
-    }
+    for (const [key, group] of this.#groups)
+      alike.getOrInsert(loosely(showKey(key)), []).push(...group.slice(0, 1));
     const records = [...alike.values()]
       .filter(({ length }) => length > 1)
       .slice(0, ALIKE_KEYS_MAX)
       .flat();
-    const warning = records.length === 0 ? null : mergedByReduce(subjectOf(options, records));
+    const warning =
+      records.length === 0 ? null : mergedByReduce(createSubject({ ...options, records }));
     const scope = this.#lacksKeys ? `among the first ${plural(this.#groups.size, 'key')}` : null;
     return warning ?? passedOn('No two groups are written with the same key', scope);
   }
@@ -206,7 +205,7 @@ function screenGroups(
 ): Screened {
   const { combine } = options.job;
   assert(combine.kind === 'fold', 'the pass has a fold');
-  const subject = subjectOf(options, batch.flat());
+  const subject = createSubject({ ...options, records: batch.flat() });
   const groups = batch.map((records) => ({
     records,
     values: records.flatMap((record) => subject.pairsOf(record).map(({ value }) => value)),
@@ -252,13 +251,6 @@ function hasScreenedEnough({ suspects, cost }: Screened, budget: Budget): boolea
 
 /** The most sets of similar keys that `testKeys` tests. */
 const ALIKE_KEYS_MAX = 16;
-
-function subjectOf(
-  options: Omit<SubjectOptions, 'records'>,
-  records: readonly InputRecord[],
-): Subject {
-  return createSubject({ ...options, records });
-}
 
 /**
  * Returns text that is equal for a counterexample's rows that differ only in the order of their

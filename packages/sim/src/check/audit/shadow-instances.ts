@@ -212,20 +212,18 @@ export class ShadowInstances {
   }
 
   #variationsOf(source: Source): readonly Variation[] {
-    const known = this.#bySource.get(source);
-    if (known !== undefined) return known;
-    const retries = retriesAt(this.#monitor.usual.now).filter((retry) => retry.source === source);
-    const variations = retries.map(({ change, labels }): Variation => ({
-      property: 'retry',
-      cause: CAUSES[source],
-      change,
-      instance: JSON.stringify(change),
-      labels,
-      hint: hintFor(change, source),
-      where: undefined,
-    }));
-    this.#bySource.set(source, variations);
-    return variations;
+    return this.#bySource.getOrInsertComputed(source, () => {
+      const retries = retriesAt(this.#monitor.usual.now).filter((retry) => retry.source === source);
+      return retries.map(({ change, labels }): Variation => ({
+        property: 'retry',
+        cause: CAUSES[source],
+        change,
+        instance: JSON.stringify(change),
+        labels,
+        hint: hintFor(change, source),
+        where: undefined,
+      }));
+    });
   }
 
   /**

@@ -177,9 +177,7 @@ export class Monitor implements Auditor {
 
   /** Returns the `Uses` of the functions that were passed to the call with this stack trace. */
   usesAt(site: string): Uses {
-    const uses = this.#usesBySite.get(site) ?? new Uses('function', site);
-    this.#usesBySite.set(site, uses);
-    return uses;
+    return this.#usesBySite.getOrInsertComputed(site, () => new Uses('function', site));
   }
 
   /** Returns the record or key that the running task has reached. */

@@ -313,8 +313,7 @@ export class TaskRunner {
       for (const [partition, bytes] of result.lengths.entries())
         this.partitionBytes[partition] = bytes + (this.partitionBytes[partition] ?? 0);
     } else if (this.#options.keepsParts) {
-      const part = localFile(path, result.part.name);
-      this.#parts.set(task, [...(this.#parts.get(task) ?? []), part]);
+      this.#parts.getOrInsert(task, []).push(localFile(path, result.part.name));
     }
   }
 

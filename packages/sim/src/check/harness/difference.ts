@@ -125,8 +125,7 @@ function oneKeyOf(subject: Subject, difference: Difference): Counterexample | nu
   const emittedBy = (variant: Variant): Map<string, string[]> => {
     const emitted = new Map<string, string[]>();
     const watched = watchingReduce(variant, ({ keyBytes }, pair) => {
-      if (!emitted.has(keyBytes)) emitted.set(keyBytes, []);
-      emitted.get(keyBytes)!.push(recordText(pair));
+      emitted.getOrInsert(keyBytes, []).push(recordText(pair));
       return false;
     });
     subject.run({ ...watched, onRestart: () => emitted.clear() });

@@ -95,9 +95,7 @@ class Subsequences<R> {
   }
 
   #keysOfRecord(record: R): readonly string[] {
-    const keys = this.#keys.get(record) ?? this.#keysOf?.(record) ?? [];
-    this.#keys.set(record, keys);
-    return keys;
+    return this.#keys.getOrInsertComputed(record, () => this.#keysOf?.(record) ?? []);
   }
 }
 

@@ -81,9 +81,7 @@ export class ComparedJob implements ComparedProgram {
 
   /** Returns what the functions of the job have read and emitted in the run of a variant. */
   digestOf(variant: Variant): RunDigest {
-    const digest = this.#digests.get(variant) ?? new RunDigest();
-    this.#digests.set(variant, digest);
-    return digest;
+    return this.#digests.getOrInsertComputed(variant, () => new RunDigest());
   }
 
   /** True if, in any run so far, both `map` and `reduce` of the last pass have emitted a pair. */

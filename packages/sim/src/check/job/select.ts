@@ -73,10 +73,7 @@ export function survey({ records, run, seed, reduces }: Subject, pairsMax: numbe
     }),
   });
   const groups = new Map<number, InputRecord[]>();
-  for (const { record, hash } of mapped) {
-    if (!groups.has(hash)) groups.set(hash, []);
-    groups.get(hash)!.push(record);
-  }
+  for (const { record, hash } of mapped) groups.getOrInsert(hash, []).push(record);
   return { groups, pairs: (pairs * records.length) / Math.max(1, mapped.length), mapped, error };
 }
 

@@ -30,11 +30,8 @@ export interface Wording {
 
 /** Remembers the result of a test for each subject. */
 export function oncePerSubject<T>(test: (subject: Subject) => T): (subject: Subject) => T {
-  const results = new WeakMap<Subject, readonly [T]>();
-  return (subject) => {
-    const result = results.getOrInsertComputed(subject, () => [test(subject)]);
-    return result[0];
-  };
+  const results = new WeakMap<Subject, T>();
+  return (subject) => results.getOrInsertComputed(subject, test);
 }
 
 /**

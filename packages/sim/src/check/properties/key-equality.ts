@@ -60,8 +60,7 @@ export const keyEquality: Property = property('key-equality', (subject) => {
   for (const record of subject.records) {
     const pairs = subject.pairsOf(record);
     areFields &&= pairs.length <= 1;
-    for (const pair of pairs)
-      if (!keys.has(pair.keyBytes)) keys.set(pair.keyBytes, { pair, record });
+    for (const pair of pairs) keys.getOrInsert(pair.keyBytes, { pair, record });
   }
   for (const { differsIn, fix, apply, onlyForFields } of RULES) {
     if (onlyForFields && !areFields) continue;
@@ -114,8 +113,7 @@ export function mergedByReduce(subject: Subject): Finding | null {
     );
     if (spellings.includes(undefined)) return false;
     const id = JSON.stringify([loosely(text), spellings]);
-    const first = seen.get(id) ?? { text, keyBytes };
-    seen.set(id, first);
+    const first = seen.getOrInsert(id, { text, keyBytes });
     if (first.keyBytes === keyBytes || first.text === text) return false;
     const spelling = spellings.join(', ');
     found = { texts: [first.text, text], keys: [first.keyBytes, keyBytes], spelling };

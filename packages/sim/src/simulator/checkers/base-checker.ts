@@ -48,8 +48,8 @@ export class FirstViolation {
     return this.first ?? (detail === undefined ? PASSED : { ok: true, detail });
   }
 
-  /** Returns the violation if there was one, and otherwise a skip with `detail` as the reason. */
-  skipped(detail: string): Verdict {
-    return this.first ?? { ok: true, skipped: true, detail };
+  /** Returns the violation if there was one, and otherwise a skip for this reason. */
+  skipped(reason: string): Verdict {
+    return this.first ?? { ok: true, skipped: true, detail: `skipped (${reason})` };
   }
 }

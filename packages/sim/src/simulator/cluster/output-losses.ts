@@ -52,10 +52,7 @@ export class OutputLosses {
 
   /** Records that a map attempt has written its output to the disk of `node`. */
   recordOutput(now: Microseconds, node: NodeId, attempt: AttemptId): void {
-    const output = { attempt, node, at: now, usedAt: now };
-    const known = this.outputs.get(attempt.task);
-    if (known === undefined) this.outputs.set(attempt.task, [output]);
-    else known.push(output);
+    this.outputs.getOrInsert(attempt.task, []).push({ attempt, node, at: now, usedAt: now });
   }
 
   /** Records that a fetch from `source` has timed out, or has arrived damaged. */

@@ -79,9 +79,7 @@ export class ActiveFaults<F extends FaultRecord = BaseFault> {
 
   private setOf(kind: string, target?: string): FaultSet<FaultRecord> {
     const key = target === undefined ? kind : `${kind} ${target}`;
-    const set = this.sets.get(key) ?? new FaultSet();
-    this.sets.set(key, set);
-    return set;
+    return this.sets.getOrInsertComputed(key, () => new FaultSet());
   }
 }
 

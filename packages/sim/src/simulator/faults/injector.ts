@@ -270,10 +270,10 @@ export class FaultInjector<P extends InjectableProtocol> {
   }
 
   private arm(fault: CrashAtWriteFault): void {
-    const armed = this.crashPointsByTarget.get(fault.target) ?? new Set();
+    const armed = this.crashPointsByTarget.getOrInsert(fault.target, new Set());
     const crashPoint = new CrashPoint(fault, () => this.trigger(fault));
     this.crashPoints.set(fault, crashPoint);
-    this.crashPointsByTarget.set(fault.target, armed.add(crashPoint));
+    armed.add(crashPoint);
     this.targets.setCrashPoints(this.process(fault), armed);
   }
 

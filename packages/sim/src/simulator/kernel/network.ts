@@ -67,11 +67,10 @@ export class Network<P extends Protocol> {
   /** Activates a fault in one direction. Either end may be {@link ANY_NODE}. */
   addFault(fault: LinkFault, from: number, to: number): void {
     const key = mixKey(mixKey(mixKey(fault.at, hashText(fault.kind)), from), to);
-    const siblings = this.rulesByFault.get(fault) ?? [];
+    const siblings = this.rulesByFault.getOrInsert(fault, []);
     const message = 'message' in fault ? fault.message : undefined;
     const rule = { fault, from, to, message, key, packets: 0, held: siblings[0]?.held ?? [] };
     siblings.push(rule);
-    this.rulesByFault.set(fault, siblings);
     this.rules.add(rule);
   }
 

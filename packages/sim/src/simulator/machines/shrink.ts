@@ -61,9 +61,8 @@ class MachineTrials extends BudgetedRunner<MachineCandidate> {
     return violation?.name === this.check ? events : null;
   }
 
-  readonly valid = (fields: Readonly<Record<string, unknown>>): BaseFault | null => {
-    return tryParseFault(fields, this.schema);
-  };
+  readonly valid = (fields: Readonly<Record<string, unknown>>): BaseFault | null =>
+    tryParseFault(fields, this.schema);
 }
 
 /**

@@ -130,9 +130,7 @@ export function recordsByKey(run: OracleInput): KeyGroup[] {
   const tasks = readTasks(run).map((input, task) => () => {
     mapRecords(forTask(run, task), task, input, (key, _value, place) => {
       const { wire } = encode(run.job.key, key, 'key');
-      const group = groups.get(wire);
-      if (group === undefined) groups.set(wire, [place]);
-      else group.push(place);
+      groups.getOrInsert(wire, []).push(place);
     });
   });
   runTasks(tasks);

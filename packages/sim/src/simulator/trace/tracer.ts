@@ -331,8 +331,7 @@ class ScoreboardTracer {
     const isLarge = world.replicas > MAX_UNSAMPLED_REPLICAS;
     if (isLarge && at - this.sampledAt < world.timing.tickInterval) return;
     this.sampledAt = at;
-    const known = this.known.get(node) ?? new Map<NodeId, ScoreboardEntry>();
-    this.known.set(node, known);
+    const known = this.known.getOrInsertComputed(node, () => new Map());
     for (const entry of world.scoreboard(node)) {
       const { id: replica, state, running, mapOutputs: held } = entry;
       const old = known.get(replica);

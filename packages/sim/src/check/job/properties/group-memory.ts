@@ -62,8 +62,7 @@ function largestGroup(subject: Subject): readonly [string, InputRecord[]] | unde
   let largest: readonly [string, Set<InputRecord>] | undefined;
   for (const record of subject.records) {
     for (const { keyBytes } of subject.pairsOf(record)) {
-      const group = (groups.get(keyBytes) ?? new Set()).add(record);
-      groups.set(keyBytes, group);
+      const group = groups.getOrInsertComputed(keyBytes, () => new Set()).add(record);
       if (group.size > (largest?.[1].size ?? 0)) largest = [keyBytes, group];
     }
   }

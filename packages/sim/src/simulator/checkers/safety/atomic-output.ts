@@ -74,13 +74,12 @@ export class AtomicOutputChecker extends BaseChecker implements JournalReader {
 
   asked(now: Microseconds, node: NodeId, effect: Effect): void {
     if (effect.kind !== 'store' || jobOf(effect.operation) !== this.context.job) return;
-    const asked = this.pending.get(node) ?? {
+    const asked = this.pending.getOrInsertComputed(node, () => ({
       open: new Set(),
       isCleaningUp: false,
-    };
+    }));
     this.onOperation(now, node, effect.operation, asked);
     asked.open.add(effect);
-    this.pending.set(node, asked);
   }
 
   completed(_now: Microseconds, node: NodeId, request: Effect): void {

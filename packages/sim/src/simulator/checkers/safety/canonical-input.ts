@@ -86,8 +86,6 @@ export class CanonicalInputChecker extends BaseChecker implements JournalReader 
 
   override verdict(): Verdict {
     const reason = this.journal.noOutputReason;
-    return reason === null
-      ? this.violation.verdict()
-      : this.violation.skipped(`skipped (${reason})`);
+    return reason === null ? this.violation.verdict() : this.violation.skipped(reason);
   }
 }

@@ -63,9 +63,7 @@ export class CountersChecker extends BaseChecker {
 
   override verdict(): Verdict {
     const reason = this.journal.noOutputReason;
-    return reason === null
-      ? this.violation.verdict()
-      : this.violation.skipped(`skipped (${reason})`);
+    return reason === null ? this.violation.verdict() : this.violation.skipped(reason);
   }
 }
 

@@ -223,9 +223,9 @@ export class OutputChecker extends BaseChecker {
 
   override verdict(): Verdict {
     const reason = this.cancelled ? 'the job was canceled' : this.journal.noOutputReason;
-    if (reason !== null) return this.violation.skipped(`skipped (${reason})`);
+    if (reason !== null) return this.violation.skipped(reason);
     if (this.hasUniqueOutput()) return this.violation.verdict();
-    return this.violation.skipped(`skipped (map ${this.nondeterministicMap} is nondeterministic)`);
+    return this.violation.skipped(`map ${this.nondeterministicMap} is nondeterministic`);
   }
 }
 

@@ -18,7 +18,7 @@ export function deathsByRecord(failures: CommittedLog['failures']): readonly (re
     if (entry.kind !== 'process-lost') continue;
     const { attempt, record, replica } = entry;
     const where = `${attempt.kind} ${attempt.task} ${record}`;
-    deaths.set(where, [...(deaths.get(where) ?? []), { replica, epoch }]);
+    deaths.getOrInsert(where, []).push({ replica, epoch });
   }
   return [...deaths.values()];
 }

@@ -47,8 +47,7 @@ function typeFields(link: readonly Trigger[]): string[] {
     for (const field in fields) {
       const text = fields[field];
       if (typeof text !== 'string') continue;
-      const texts = textsByField.get(field) ?? new Set();
-      textsByField.set(field, texts.add(text));
+      textsByField.getOrInsertComputed(field, () => new Set()).add(text);
     }
   }
   return [...textsByField].filter(([, texts]) => texts.size <= TYPES_MAX).map(([field]) => field);

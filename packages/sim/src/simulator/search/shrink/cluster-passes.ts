@@ -108,11 +108,7 @@ function renumberAll(faults: readonly Fault[], replicas: number): readonly Fault
 function renumberAndFilter(faults: readonly Fault[], replicas: number): readonly Fault[] {
   const names = new Map<string, string>();
   const rename = (target: string): string =>
-    target.replaceAll(/replica-\d+/g, (name) => {
-      const known = names.get(name) ?? `replica-${names.size}`;
-      names.set(name, known);
-      return known;
-    });
+    target.replaceAll(/replica-\d+/g, (name) => names.getOrInsert(name, `replica-${names.size}`));
   return faults.flatMap((fault) => {
     return validFault({ ...fault, target: rename(fault.target) }, replicas) ?? [];
   });
