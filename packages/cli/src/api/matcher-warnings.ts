@@ -41,8 +41,7 @@ export function takeNewWarnings(
     .filter(({ message }) => !printedMessages.has(message))
     .filter((warning) => !printedFor.get(keyOf(warning))?.has(program));
   for (const warning of taken) {
-    const programs = printedFor.get(keyOf(warning)) ?? new Set();
-    printedFor.set(keyOf(warning), programs.add(program));
+    printedFor.getOrInsert(keyOf(warning), new Set()).add(program);
     printedMessages.add(warning.message);
   }
   return taken;

@@ -127,7 +127,9 @@ async function findInputs(
   options: Explain,
   io: CommandIO,
 ): Promise<ResolvedInputs> {
-  const fileSystems = new FileSystems(connector(fileSystemSettings(options), io.progress.note));
+  await using fileSystems = new FileSystems(
+    connector(fileSystemSettings(options), io.progress.note),
+  );
   const request = {
     ...options,
     command: 'explain',
@@ -140,8 +142,6 @@ async function findInputs(
     );
   } catch (error) {
     throw isLispingError(error) ? error.with({ where: locator.find(error) }) : error;
-  } finally {
-    await fileSystems.close();
   }
 }
 

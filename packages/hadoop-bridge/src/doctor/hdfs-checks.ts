@@ -1,5 +1,6 @@
 // The doctor's HDFS checks: NameNode reachability, write permission and a DataNode round trip.
 import { randomBytes } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
 import { isLispingError, LispingError, shellCommand, type InputFile } from '@lisping/core';
 import {
   childOf,
@@ -77,7 +78,7 @@ export async function checkDataNode(hdfs: Hdfs, directory: string): Promise<stri
   const sent = randomBytes(PROBE_BYTES);
   await hdfs.create(path, sent);
   try {
-    if (!sent.equals(await readSmallFile(hdfs, path))) {
+    if (!sent.equals(await buffer(hdfs.open(path)))) {
       throw new LispingError(
         'LISPING_E_HDFS_BAD_RESPONSE',
         `The test file ${path} was corrupt when read back`,
@@ -91,11 +92,6 @@ export async function checkDataNode(hdfs: Hdfs, directory: string): Promise<stri
   } finally {
     await hdfs.delete(path);
   }
-}
-
-/** Reads a small file into memory. */
-export async function readSmallFile(hdfs: Hdfs, path: string): Promise<Buffer> {
-  return Buffer.concat(await Array.fromAsync(hdfs.open(path)));
 }
 
 /** Reads one byte of the first non-empty file, because listing does not prove read permission. */

@@ -54,16 +54,12 @@ export async function checkOutputPath(
 ): Promise<string> {
   const { nameNodes, user } = paths;
   const path = toClusterPath(output, paths);
-  const probe = createWriteProbe({ ...paths.hdfs, nameNodes, user });
-  try {
-    await assertWritable(hdfsFileSystem(hdfs), CLUSTER + path, {
-      mode: { kind: 'create' },
-      lacksFlags: true,
-    });
-    await checkOutput(probe, path);
-    await checkWritable(hdfs, parentOf(path));
-  } finally {
-    probe.close();
-  }
+  using probe = createWriteProbe({ ...paths.hdfs, nameNodes, user });
+  await assertWritable(hdfsFileSystem(hdfs), CLUSTER + path, {
+    mode: { kind: 'create' },
+    lacksFlags: true,
+  });
+  await checkOutput(probe, path);
+  await checkWritable(hdfs, parentOf(path));
   return `${path} can be created`;
 }

@@ -1,6 +1,7 @@
 // The doctor's last check runs a one-task job. It proves that containers start and that the cluster
 // nodes have both the Streaming jar and Node.
 import { randomBytes } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileJobs, outlineProgram } from '@lisping/core';
 import { programOf, resolveSettings } from '@lisping/runtime/driver';
@@ -9,7 +10,6 @@ import { toLocation } from '@lisping/storage/io';
 import { bundleForHadoop } from '../streaming/bundle.ts';
 import type { SubmitOptions } from '../submit/options.ts';
 import { Submission } from '../submit/submission.ts';
-import { readSmallFile } from './hdfs-checks.ts';
 import trialJob from './trial-job.ts';
 
 /** The trial job is submitted with the same options as the user's jobs. */
@@ -59,5 +59,5 @@ export async function startTrial(
 
 async function readTrialOutput(hdfs: Hdfs, { result }: Submission): Promise<string> {
   const { output } = await result;
-  return (await readSmallFile(hdfs, `${output}/part-00000`)).toString('utf8').trimEnd();
+  return (await buffer(hdfs.open(`${output}/part-00000`))).toString('utf8').trimEnd();
 }

@@ -31,10 +31,21 @@ interface DirectSplit extends ManifestLine {
   readonly progress?: ReadProgress;
 }
 
-/** The arguments of {@link runMapChild}. */
-export interface MapChild {
-  readonly config: MapConfig;
+/** What a mapper and a reducer both get from their process. */
+export interface ChildContext {
   readonly settings: ChildSettings;
+  readonly input: ByteStream;
+  readonly output: ByteOutput;
+  /** Called before each record or group is processed, and before each read of a reducer. */
+  readonly onProgress: () => void;
+  readonly currentRecord?: CurrentRecord | undefined;
+  /** Receives a function that returns the current record or key, for error reports. */
+  readonly trackPosition: (where: () => RecordRef) => void;
+}
+
+/** The arguments of {@link runMapChild}. */
+export interface MapChild extends ChildContext {
+  readonly config: MapConfig;
   /**
    * Where the file lies in its table: the directory that the input path names, or what a lake
    * table's metadata says about the file.
@@ -44,13 +55,6 @@ export interface MapChild {
    * The split that the task's line of the manifest describes. Absent if Hadoop sends the records.
    */
   readonly direct?: DirectSplit | undefined;
-  readonly input: ByteStream;
-  readonly output: ByteOutput;
-  /** Called before each record is mapped. */
-  readonly onProgress: () => void;
-  readonly currentRecord?: CurrentRecord | undefined;
-  /** Receives a function that returns the current record, for error reports. */
-  readonly trackPosition: (where: () => RecordRef) => void;
 }
 
 /** What a child reports when it finishes. */

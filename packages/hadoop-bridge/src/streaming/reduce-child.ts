@@ -4,38 +4,18 @@ import {
   executeReduce,
   PairLineReader,
   type AnyJob,
-  type RecordRef,
   type SegmentSource,
   type TaskConfig,
 } from '@lisping/core';
 import { createLfSplitter } from '@lisping/core/formats';
-import type { ChildResult, MapChild } from './map-child.ts';
-import type { ChildSettings } from './plan.ts';
+import type { ChildContext, ChildResult } from './map-child.ts';
 import type { ByteStream } from './standard-input.ts';
-import type { ByteOutput } from './standard-output.ts';
-
-/** The arguments of {@link runReduceChild}. */
-export interface ReduceChild extends Pick<MapChild, 'currentRecord'> {
-  readonly config: TaskConfig;
-  readonly settings: ChildSettings;
-  readonly input: ByteStream;
-  readonly output: ByteOutput;
-  /** Called before each group and each read from standard input. */
-  readonly onProgress: () => void;
-  /** Receives a function that returns the current key, for error reports. */
-  readonly trackPosition: (where: () => RecordRef) => void;
-}
 
 /** Runs a reducer. The engine consumes each group fully, even if `reduce` does not. */
-export function runReduceChild({
-  config,
-  settings,
-  input,
-  output,
-  onProgress,
-  trackPosition,
-  currentRecord,
-}: ReduceChild): ChildResult {
+export function runReduceChild(
+  config: TaskConfig,
+  { settings, input, output, onProgress, trackPosition, currentRecord }: ChildContext,
+): ChildResult {
   const lines = new PairLineReader(settings.pairs === 'token');
   const job = withProgress(config.job, onProgress);
   const source = segmentOf(lines, input, onProgress);

@@ -13,8 +13,8 @@ import {
   type Counters,
   type ErrorReport,
 } from '@lisping/core';
+import { writeAll } from '@lisping/storage/io';
 import { packWarnings } from './warning-counters.ts';
-import { writeFully } from './standard-output.ts';
 
 const STDERR = 2;
 const STATUS_MAX = 512; // Hadoop truncates a longer status
@@ -65,7 +65,7 @@ export interface TaskFailure {
 }
 
 function writeLine(line: string, fd = STDERR): void {
-  writeFully(fd, Buffer.from(`${line}\n`));
+  writeAll(fd, Buffer.from(`${line}\n`));
 }
 
 /** Starts a new line first, because the job may have printed text without a line break. */

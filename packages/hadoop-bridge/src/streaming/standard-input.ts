@@ -53,14 +53,8 @@ function readWaiting(fd: number, buffer: Uint8Array): number {
       const code = errorCode(error);
       if (code === 'EOF') return 0; // how Windows signals the end of a pipe
       if (code !== 'EAGAIN') throw error;
-      pause(); // the parent process made the pipe non-blocking
+      // The parent process has made the pipe non-blocking.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, WAIT_MS);
     }
   }
-}
-
-const sleeper = new Int32Array(new SharedArrayBuffer(4));
-
-/** Blocks the thread for a moment. */
-export function pause(): void {
-  Atomics.wait(sleeper, 0, 0, WAIT_MS);
 }

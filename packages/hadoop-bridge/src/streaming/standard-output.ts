@@ -1,8 +1,8 @@
 // Buffered, blocking standard output. `writeSync` waits for the reader, so a child is never more
 // than one pipe and one buffer ahead of Hadoop.
-import { closeSync, constants, fstatSync, openSync, writeSync } from 'node:fs';
+import { closeSync, constants, fstatSync, openSync } from 'node:fs';
 import { errorCode } from '@lisping/core';
-import { pause } from './standard-input.ts';
+import { writeAll } from '@lisping/storage/io';
 
 const BUFFER_BYTES = 64 * 1024;
 
@@ -68,22 +68,10 @@ export class ByteOutput {
 
   #send(bytes: Uint8Array): void {
     try {
-      writeFully(this.#fd, bytes);
+      writeAll(this.#fd, bytes);
     } catch (error) {
       if (errorCode(error) === 'EPIPE') this.isPipeClosed = true;
       throw error;
-    }
-  }
-}
-
-/** Writes all of `bytes`, continuing after partial writes. */
-export function writeFully(fd: number, bytes: Uint8Array): void {
-  for (let done = 0; done < bytes.length;) {
-    try {
-      done += writeSync(fd, bytes, done);
-    } catch (error) {
-      if (errorCode(error) !== 'EAGAIN') throw error;
-      pause();
     }
   }
 }

@@ -9,43 +9,34 @@ import {
   type AnyJob,
   type InputFile,
   type PartFormatter,
-  type RecordRef,
   type TaskConfig,
 } from '@lisping/core';
 import { THREAD_HEAP } from '@lisping/runtime/host';
 import { taskEnvironment, type TaskEnvironment } from './environment.ts';
 import type { ReadSplit } from './hdfs-access.ts';
 import { readManifestLine } from './manifest.ts';
-import { runMapChild, type ChildResult, type MapChild } from './map-child.ts';
+import { runMapChild, type ChildContext, type ChildResult, type MapChild } from './map-child.ts';
 import type { ChildSettings } from './plan.ts';
 import { runReduceChild } from './reduce-child.ts';
 import { reportCounters } from './reporter.ts';
-import { readStream, type ByteStream } from './standard-input.ts';
+import { readStream } from './standard-input.ts';
 import { ByteOutput } from './standard-output.ts';
 
 export type TaskKind = 'map' | 'reduce';
 
 /** The arguments of {@link runTask}. */
-export interface Task
-  extends Pick<MapChild, 'direct' | 'currentRecord'>, Pick<TaskConfig, 'onResult'> {
+export interface Task extends ChildContext, Pick<MapChild, 'direct'>, Pick<TaskConfig, 'onResult'> {
   readonly kind: TaskKind;
   readonly job: AnyJob;
-  readonly settings: ChildSettings;
   readonly environment: TaskEnvironment;
-  readonly input: ByteStream;
-  readonly output: ByteOutput;
-  /** Called before each record or group is processed. */
-  readonly onProgress: () => void;
   readonly onStatus: (text: string) => void;
   /** Called if the job emits or counts after its function has returned. */
   readonly onLate?: (error: LispingError) => void;
-  /** Receives a function that returns the current record, for error reports. */
-  readonly trackPosition: (where: () => RecordRef) => void;
 }
 
 /** Runs a task to completion. */
 export function runTask(options: Task): ChildResult {
-  const { kind, settings, environment, direct, input, output, onProgress, trackPosition } = options;
+  const { kind, settings, environment, direct } = options;
   const { task, attempt } = environment;
   const file = direct?.slices[0].file ?? findInputFile(options);
   const job = withInput(options.job, file.input);
@@ -64,26 +55,14 @@ export function runTask(options: Task): ChildResult {
     onLate: options.onLate,
     ...(options.onResult && { onResult: options.onResult }),
   };
-  const common = {
-    settings,
-    input,
-    output,
-    onProgress,
-    trackPosition,
-    currentRecord: options.currentRecord,
-  };
+
   switch (kind) {
     case 'map': {
       const path = job.source === null ? file.path : SOURCE_FILE;
-      return runMapChild({
-        ...common,
-        base: file.base,
-        direct,
-        config: { ...config, file: path },
-      });
+      return runMapChild({ ...options, base: file.base, config: { ...config, file: path } });
     }
     case 'reduce':
-      return runReduceChild({ ...common, config });
+      return runReduceChild(config, options);
   }
 }
 

@@ -11,8 +11,9 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { compareStrings, isLispingError } from '@lisping/core';
+import { compareStrings } from '@lisping/core';
 import { exists, type FileStatus, type Hdfs } from '@lisping/storage/hdfs';
+import { nullOnErrorCode } from '@lisping/storage/io';
 import * as v from 'valibot';
 import type { ContainerRef } from '../yarn/container-log.ts';
 import type { Status } from '../yarn/mapreduce-job.ts';
@@ -141,12 +142,8 @@ export class JobHistory {
   async #readLastEvent(): Promise<unknown> {
     const file = await this.#findFile();
     if (file === undefined) return undefined;
-    try {
-      return parseEvent(await this.#readLastLine(file));
-    } catch (error) {
-      if (isLispingError(error) && error.code === 'LISPING_E_INPUT_CHANGED') return undefined;
-      throw error;
-    }
+    const line = await nullOnErrorCode(this.#readLastLine(file), 'LISPING_E_INPUT_CHANGED');
+    return line === null ? undefined : parseEvent(line);
   }
 
   async #readLastLine({ path, length }: FileStatus): Promise<string> {

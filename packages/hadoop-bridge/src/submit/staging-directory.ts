@@ -6,18 +6,15 @@ import type { ClusterConfig } from './cluster-config.ts';
 
 /** The staging directory of one application. */
 export function stagingDirectory(
-  { staging }: ClusterConfig,
+  cluster: ClusterConfig,
   user: string,
   application: string,
 ): string {
-  return `${userStagingDirectory({ staging }, user)}/${jobIdOf(application)}`;
+  return `${userStagingDirectory(cluster, user)}/${jobIdOf(application)}`;
 }
 
 /** The directory that contains a user's staging directories. */
-export function userStagingDirectory(
-  { staging }: Pick<ClusterConfig, 'staging'>,
-  user: string,
-): string {
+export function userStagingDirectory({ staging }: ClusterConfig, user: string): string {
   return `${staging}/${user}/.staging`;
 }
 

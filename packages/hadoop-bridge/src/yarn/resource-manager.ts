@@ -19,22 +19,6 @@ import {
   type Service,
 } from './rest.ts';
 
-/** The status of a YARN application. */
-export interface Application {
-  readonly state: ApplicationState;
-  readonly finalStatus: 'UNDEFINED' | 'SUCCEEDED' | 'FAILED' | 'KILLED' | 'ENDED';
-  readonly diagnostics: string;
-  readonly queue: string;
-  /** The number of its containers, including that of the application master. */
-  readonly runningContainers?: number | undefined;
-  /** The total size of these containers. */
-  readonly allocatedMB?: number | undefined;
-  /** In percent. */
-  readonly progress?: number | undefined;
-}
-
-type ApplicationState = (typeof STATES)[number];
-
 const STATES = [
   'NEW',
   'NEW_SAVING',
@@ -45,6 +29,21 @@ const STATES = [
   'FAILED',
   'KILLED',
 ] as const;
+
+/** The status of a YARN application. */
+const Application = v.object({
+  state: v.picklist(STATES),
+  finalStatus: v.picklist(['UNDEFINED', 'SUCCEEDED', 'FAILED', 'KILLED', 'ENDED']),
+  diagnostics: v.optional(v.string(), ''),
+  queue: v.string(),
+  /** The number of its containers, including that of the application master. */
+  runningContainers: v.optional(v.number()),
+  /** The total size of these containers. */
+  allocatedMB: v.optional(v.number()),
+  /** In percent. */
+  progress: v.optional(v.number()),
+});
+export type Application = Readonly<v.InferOutput<typeof Application>>;
 
 /** An application id that YARN has allocated for a submission. */
 export interface NewApplication {
@@ -231,17 +230,7 @@ const NEW_APPLICATION = v.object({
   'maximum-resource-capability': v.object({ memory: v.number() }),
 });
 
-const APPLICATION = v.object({
-  app: v.object({
-    state: v.picklist(STATES),
-    finalStatus: v.picklist(['UNDEFINED', 'SUCCEEDED', 'FAILED', 'KILLED', 'ENDED']),
-    diagnostics: v.optional(v.string(), ''),
-    queue: v.string(),
-    runningContainers: v.optional(v.number()),
-    allocatedMB: v.optional(v.number()),
-    progress: v.optional(v.number()),
-  }),
-});
+const APPLICATION = v.object({ app: Application });
 
 const MASTERS = v.object({
   appAttempts: v.object({

@@ -1,7 +1,7 @@
 // Asks a NodeManager whether a container has exited. YARN reports an application as killed as soon
 // as it has requested the kill, while the processes may still be running.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLispingError } from '@lisping/core';
+import { nullOnLispingError } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { nodeManagerAt, type ContainerRef } from './container-log.ts';
 import { request, parseResponse, type Service } from './rest.ts';
@@ -26,15 +26,12 @@ async function isRunning(
   resourceManager: Service,
 ): Promise<boolean> {
   if (node === '' || container === '') return false; // it never started
-  try {
-    const path = `/ws/v1/node/containers/${container}`;
-    const response = await request(nodeManagerAt(node, resourceManager), { path });
-    const state = parseResponse(CONTAINER, response)?.container.state ?? 'DONE';
-    return state === 'RUNNING' || state === 'KILLING';
-  } catch (error) {
-    if (isLispingError(error)) return false;
-    throw error;
-  }
+  const path = `/ws/v1/node/containers/${container}`;
+  const response = await nullOnLispingError(
+    request(nodeManagerAt(node, resourceManager), { path }),
+  );
+  const state = response && parseResponse(CONTAINER, response)?.container.state;
+  return state === 'RUNNING' || state === 'KILLING';
 }
 
 const CONTAINER = v.object({ container: v.object({ state: v.string() }) });

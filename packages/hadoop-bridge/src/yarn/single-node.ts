@@ -1,7 +1,7 @@
 // Finds out whether a cluster has a single node, which a job's tasks must then share with its
 // application master.
-import { isLispingError } from '@lisping/core';
 import type { Configuration } from '@lisping/storage/hdfs';
+import { nullOnLispingError } from '@lisping/storage/io';
 import * as v from 'valibot';
 import type { ResourceManager } from './resource-manager.ts';
 import { parseResponse } from './rest.ts';
@@ -30,13 +30,10 @@ export async function findSingleNode(
   resourceManager: Pick<ResourceManager, 'request'>,
   remote: Configuration | null,
 ): Promise<SingleNode | null> {
-  const metrics = await resourceManager.request({ path: '/ws/v1/cluster/metrics' }).then(
-    (response) => parseResponse(METRICS, response)?.clusterMetrics,
-    (error: unknown) => {
-      if (isLispingError(error)) return undefined; // a job can run without these figures
-      throw error;
-    },
-  );
+  // A job can run without these figures.
+  const asking = resourceManager.request({ path: '/ws/v1/cluster/metrics' });
+  const response = await nullOnLispingError(asking);
+  const metrics = response && parseResponse(METRICS, response)?.clusterMetrics;
   if (metrics?.activeNodes !== 1 || metrics.totalMB <= 0) return null;
   const { activeNodes: _, totalMB, ...otherNodes } = metrics;
   const read = (...names: string[]): number =>

@@ -15,19 +15,7 @@ export {
   type WithSettings,
 } from './settings.ts';
 export { CallerWatch } from './running/caller-watch.ts';
-export {
-  type CountRequest,
-  type EmptyFileRequest,
-  type FilesRequest,
-  type ValidityRequest,
-  type Header,
-  type InvalidFile,
-  type PartitionRequest,
-  type PartitionVerdicts,
-  type Program,
-  programOf,
-  type SplitRequest,
-} from './program.ts';
+export { type Program, programOf } from './program.ts';
 export { ReadCache } from './read-cache.ts';
 export type { InputArgument, OutputKind } from './inputs/input-request.ts';
 export { validateInputs } from './inputs/bind-inputs.ts';

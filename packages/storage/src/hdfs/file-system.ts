@@ -3,6 +3,7 @@ import { errorCode } from '@lisping/core';
 import {
   findWorkspaceDirectories,
   inputChangedError,
+  nullOnErrorCode,
   splitOrigin,
   type FileStatus,
   type FileSystem,
@@ -59,13 +60,8 @@ export function hdfsFileSystem(hdfs: Hdfs): FileSystem {
     },
 
     async createExclusive(location, bytes) {
-      try {
-        await hdfs.create(pathOf(location), bytes);
-        return true;
-      } catch (error) {
-        if (errorCode(error) === 'LISPING_E_HDFS_EXISTS') return false;
-        throw error;
-      }
+      const creating = hdfs.create(pathOf(location), bytes);
+      return (await nullOnErrorCode(creating, 'LISPING_E_HDFS_EXISTS')) !== null;
     },
 
     move: (source, target) => hdfs.rename(pathOf(source), pathOf(target)),

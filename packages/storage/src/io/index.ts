@@ -86,6 +86,7 @@ export { TEMPORARY_TAGS } from './temporary-directory.ts';
 export { isAlive, pidNamespaceId } from './local/owner.ts';
 export { removeQuietly } from './local/remove.ts';
 export { createWorkspace, type LocalWorkspace } from './local/workspace.ts';
+export { writeAll } from './local/write-all.ts';
 export { createPart, createUnhashedPart, type UnhashedPart, type Part } from './local/part-file.ts';
 export {
   childOf,

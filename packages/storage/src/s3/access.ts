@@ -21,15 +21,7 @@ const Access = v.object({
   /** Absent for Amazon's own service. */
   endpoint: v.optional(v.pipe(v.string(), v.url(), v.regex(/^https?:\/\/[^@?#]+$/))),
 });
-
-export interface Access {
-  readonly AccessKeyId: string;
-  readonly SecretAccessKey: string;
-  readonly SessionToken?: string | null | undefined;
-  readonly Expiration?: string | null | undefined;
-  readonly region: string;
-  readonly endpoint?: string | undefined;
-}
+export type Access = Readonly<v.InferOutput<typeof Access>>;
 
 const HINTS: Readonly<Record<string, string>> = {
   region: 'Set AWS_REGION to a name such as eu-north-1.',

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ManifestReader, type Manifest } from '../../src/tables/iceberg/manifests.ts';
+import { CONTENT, ManifestReader, type Manifest } from '../../src/tables/iceberg/manifests.ts';
 import { parseMetadata } from '../../src/tables/iceberg/metadata.ts';
 import { SnapshotReader } from '../../src/tables/iceberg/table.ts';
 import { previewTable } from '../../src/tables/read/preview.ts';
@@ -23,7 +23,7 @@ async function tableOf(query: string, fields: object[], mapping: object[], stati
   const files = new MemoryFileSystem();
   await files.create('/t/a.parquet', contentOf(bytes));
   const file = {
-    content: 0,
+    content: CONTENT.data,
     file_path: '/t/a.parquet',
     file_format: 'PARQUET',
     partition: {},

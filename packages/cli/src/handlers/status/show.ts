@@ -49,7 +49,7 @@ async function read(
 async function refresh(options: StatusOptions, last: ClusterView | null): Promise<Snapshot> {
   const { address } = options;
   const timeout = new AbortController();
-  const timer = setTimeout(() => {
+  using _timer = setTimeout(() => {
     const message = `The primary at ${address} has not responded for ${REFRESH_TIMEOUT_SECONDS}s`;
     timeout.abort(new LispingError('LISPING_E_CLUSTER_UNREACHABLE', message));
   }, 1000 * REFRESH_TIMEOUT_SECONDS);
@@ -60,8 +60,6 @@ async function refresh(options: StatusOptions, last: ClusterView | null): Promis
     // Until the first answer, any other error means that the flags are wrong.
     if (last === null && error.code !== 'LISPING_E_CLUSTER_UNREACHABLE') throw error;
     return { address, status: last, error: error.toJSON() };
-  } finally {
-    clearTimeout(timer);
   }
 }
 

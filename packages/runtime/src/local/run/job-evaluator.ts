@@ -145,14 +145,13 @@ export class JobEvaluator {
 export function programIn(worker: Pick<TaskWorker, 'call'>, outline: ProgramOutline): Program {
   return {
     ...outline,
-    filterPartitions: (request) => worker.call({ kind: 'filter-partitions', ...request }),
-    findMissingPartitions: (request) =>
-      worker.call({ kind: 'find-missing-partitions', ...request }),
-    createEmptyFile: (request) => worker.call({ kind: 'create-empty-file', ...request }),
-    planSplits: (request) => worker.call({ kind: 'plan-splits', ...request }),
-    readHeaders: (request) => worker.call({ kind: 'read-headers', ...request }),
-    findInvalidFiles: (request) => worker.call({ kind: 'find-invalid-files', ...request }),
-    findSimilarFields: (request) => worker.call({ kind: 'find-similar-fields', ...request }),
-    countRecords: (request) => worker.call({ kind: 'count-records', ...request }),
+    filterPartitions: (argument) => worker.call({ kind: 'filterPartitions', argument }),
+    findMissingPartitions: (argument) => worker.call({ kind: 'findMissingPartitions', argument }),
+    createEmptyFile: (argument) => worker.call({ kind: 'createEmptyFile', argument }),
+    planSplits: (argument) => worker.call({ kind: 'planSplits', argument }),
+    readHeaders: (argument) => worker.call({ kind: 'readHeaders', argument }),
+    findInvalidFiles: (argument) => worker.call({ kind: 'findInvalidFiles', argument }),
+    findSimilarFields: (argument) => worker.call({ kind: 'findSimilarFields', argument }),
+    countRecords: (argument) => worker.call({ kind: 'countRecords', argument }),
   };
 }

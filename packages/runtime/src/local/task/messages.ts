@@ -1,27 +1,6 @@
 // The requests that a task worker takes and the responses that it gives. All are plain data.
-import type {
-  ByteRange,
-  Counters,
-  MissingPartition,
-  ProgramOutline,
-  SegmentInfo,
-  TaskSlices,
-  Warning,
-} from '@lisping/core';
-import type {
-  CountRequest,
-  PartitionRequest,
-  PartitionVerdicts,
-  PassPlan,
-  Header,
-  FilesRequest,
-  EmptyFileRequest,
-  ValidityRequest,
-  InvalidFile,
-  RunSettings,
-  SplitRequest,
-  Program,
-} from '@lisping/runtime/driver';
+import type { Counters, ProgramOutline, SegmentInfo, TaskSlices, Warning } from '@lisping/core';
+import type { PassPlan, RunSettings, Program } from '@lisping/runtime/driver';
 import type { FileRef, Part, UnhashedPart } from '@lisping/storage/io';
 
 /** What the tasks of one pass share. */
@@ -76,33 +55,27 @@ export interface EvaluationStopsRequest extends Pick<RunSettings, 'allow' | 'fil
   readonly kind: 'evaluation-stops';
 }
 
+type ProgramMethod = Exclude<keyof Program, keyof ProgramOutline>;
+
+/** Calls a method of the `Program` that the worker has evaluated. */
+export type ProgramCall = {
+  [Kind in ProgramMethod]: { readonly kind: Kind; readonly argument: Parameters<Program[Kind]>[0] };
+}[ProgramMethod];
+
+type ProgramResponses = { readonly [Kind in ProgramMethod]: Awaited<ReturnType<Program[Kind]>> };
+
 export type WorkerRequest =
   | { readonly kind: 'outline' }
   | EvaluationStopsRequest
-  | ({ readonly kind: 'filter-partitions' } & PartitionRequest)
-  | ({ readonly kind: 'find-missing-partitions' } & PartitionRequest)
-  | ({ readonly kind: 'create-empty-file' } & EmptyFileRequest)
-  | ({ readonly kind: 'plan-splits' } & SplitRequest)
-  | ({ readonly kind: 'find-similar-fields' } & FilesRequest)
-  | ({ readonly kind: 'read-headers' } & FilesRequest)
-  | ({ readonly kind: 'find-invalid-files' } & ValidityRequest)
-  | ({ readonly kind: 'count-records' } & CountRequest)
+  | ProgramCall
   | { readonly kind: 'task'; readonly settings: TaskSettings; readonly request: AttemptRequest }
   /** Calls a job's `final` with the pairs in the files `results`. */
   | { readonly kind: 'final'; readonly index: number; readonly results: readonly string[] };
 
 /** The response to each kind of request. */
-export interface WorkerResponses {
+export interface WorkerResponses extends ProgramResponses {
   readonly outline: ProgramOutline;
   readonly 'evaluation-stops': readonly Warning[];
-  readonly 'filter-partitions': PartitionVerdicts;
-  readonly 'find-missing-partitions': readonly MissingPartition[];
-  readonly 'create-empty-file': Uint8Array;
-  readonly 'plan-splits': readonly (readonly ByteRange[])[];
-  readonly 'find-similar-fields': Awaited<ReturnType<Program['findSimilarFields']>>;
-  readonly 'read-headers': readonly Header[];
-  readonly 'find-invalid-files': readonly InvalidFile[];
-  readonly 'count-records': number;
   readonly task: TaskResult;
   readonly final: undefined;
 }

@@ -2,7 +2,7 @@
 import { outlineProgram, type CompiledProgram } from '@lisping/core';
 import { programOf, ReadCache, type Program } from '@lisping/runtime/driver';
 import type { FileSystem } from '@lisping/storage/io';
-import type { OnTaskEvent, WorkerRequest, WorkerResponses } from '../task/messages.ts';
+import type { OnTaskEvent, ProgramCall, WorkerRequest, WorkerResponses } from '../task/messages.ts';
 import type { TaskHost } from '../task/task-host.ts';
 
 type HandleRequest = (
@@ -24,25 +24,17 @@ export function createRequestHandler(host: TaskHost, files: FileSystem): HandleR
         return outlineProgram(await host.program());
       case 'evaluation-stops':
         return host.evaluationStops(request);
-      case 'filter-partitions':
+      case 'filterPartitions':
+      case 'findMissingPartitions':
+      case 'findInvalidFiles':
         host.markProbed();
-        return await (await program()).filterPartitions(request);
-      case 'find-missing-partitions':
-        host.markProbed();
-        return await (await program()).findMissingPartitions(request);
-      case 'create-empty-file':
-        return await (await program()).createEmptyFile(request);
-      case 'plan-splits':
-        return await (await program()).planSplits(request);
-      case 'read-headers':
-        return await (await program()).readHeaders(request);
-      case 'find-invalid-files':
-        host.markProbed();
-        return await (await program()).findInvalidFiles(request);
-      case 'find-similar-fields':
-        return await (await program()).findSimilarFields(request);
-      case 'count-records':
-        return await (await program()).countRecords(request);
+        return await callMethod(await program(), request);
+      case 'createEmptyFile':
+      case 'planSplits':
+      case 'readHeaders':
+      case 'findSimilarFields':
+      case 'countRecords':
+        return await callMethod(await program(), request);
       case 'task':
         return await host.run(request.settings, request.request, onEvent);
       case 'final':
@@ -50,4 +42,8 @@ export function createRequestHandler(host: TaskHost, files: FileSystem): HandleR
         return undefined;
     }
   };
+}
+
+function callMethod(program: Program, { kind, argument }: ProgramCall) {
+  return program[kind](argument as never); // `ProgramCall` pairs each method with its argument
 }

@@ -66,6 +66,10 @@ export function openFileError(path: string): HdfsFailure {
   );
 }
 
+export function alreadyExistsError(kind: string, path: string): HdfsFailure {
+  return permanentFailure('LISPING_E_HDFS_EXISTS', `The ${kind} ${path} already exists in HDFS`);
+}
+
 /** A response that is not valid WebHDFS. The operation may still have taken effect. */
 export function invalidResponse(server: string, problem: string): HdfsFailure {
   return new HdfsFailure(

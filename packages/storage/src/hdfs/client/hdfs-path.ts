@@ -1,6 +1,6 @@
 // Normalizes HDFS paths like Hadoop's `Path`, and percent-encodes them. The URL class is not used,
 // because it resolves `..` and re-encodes characters that the server takes literally.
-import { permanentFailure } from './failure.ts';
+import { permanentFailure, type HdfsFailure } from './failure.ts';
 
 /**
  * Normalizes `/a//b/./c/../d/` to `/a/b/d`.
@@ -8,24 +8,9 @@ import { permanentFailure } from './failure.ts';
  * @throws LISPING_E_HDFS_PATH if the path is relative, or contains a colon or a lone surrogate.
  */
 export function normalizePath(path: string): string {
-  if (!path.startsWith('/')) {
-    throw permanentFailure(
-      'LISPING_E_HDFS_PATH',
-      `HDFS path ${JSON.stringify(path)} is not absolute`,
-    );
-  }
-  if (/\p{Surrogate}/u.test(path)) {
-    throw permanentFailure(
-      'LISPING_E_HDFS_PATH',
-      `HDFS path ${JSON.stringify(path)} contains a lone surrogate`,
-    );
-  }
-  if (path.includes(':')) {
-    throw permanentFailure(
-      'LISPING_E_HDFS_PATH',
-      `HDFS path ${JSON.stringify(path)} contains a colon`,
-    );
-  }
+  if (!path.startsWith('/')) throw invalidPath(path, 'is not absolute');
+  if (/\p{Surrogate}/u.test(path)) throw invalidPath(path, 'contains a lone surrogate');
+  if (path.includes(':')) throw invalidPath(path, 'contains a colon');
   const names: string[] = [];
   for (const name of path.split('/')) {
     if (name === '' || name === '.') continue;
@@ -33,6 +18,10 @@ export function normalizePath(path: string): string {
     else names.push(name);
   }
   return `/${names.join('/')}`;
+}
+
+function invalidPath(path: string, problem: string): HdfsFailure {
+  return permanentFailure('LISPING_E_HDFS_PATH', `HDFS path ${JSON.stringify(path)} ${problem}`);
 }
 
 /** The user's home directory in HDFS. */

@@ -207,25 +207,17 @@ async function localFile(local: string): Promise<{ size: number }> {
 }
 
 async function isDirectory(local: string): Promise<boolean> {
-  return await stat(local).then(
-    (stats) => stats.isDirectory(),
-    () => false,
-  );
+  return (await stat(local).catch(() => null))?.isDirectory() ?? false;
 }
 
 /** Whether the path is a device or a pipe, which a download must not replace. */
 async function isDevice(local: string): Promise<boolean> {
-  return await stat(local).then(
-    (stats) => !stats.isFile() && !stats.isDirectory(),
-    () => false,
-  );
+  const stats = await stat(local).catch(() => null);
+  return stats !== null && !stats.isFile() && !stats.isDirectory();
 }
 
 async function exists(local: string): Promise<boolean> {
-  return await lstat(local).then(
-    () => true,
-    () => false,
-  );
+  return (await lstat(local).catch(() => null)) !== null;
 }
 
 function existsError(local: string): LispingError {

@@ -107,9 +107,7 @@ function nameBelow(member: Partitioning, parent: PartitionValues, subtree: Subtr
   for (const fate of ['replaced', 'kept'] as const) {
     for (const values of subtree[fate]) {
       const value = values[parent.length] ?? null;
-      const child = children.get(value) ?? { replaced: [], kept: [] };
-      child[fate].push(values);
-      children.set(value, child);
+      children.getOrInsert(value, { replaced: [], kept: [] })[fate].push(values);
     }
   }
   const kinds = new Set([...children.keys()].flatMap((text) => text ?? []).map(kindOf));

@@ -1,10 +1,10 @@
 // A file that is written under a temporary name and renamed when complete. Writes are synchronous,
 // so a slow disk or pipe slows the simulation down instead of filling memory.
-import { closeSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
-import { errorCode } from '@lisping/core';
+import { closeSync, openSync, rmSync, statSync } from 'node:fs';
 import { withFileErrors } from '../errors.ts';
 import { openReplacement } from './permissions.ts';
 import { renameWithRetrySync } from './rename.ts';
+import { writeAll } from './write-all.ts';
 
 export interface AtomicFile {
   write(text: string): void;
@@ -59,20 +59,4 @@ export function createAtomicFile(path: string, what: 'trace' | 'report'): Atomic
       });
     },
   };
-}
-
-const RETRY_MS = 2;
-
-/** Retries on EAGAIN, which a non-blocking pipe returns when its reader is slow. */
-function writeAll(fd: number, bytes: Uint8Array): void {
-  const clock = new Int32Array(new SharedArrayBuffer(4));
-  let done = 0;
-  while (done < bytes.length) {
-    try {
-      done += writeSync(fd, bytes, done);
-    } catch (error) {
-      if (errorCode(error) !== 'EAGAIN') throw error;
-      Atomics.wait(clock, 0, 0, RETRY_MS);
-    }
-  }
 }

@@ -174,7 +174,7 @@ export class RestClient {
    * catalog's, the override only names the same API differently, and we keep our address.
    */
   #checkOverride(uri: string): string {
-    const url = URL.canParse(uri) ? new URL(uri) : null;
+    const url = URL.parse(uri);
     const address = url && `${url.protocol}//${url.host}${url.pathname}`.replace(/\/+$/, '');
     if (address !== null && url?.origin === this.server.origin) return address;
     if (url !== null && this.#url.endsWith(url.pathname.replace(/\/+$/, ''))) return this.#url;

@@ -115,7 +115,6 @@ function createPartitionReader(
       type === 'bytes' ? Buffer.from(text).toString('base64') : canonicalText(type, text);
     // A value that Lisping's types cannot hold, such as NaN, keeps its text. Only a program that
     // reads it then fails.
-    known.set(text, converted ?? text);
     return converted ?? text;
   };
   return ({ path, partitionValues }) => {
@@ -127,7 +126,7 @@ function createPartitionReader(
         `${path} has no value for the partition column "${name}"`,
       );
     // An empty text also stands for null.
-    return text ? (known.get(text) ?? convert(text)) : null;
+    return text ? known.getOrInsertComputed(text, convert) : null;
   };
 }
 

@@ -56,8 +56,8 @@ export class DeleteIndex {
     const file = entry.data_file;
     const dataFile = onlyDataFileOf(file);
     if (file.content === CONTENT.equalityDeletes && isUnpartitioned) this.#global.push(entry);
-    else if (dataFile === undefined) addTo(this.#byPartition, partitionKey, entry);
-    else addTo(this.#byDataFile, dataFile, entry);
+    else if (dataFile === undefined) this.#byPartition.getOrInsert(partitionKey, []).push(entry);
+    else this.#byDataFile.getOrInsert(dataFile, []).push(entry);
   }
 
   /** Returns the delete files that may delete rows of a data file. */
@@ -171,8 +171,4 @@ function onlyDataFileOf(file: ContentFile): string | undefined {
     upper instanceof Uint8Array &&
     Buffer.compare(lower, upper) === 0;
   return isOne ? Buffer.from(lower).toString() : undefined;
-}
-
-function addTo<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  lists.getOrInsert(key, []).push(item);
 }

@@ -5,48 +5,50 @@ import { requestAll } from '@lisping/storage/io';
 import * as v from 'valibot';
 import { MetadataBudget } from '../metadata/budget.ts';
 import { readRecords, type ReadableFiles } from '../metadata/files.ts';
-import { Count, Long, validate, type Schema } from '../metadata/json.ts';
+import { Count, Long, validate, type Parsed } from '../metadata/json.ts';
 
 /** What a file holds, or what the files of a manifest hold. */
 export const CONTENT = { data: 0, positionDeletes: 1, equalityDeletes: 2 } as const;
 /** What the snapshot that has written a manifest did to a file. */
 export const STATUS = { existing: 0, added: 1, deleted: 2 } as const;
 
-type Optional<T> = T | null | undefined;
-
 /**
  * A record of a manifest list, which describes one manifest. Other members are kept, to be copied
- * to the next list.
+ * to the next list. The defaults are for format version 1, which has no sequence numbers or
+ * deletes.
  */
-export interface ListedManifest {
-  readonly [member: string]: unknown;
-  readonly manifest_path: string;
-  readonly partition_spec_id: number;
-  readonly content: number;
-  readonly sequence_number: bigint;
-  readonly min_sequence_number: bigint;
-  readonly added_snapshot_id?: Optional<bigint>;
-}
+const ListedManifest = v.looseObject({
+  manifest_path: v.string(),
+  partition_spec_id: Count,
+  content: v.nullish(Count, CONTENT.data),
+  sequence_number: v.nullish(Long, 0),
+  min_sequence_number: v.nullish(Long, 0),
+  added_snapshot_id: v.nullish(Long),
+});
+export type ListedManifest = Parsed<typeof ListedManifest>;
 
 /**
  * A data file or a delete file. It also has the statistics, which are validated only when they are
  * used.
  */
-export interface ContentFile {
-  readonly [member: string]: unknown;
-  readonly content: number;
-  readonly file_path: string;
-  readonly file_format: string;
+const ContentFile = v.looseObject({
+  content: v.nullish(v.picklist(Object.values(CONTENT)), CONTENT.data),
+  file_path: v.string(),
+  file_format: v.string(),
   /** One value for each field of the manifest's partition spec, under any names. */
-  readonly partition: Readonly<Record<string, unknown>>;
-  readonly record_count: number;
-  readonly file_size_in_bytes: number;
+  partition: v.nullish(
+    v.custom<Readonly<Record<string, unknown>>>((value) => typeof value === 'object'),
+    {},
+  ),
+  record_count: Count,
+  file_size_in_bytes: Count,
   /** Present if a delete file is only for this data file. */
-  readonly referenced_data_file?: Optional<string>;
+  referenced_data_file: v.nullish(v.string()),
   /** Where a deletion vector lies within its Puffin file. */
-  readonly content_offset?: Optional<number>;
-  readonly content_size_in_bytes?: Optional<number>;
-}
+  content_offset: v.nullish(Count),
+  content_size_in_bytes: v.nullish(Count),
+});
+export type ContentFile = Parsed<typeof ContentFile>;
 
 /**
  * A file of a snapshot. Where the stored entry omits a number, the entry may inherit that of its
@@ -70,38 +72,12 @@ export interface Manifest {
   readonly entries: readonly ManifestEntry[];
 }
 
-/**
- * Validates a `ListedManifest`. The defaults are for format version 1, which has no sequence
- * numbers or deletes.
- */
-const Listed: Schema<ListedManifest> = v.looseObject({
-  manifest_path: v.string(),
-  partition_spec_id: Count,
-  content: v.nullish(Count, CONTENT.data),
-  sequence_number: v.nullish(Long, 0),
-  min_sequence_number: v.nullish(Long, 0),
-  added_snapshot_id: v.nullish(Long),
-});
-
 const Entry = v.object({
   status: v.picklist(Object.values(STATUS)),
   snapshot_id: v.nullish(Long),
   sequence_number: v.nullish(Long),
   file_sequence_number: v.nullish(Long),
-  data_file: v.looseObject({
-    content: v.nullish(v.picklist(Object.values(CONTENT)), CONTENT.data),
-    file_path: v.string(),
-    file_format: v.string(),
-    partition: v.nullish(
-      v.custom<ContentFile['partition']>((value) => typeof value === 'object'),
-      {},
-    ),
-    record_count: Count,
-    file_size_in_bytes: Count,
-    referenced_data_file: v.nullish(v.string()),
-    content_offset: v.nullish(Count),
-    content_size_in_bytes: v.nullish(Count),
-  }),
+  data_file: ContentFile,
 });
 
 /**
@@ -121,7 +97,7 @@ export class ManifestReader {
     const budget = new MetadataBudget();
     const records = await readRecords(this.#files, list, avro(), budget);
     return await requestAll(records, async (record) => {
-      const listed = validate(Listed, record, list);
+      const listed = validate(ListedManifest, record, list);
       const location = locate(listed.manifest_path);
       const known = this.#known.get(location);
       // A cached manifest counts against the memory limit too. A list may name one manifest many

@@ -6,7 +6,7 @@ import * as v from 'valibot';
 import { corruptError, unsupportedError } from '../errors.ts';
 import { JSON_BYTES_MAX, tooLargeError } from '../metadata/budget.ts';
 import { readBytes, type ReadableFiles } from '../metadata/files.ts';
-import { Count, Long, mapOf, parseJsonAs, Time, validate } from '../metadata/json.ts';
+import { Count, Long, mapOf, parseJsonAs, Time, validate, type Parsed } from '../metadata/json.ts';
 import { assertShallowJson } from '../metadata/limits.ts';
 import { SchemaJson, type IcebergSchema } from './schema.ts';
 
@@ -39,22 +39,16 @@ export interface Metadata {
    * Says when each snapshot became current, from the oldest. A snapshot that was restored occurs
    * again.
    */
-  readonly snapshotLog: readonly {
-    readonly 'snapshot-id': bigint;
-    readonly 'timestamp-ms': number;
-  }[];
+  readonly snapshotLog: readonly Parsed<typeof SnapshotLogEntry>[];
   /** When the metadata was written, in milliseconds since 1970. */
   readonly lastUpdatedMs: number;
   /**
    * The metadata files that came before this one, from the oldest. Writers list the last 100 by
    * default.
    */
-  readonly metadataLog: readonly {
-    readonly 'metadata-file': string;
-    readonly 'timestamp-ms': number;
-  }[];
+  readonly metadataLog: readonly Parsed<typeof MetadataLogEntry>[];
   /** The branches and tags, by name. */
-  readonly refs: ReadonlyMap<string, SnapshotRef>;
+  readonly refs: ReadonlyMap<string, Parsed<typeof SnapshotRef>>;
 }
 
 /**
@@ -68,31 +62,36 @@ export interface SpecField {
   readonly 'field-id': number;
 }
 
-export interface Snapshot {
-  readonly 'snapshot-id': bigint;
-  readonly 'parent-snapshot-id'?: bigint | null | undefined;
+const Snapshot = v.object({
+  'snapshot-id': Long,
+  'parent-snapshot-id': v.nullish(Long),
   /** Grows with each commit. It is always 0 in format version 1. */
-  readonly 'sequence-number': bigint;
-  readonly 'timestamp-ms': number;
-  readonly summary: ReadonlyMap<string, unknown>;
+  'sequence-number': v.nullish(Long, 0),
+  // Without a time, a snapshot can still be read, and never counts as old.
+  'timestamp-ms': v.nullish(Time, Date.now),
+  summary: v.nullish(mapOf(v.unknown()), {}),
   /**
    * The URL of the file that lists the snapshot's manifests. Only the earliest writers have omitted
    * it.
    */
-  readonly 'manifest-list'?: string | null | undefined;
-  readonly 'schema-id'?: number | null | undefined;
-}
+  'manifest-list': v.nullish(v.string()),
+  'schema-id': v.nullish(Count),
+});
+export type Snapshot = Parsed<typeof Snapshot>;
 
 /**
  * A branch or a tag: a name for a snapshot, with optional settings for how long snapshots are kept.
  */
-interface SnapshotRef {
-  readonly 'snapshot-id': bigint;
-  readonly type: 'branch' | 'tag';
-  readonly 'min-snapshots-to-keep'?: bigint | null | undefined;
-  readonly 'max-snapshot-age-ms'?: bigint | null | undefined;
-  readonly 'max-ref-age-ms'?: bigint | null | undefined;
-}
+const SnapshotRef = v.object({
+  'snapshot-id': Long,
+  type: v.picklist(['branch', 'tag']),
+  'min-snapshots-to-keep': v.nullish(Long),
+  'max-snapshot-age-ms': v.nullish(Long),
+  'max-ref-age-ms': v.nullish(Long),
+});
+
+const SnapshotLogEntry = v.object({ 'snapshot-id': Long, 'timestamp-ms': Time });
+const MetadataLogEntry = v.object({ 'metadata-file': v.string(), 'timestamp-ms': Time });
 
 const SpecFields = v.pipe(
   v.array(
@@ -128,40 +127,12 @@ const MetadataJson = v.object({
   'partition-spec': v.nullish(SpecFields, []),
   properties: v.nullish(mapOf(v.string()), {}),
   'current-snapshot-id': v.nullish(Long, NO_SNAPSHOT),
-  snapshots: v.nullish(
-    v.array(
-      v.object({
-        'snapshot-id': Long,
-        'parent-snapshot-id': v.nullish(Long),
-        'sequence-number': v.nullish(Long, 0),
-        // Without a time, a snapshot can still be read, and never counts as old.
-        'timestamp-ms': v.nullish(Time, Date.now),
-        summary: v.nullish(mapOf(v.unknown()), {}),
-        'manifest-list': v.nullish(v.string()),
-        'schema-id': v.nullish(Count),
-      }),
-    ),
-    [],
-  ),
-  'snapshot-log': v.nullish(v.array(v.object({ 'snapshot-id': Long, 'timestamp-ms': Time })), []),
+  snapshots: v.nullish(v.array(Snapshot), []),
+  'snapshot-log': v.nullish(v.array(SnapshotLogEntry), []),
   'last-updated-ms': v.nullish(Time, 0),
-  'metadata-log': v.nullish(
-    v.array(v.object({ 'metadata-file': v.string(), 'timestamp-ms': Time })),
-    [],
-  ),
+  'metadata-log': v.nullish(v.array(MetadataLogEntry), []),
   'last-column-id': v.optional(Count),
-  refs: v.nullish(
-    mapOf(
-      v.object({
-        'snapshot-id': Long,
-        type: v.picklist(['branch', 'tag']),
-        'min-snapshots-to-keep': v.nullish(Long),
-        'max-snapshot-age-ms': v.nullish(Long),
-        'max-ref-age-ms': v.nullish(Long),
-      }),
-    ),
-    {},
-  ),
+  refs: v.nullish(mapOf(SnapshotRef), {}),
 });
 
 /**

@@ -10,6 +10,9 @@ const INTEGER = /^-?\d+$/;
 
 export type Schema<T> = v.GenericSchema<unknown, T>;
 
+/** The type of the values that have passed a schema. */
+export type Parsed<S extends v.GenericSchema> = Readonly<v.InferOutput<S>>;
+
 /** An integer of up to 64 bits, from `parseExactJson`, Avro or Parquet. */
 export const Long: Schema<bigint> = v.pipe(
   v.union([v.bigint(), v.pipe(v.number(), v.safeInteger()), v.pipe(v.string(), v.regex(INTEGER))]),

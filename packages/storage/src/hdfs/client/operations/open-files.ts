@@ -1,7 +1,7 @@
 // Detects a file that a writer has not closed. The NameNode's length of such a file covers only the
 // finished blocks and what a flush has reported (Hadoop's INodeFile.computeFileSize), so it can be
 // 0, or end within a row.
-import { errorCode } from '@lisping/core';
+import { nullOnErrorCode } from '@lisping/storage/io';
 import { readChunks } from '../http/body.ts';
 import type { Client, Requester } from '../http/client.ts';
 import { isSameFile, parseIsOpen } from '../http/schemas.ts';
@@ -36,13 +36,12 @@ export async function assertClosed(
 async function findOriginal(client: Requester, file: FileVersion): Promise<FileVersion> {
   const path = file.path.replace(/\/\.snapshot\/[^/]+/, '');
   if (path === file.path) return file;
-  try {
-    const original = await statusOf(client, path);
-    return isSameFile(file, original) ? original : file;
-  } catch (error) {
-    if (['LISPING_E_HDFS_MISSING', 'LISPING_E_HDFS_DENIED'].includes(errorCode(error))) return file;
-    throw error;
-  }
+  const original = await nullOnErrorCode(
+    statusOf(client, path),
+    'LISPING_E_HDFS_MISSING',
+    'LISPING_E_HDFS_DENIED',
+  );
+  return original !== null && isSameFile(file, original) ? original : file;
 }
 
 /**

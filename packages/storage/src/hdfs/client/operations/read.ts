@@ -15,7 +15,7 @@ import { fetchFrom, withDataNode } from '../http/data-node.ts';
 import type { HttpResponse } from '../http/exchange.ts';
 import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
 import type { FileVersion, OpenOptions } from '../hdfs.ts';
-import { statusOf } from './metadata.ts';
+import { readOperation, statusOf } from './metadata.ts';
 import { isSameFile, parseChecksum } from '../http/schemas.ts';
 import { createRetryPolicy, backOff } from '../http/retry.ts';
 
@@ -58,12 +58,7 @@ export async function* readRange(
 
 /** Like a read, this request is redirected to a DataNode. */
 export async function readChecksum(client: Client, path: string): Promise<Checksum> {
-  const asking = (): Operation => ({
-    method: 'GET',
-    op: 'GETFILECHECKSUM',
-    path,
-    idempotent: true,
-  });
+  const asking = (): Operation => readOperation('GETFILECHECKSUM', path);
   return await withDataNode(client, asking, async (location, operation) => {
     const response = await fetchFrom(client, location);
     return parseChecksum(await readSuccess(response, operation));
@@ -86,13 +81,7 @@ export async function openAt(
   at: number,
   requested: number,
 ): Promise<HttpResponse> {
-  const opening = (): Operation => ({
-    method: 'GET',
-    op: 'OPEN',
-    path,
-    parameters: { offset: at, length: requested },
-    idempotent: true,
-  });
+  const opening = (): Operation => readOperation('OPEN', path, { offset: at, length: requested });
   return await withDataNode(client, opening, async (location, operation) => {
     const response = await fetchFrom(client, location);
     if (response.status !== 200) throw await readFailure(response, operation);

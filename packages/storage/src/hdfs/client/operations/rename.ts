@@ -4,7 +4,7 @@
 // source (Hadoop's FSDirRenameOp.validateRenameSource). So every later failure is checked too.
 import { shellCommand } from '@lisping/core';
 import type { Operation, Requester } from '../http/client.ts';
-import { HdfsFailure, permanentFailure } from '../failure.ts';
+import { alreadyExistsError, HdfsFailure, permanentFailure } from '../failure.ts';
 import type { FileStatus } from '../hdfs.ts';
 import { childOf, parentOf } from '../hdfs-path.ts';
 import { temporaryPathIn } from '../temporary-path.ts';
@@ -60,11 +60,7 @@ async function replaceOrExplain(
 ): Promise<void> {
   const existing = await statusOrNull(client, target);
   if (existing === null) throw renameFailedError(source, target);
-  if (!overwrite || existing.kind === 'directory')
-    throw permanentFailure(
-      'LISPING_E_HDFS_EXISTS',
-      `The ${existing.kind} ${target} already exists in HDFS`,
-    );
+  if (!overwrite || existing.kind === 'directory') throw alreadyExistsError(existing.kind, target);
   await replace(client, source, existing);
 }
 

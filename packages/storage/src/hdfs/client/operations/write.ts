@@ -6,7 +6,7 @@
 import { readFailure, type Client, type Operation, type Requester } from '../http/client.ts';
 import { excerpt, readText } from '../http/body.ts';
 import { withDataNode } from '../http/data-node.ts';
-import { HdfsFailure, invalidResponse, permanentFailure } from '../failure.ts';
+import { alreadyExistsError, HdfsFailure, invalidResponse } from '../failure.ts';
 import type { ByteSource, CreateOptions, FileStatus } from '../hdfs.ts';
 import { parentOf } from '../hdfs-path.ts';
 import { temporaryPathIn } from '../temporary-path.ts';
@@ -53,10 +53,7 @@ export async function isNameFree(
   const existing = await statusOrNull(client, path);
   if (existing === null) return true;
   if (overwrite && existing.kind !== 'directory') return false;
-  throw permanentFailure(
-    'LISPING_E_HDFS_EXISTS',
-    `The ${existing.kind} ${path} already exists in HDFS`,
-  );
+  throw alreadyExistsError(existing.kind, path);
 }
 
 async function writeAndRename(
