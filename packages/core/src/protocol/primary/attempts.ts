@@ -31,13 +31,9 @@ export function enqueue(state: PrimaryState, task: Task): void {
   if (job.status !== 'running') return;
   if (job.mapsQueued + job.reducesQueued === 0) state.waiting.add(job);
   task.queued = true;
-  if (task.kind === 'map') {
-    job.mapQueue.push(task);
-    job.mapsQueued++;
-  } else {
-    job.reduceQueue.push(task);
-    job.reducesQueued++;
-  }
+  job.queues[task.kind].all.push(task);
+  if (task.kind === 'map') job.mapsQueued++;
+  else job.reducesQueued++;
   state.needsScheduling = true;
 }
 

@@ -2,6 +2,9 @@
  * The task scheduler. It gives each free slot to the job that holds the fewest, like Hadoop's fair
  * scheduler without preemption between jobs. Within a job, maps go before reduces. A reduce is
  * preempted only if it waits for a map of its own job that finds no slot.
+ *
+ * A task that has failed goes before the others of its kind. A job that always throws then fails
+ * after a few attempts, instead of trying all of its tasks in turn.
  */
 import { assert, type Queue } from '@lisping/core';
 import type { AttemptId, Microseconds } from '../ids.ts';
@@ -92,7 +95,10 @@ export function takeOffer(state: PrimaryState): ReplicaRecord | undefined {
 function takeTask(state: PrimaryState, replica: ReplicaRecord): Task | undefined {
   const tried: Job[] = [];
   for (let job = fairestJob(state, tried); job !== null; job = fairestJob(state, tried)) {
-    const task = takeFrom(state, hasSchedulableMap(job) ? job.mapQueue : job.reduceQueue, replica);
+    const { retries, all } = job.queues[hasSchedulableMap(job) ? 'map' : 'reduce'];
+    const task =
+      takeFrom(state, retries, (each) => mayRetryEarly(state, each, replica)) ??
+      takeFrom(state, all, (each) => !avoids(state, each, replica));
     if (task !== undefined) return task;
     tried.push(job);
   }
@@ -132,13 +138,13 @@ export function isSchedulable(state: PrimaryState, job: Job): boolean {
 function takeFrom(
   state: PrimaryState,
   queue: Queue<Task>,
-  replica: ReplicaRecord,
+  suits: (task: Task) => boolean,
 ): Task | undefined {
   for (let examined = 0; examined < LOOK_AHEAD;) {
     const task = queue.shift();
     if (task === undefined) return undefined;
     if (!task.queued) continue;
-    if (!avoids(state, task, replica)) {
+    if (suits(task)) {
       dequeue(state, task);
       return task;
     }
@@ -146,6 +152,14 @@ function takeFrom(
     examined++;
   }
   return undefined;
+}
+
+/**
+ * A task returns early to a replica that it avoids only if the cluster has no other. Otherwise a
+ * faulty replica could use up the task's retries while the healthy ones are briefly away.
+ */
+function mayRetryEarly(state: PrimaryState, task: Task, replica: ReplicaRecord): boolean {
+  return state.replicas.size === 1 || !task.avoid.includes(replica.id);
 }
 
 /** A task avoids the replicas on its avoid list, unless no other replica could run it. */

@@ -164,9 +164,11 @@ export interface Job {
   outcomePending: boolean;
   readonly maps: Task[];
   readonly reduces: Task[];
-  /** Tasks waiting for a slot. An entry whose task is no longer `queued` is stale and skipped. */
-  readonly mapQueue: Queue<Task>;
-  readonly reduceQueue: Queue<Task>;
+  /**
+   * Tasks waiting for a slot. Those that have just failed are in `retries` as well as in `all`. An
+   * entry whose task is no longer `queued` is stale and skipped.
+   */
+  readonly queues: Readonly<Record<Task['kind'], Record<'all' | 'retries', Queue<Task>>>>;
   /** The number of maps and of reduces that are `queued`. */
   mapsQueued: number;
   reducesQueued: number;
@@ -432,8 +434,10 @@ export function createJob(
     outcomePending: false,
     maps: [],
     reduces: [],
-    mapQueue: new Queue(),
-    reduceQueue: new Queue(),
+    queues: {
+      map: { all: new Queue(), retries: new Queue() },
+      reduce: { all: new Queue(), retries: new Queue() },
+    },
     mapsQueued: 0,
     reducesQueued: 0,
     busySlots: 0,

@@ -291,8 +291,8 @@ function onUnsuccessful(
 }
 
 /**
- * Makes the task avoid the attempt's replica. No retry limit applies to these attempts, so a map
- * could otherwise return to a faulty replica forever while reduces hold every other slot.
+ * Makes the task avoid the attempt's replica. Otherwise a map could keep returning to a faulty
+ * replica while reduces hold every other slot: until its retry limit, or forever if none applies.
  */
 function retryElsewhere(state: PrimaryState, { task, replica }: LiveAttempt): void {
   avoidReplicas(state, task, [replica.id]);
@@ -352,10 +352,10 @@ function completeFailedAttempt(state: PrimaryState, attempt: AttemptId): Task | 
   const live = task.live.find((other) => sameAttempt(other.attempt, attempt));
   if (live !== undefined) {
     removeAttempt(state, live);
-    // Retry on a different replica, in case the failure is specific to this one.
-    task.avoid = [live.replica.id];
+    retryElsewhere(state, live);
     acceptReport(state, live.replica, attempt);
   }
+  job.queues[task.kind].retries.push(task);
   enqueue(state, task);
   return job.status !== 'running' || task.pendingCommit !== null || isDone(task) ? undefined : task;
 }

@@ -66,6 +66,40 @@ describe('an unsuccessful attempt', () => {
     },
   );
 
+  test.each([
+    { slots: { A: 1 }, maps: 40, reduces: 0 },
+    { slots: { A: 1 }, maps: 1, reduces: 40 },
+    { slots: { A: 2, B: 2 }, maps: 40, reduces: 0 },
+  ])('is retried first, so a job that always throws fails soon: %j', ({ slots, maps, reduces }) => {
+    const driver = new PrimaryDriver(slots);
+    driver.submit('a', maps, reduces);
+    if (reduces > 0) driver.finish('A', 'map-0/3.0');
+    // A slot takes another task while a failure is journaled, so two tasks take turns in it.
+    for (let round = 0; round < 2 * attemptsPerTask; round++) {
+      for (const [name = '', on] of driver.running().map((each) => each.split(' on ')))
+        driver.report(on === 'A' ? 'A' : 'B', name, FAILED);
+    }
+    expect(driver.jobStatus().status).toBe('failed');
+  });
+
+  test('does not return early to a faulty replica, even while no other is active', () => {
+    const driver = new PrimaryDriver({ A: 1, B: 1 });
+    driver.submit('a', 40, 0);
+    driver.heartbeat('B', { draining: true });
+    expect(driver.report('A', 'map-0/3.0', FAILED)).toContain('assign map-2/3.0 to A');
+    expect(driver.join('C')).toContain('assign map-0/3.1 to C');
+  });
+
+  test('does not alternate between two faulty replicas', () => {
+    const driver = new PrimaryDriver({ A: 1, B: 1, C: 1 });
+    driver.submit('a', 40, 0);
+    driver.report('A', 'map-0/3.0', FAILED);
+    expect(driver.finish('B', 'map-1/3.0')).toContain('assign map-0/3.1 to B');
+    driver.report('B', 'map-0/3.1', FAILED);
+    expect(driver.finish('A', 'map-3/3.0')).toContain('assign map-5/3.0 to A');
+    expect(driver.finish('C', 'map-2/3.0')).toContain('assign map-0/3.2 to C');
+  });
+
   test('is counted once, and is acknowledged and retried only when it is journaled', () => {
     const driver = oneMap({ A: 1 });
     driver.holding.add('journal-write');
