@@ -44,12 +44,15 @@ describe('the page', { tags: 'needs-chromium' }, () => {
     expect(await page.evaluate(`document.querySelector('#tasks > div').scrollTop`)).toBe(100);
   });
 
-  test('lists a lost replica as a failure, although no attempt has failed', async () => {
+  test('lists a lost replica as a failure, also after it has returned', async () => {
     const server = await serveCluster({ ...busyCluster(17), failures: [] });
     const page = await open(server.url);
     expect(await page.locator('#failures li').allInnerTexts()).toEqual([
       'Replica 10.0.0.27:7071\nLost, last heartbeat 51s ago',
     ]);
+    const replicas = [{ ...busyCluster(17).replicas[16]!, state: 'idle' } as const];
+    server.snapshot = { ...server.snapshot, status: { ...busyCluster(1), replicas } };
+    await page.getByText('Lost 36s ago, and has returned').waitFor();
     server.snapshot = { ...server.snapshot, status: { ...busyCluster(16), failures: [] } };
     await page.getByText('No failed tasks.').waitFor();
   });
@@ -79,11 +82,13 @@ describe('the page', { tags: 'needs-chromium' }, () => {
     );
   });
 
-  test("shows the count of reduces at a phone's width", async () => {
-    const page = await open((await serveCluster(busyCluster(3))).url);
+  test("shows the count of reduces at a phone's width, and a long name on one line", async () => {
+    const page = await open((await serveCluster(busyCluster(3, HOSTILE))).url);
     await page.setViewportSize({ width: 360, height: 800 });
     const { x, width } = (await page.locator('#jobs .meter span').nth(1).boundingBox())!;
     expect(x + width).toBeLessThan(360);
+    const [long, , short] = await page.locator('#jobs a').all();
+    expect((await long!.boundingBox())!.height).toBe((await short!.boundingBox())!.height);
   });
 
   test('shows the commands in its hints as code', async () => {

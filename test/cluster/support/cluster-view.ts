@@ -30,6 +30,7 @@ export function busyCluster(
       running: state === 'lost' ? 0 : 4 - (index % 3),
       mapOutputs: state === 'lost' ? 0 : Math.ceil(150 / size) + (index % 2),
       heartbeatAgeMilliseconds: state === active ? 400 : 3200 * index,
+      lossAgeMilliseconds: state === 'lost' ? 36_000 : null,
     } as const;
   });
   const attempts = replicas.flatMap((replica, index) =>

@@ -40,6 +40,8 @@ export interface ScoreboardEntry {
   readonly mapOutputs: number;
   /** Null if the replica has not contacted this primary, which knows it only from the journal. */
   readonly lastHeartbeatAge: Microseconds | null;
+  /** The time since this primary last declared the replica lost, even if it has returned. */
+  readonly lastLossAge: Microseconds | null;
 }
 
 /** A running or ended job. */

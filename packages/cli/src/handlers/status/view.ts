@@ -6,12 +6,15 @@ import type { ClusterView, ErrorView } from '@lisping/sim/report';
 const toMilliseconds = (microseconds: number): number => Math.round(microseconds / 1000);
 
 export function toClusterView(status: ClusterStatus): ClusterView {
-  const replicas = status.replicas.map(({ id, endpoint, lastHeartbeatAge: age, ...rest }) => ({
-    id: formatNodeId(id),
-    address: endpoint,
-    ...rest,
-    heartbeatAgeMilliseconds: age === null ? null : toMilliseconds(age),
-  }));
+  const replicas = status.replicas.map(
+    ({ id, endpoint, lastHeartbeatAge, lastLossAge, ...rest }) => ({
+      id: formatNodeId(id),
+      address: endpoint,
+      ...rest,
+      heartbeatAgeMilliseconds: lastHeartbeatAge && toMilliseconds(lastHeartbeatAge),
+      lossAgeMilliseconds: lastLossAge && toMilliseconds(lastLossAge),
+    }),
+  );
   const attempts = status.attempts.map(({ attempt, replica, progress, runningTime }) => ({
     id: attemptName(attempt),
     kind: attempt.kind,

@@ -82,5 +82,7 @@ export function markLost(state: PrimaryState, replica: ReplicaRecord): void {
   replica.attemptsToKill = [];
   replica.endedJobs = [];
   assert(replica.busySlots === 0, 'lost replica still has busy slots');
-  if (willBeInJournal(replica)) proposeMembership(state, replica, 'replica-lost');
+  if (!willBeInJournal(replica)) return;
+  if (!replica.isDraining) replica.lostAt = state.lastEventAt;
+  proposeMembership(state, replica, 'replica-lost');
 }

@@ -347,8 +347,8 @@ export class Primary implements Machine {
   }
 
   /** Returns the primary's view of the replicas, in the order in which it learned of them. */
-  scoreboard(): ScoreboardEntry[] {
-    return scoreboard(this.state, this.state.lastEventAt);
+  scoreboard(now: Microseconds = this.state.lastEventAt): ScoreboardEntry[] {
+    return scoreboard(this.state, now);
   }
 }
 

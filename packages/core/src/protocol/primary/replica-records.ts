@@ -29,6 +29,7 @@ export function replicaRecord(state: PrimaryState, id: NodeId): ReplicaRecord {
       inJournal: false,
       pendingMembership: null,
       lastHeardAt: 0,
+      lostAt: null,
       registration: null,
       newerEpochAt: null,
       heartbeat: 0,

@@ -239,6 +239,8 @@ export interface ReplicaRecord {
   /** The most recently proposed membership change that is not journaled yet. */
   pendingMembership: MembershipChange | null;
   lastHeardAt: Microseconds;
+  /** When this primary last declared the replica lost. One that has drained left on purpose. */
+  lostAt: Microseconds | null;
   /** The mark is the furthest page of any snapshot since the replica's last heartbeat. */
   registration: Progress | null;
   /** When the replica last sent a message with a higher epoch than the primary's, if ever. */

@@ -97,6 +97,7 @@ export function scoreboard(state: PrimaryState, now: Microseconds): ScoreboardEn
     running: replica.live.filter(({ ended }) => !ended).length,
     mapOutputs: replica.outputs.reduce((sum, { attempts }) => sum + attempts.length, 0),
     lastHeartbeatAge: replica.incarnation === 0 ? null : now - replica.lastHeardAt,
+    lastLossAge: replica.lostAt === null ? null : now - replica.lostAt,
   }));
 }
 
@@ -127,7 +128,7 @@ function* jobSummaries(state: PrimaryState, now: Microseconds): Generator<JobSum
       name: plan.name,
       status,
       error,
-      progress: progressWithoutLostMaps(state, job),
+      progress: progressWithoutLostMaps(job),
       wait: waitReason(state, now, job),
     };
     yield summarizeJob(plan.job, summary, sumCounters(job));
@@ -139,13 +140,12 @@ function* jobSummaries(state: PrimaryState, now: Microseconds): Generator<JobSum
 
 /**
  * A client's progress never falls, but an operator wants to see the work that is left. So a map
- * whose output is lost counts as unfinished here.
+ * whose output is lost counts as unfinished here. After a restart, the journal cannot tell which
+ * outputs still exist, so each counts only once its replica has registered.
  */
-function progressWithoutLostMaps({ awaitedReplicas }: PrimaryState, job: Job): JobProgress {
+function progressWithoutLostMaps(job: Job): JobProgress {
   const progress = progressOf(job);
   if (job.status !== 'running' || progress.reduces === 0) return progress;
-  // After a restart, the primary learns of the outputs only as their replicas register.
-  if (awaitedReplicas.size > 0) return progress;
   const { maps, mapsDone, mapProgress } = progress;
   const lost = mapsDone - job.mapsAvailable;
   return {

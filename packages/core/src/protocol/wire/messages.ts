@@ -169,6 +169,7 @@ const clusterStatus: Schema<ClusterStatus> = exact(
         running: natural,
         mapOutputs: natural,
         lastHeartbeatAge: v.nullable(natural),
+        lastLossAge: v.nullable(natural),
       }),
     ),
     jobs: list(

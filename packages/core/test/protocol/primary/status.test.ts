@@ -1,8 +1,8 @@
 // What the primary tells clients about replicas, failures, ended jobs and the reason for a wait.
 import { expect, test } from 'vitest';
 import { SHUFFLE_SHARE } from '../../../src/protocol/plan.ts';
-import { attempt, ERROR, FAILED, NODES } from '../support/fixtures.ts';
-import { PrimaryDriver } from '../support/primary-driver.ts';
+import { attempt, ERROR, FAILED, NODES, TIMING } from '../support/fixtures.ts';
+import { PrimaryDriver, summary } from '../support/primary-driver.ts';
 
 test('the scoreboard shows what a replica does, and counts its attempts and outputs', () => {
   const driver = new PrimaryDriver({ A: 2, B: 1 });
@@ -43,6 +43,32 @@ test("the scoreboard takes a reduce's phase from its progress, not from the map 
   // Replica B returns without its map output.
   expect(driver.rejoin('B')).toContain('assign map-1/3.1 to B');
   expect(driver.stateOf('A')).toBe('reducing');
+});
+
+test('after a restart, a map counts as done once a replica has registered with its output', () => {
+  const driver = new PrimaryDriver({ A: 1, B: 1, C: 1 });
+  driver.submit('a', 3, 1);
+  driver.finish('A', 'map-0/3.0');
+  driver.finish('B', 'map-1/3.0');
+  driver.restart();
+  expect(driver.status().jobs[0]?.progress).toMatchObject({ mapsDone: 0, mapProgress: 0 });
+  driver.join('A', { outputs: [summary('map-0/3.0', 1)] });
+  expect(driver.status().jobs[0]?.progress).toMatchObject({ mapsDone: 1 });
+});
+
+test('the scoreboard remembers a loss after the replica has returned, unless it had drained', () => {
+  const driver = new PrimaryDriver({ A: 1, B: 1, C: 1 });
+  driver.heartbeat('C', { draining: true });
+  driver.silent.add('B').add('C');
+  driver.advance(TIMING.expiryTimeout);
+  driver.advance(1);
+  driver.now += 7;
+  for (const name of ['B', 'C'] as const) driver.rejoin(name);
+  expect(driver.status().replicas).toMatchObject([
+    { state: 'idle', lastLossAge: null },
+    { state: 'idle', lastLossAge: 7 },
+    { state: 'idle', lastLossAge: null },
+  ]);
 });
 
 test('the status lists the 20 latest failures and ended jobs, newest first', () => {

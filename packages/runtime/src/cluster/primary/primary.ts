@@ -17,7 +17,7 @@ import { syncDirectory } from '../disk.ts';
 import { formatNodeId, PRIMARY, reachableEndpoint } from '../transport/address.ts';
 import { logListening, type Daemon } from '../transport/daemon.ts';
 import { openDataDirectory, type DataDirectory } from '../transport/data-directory.ts';
-import { MachineRunner, type HostEffect } from '../transport/machine-runner.ts';
+import { MachineRunner, now, type HostEffect } from '../transport/machine-runner.ts';
 import { acceptLinks, type LinkServer } from '../transport/links.ts';
 import { throttledWarning, type Logger } from '../transport/log.ts';
 import { createSecretIfMissing, readSecret } from '../transport/secret.ts';
@@ -32,7 +32,7 @@ import { clusterLogsRoute } from './logs-route.ts';
 import { OutputStore } from './output-store.ts';
 import { planJob } from './plan.ts';
 import { probeRoute } from './probe.ts';
-import { failedReplicasRoute, ReplicaLosses } from './replica-losses.ts';
+import { failedReplicasRoute } from './replica-losses.ts';
 import { sweep, type Stores } from './retention.ts';
 import { primaryRoutes, type RunStores } from './routes.ts';
 import { VersionStore } from './version-store.ts';
@@ -144,7 +144,6 @@ async function serve(
       for (const entry of effect.entries) {
         logEntry(log, entry);
         attempts.journaled(entry);
-        losses.journaled(entry, performance.now());
       }
     }
     if (machine.epoch === 0) setImmediate(() => machine.epoch > 0 && onOpened());
@@ -153,7 +152,6 @@ async function serve(
   const machineOptions = { self: PRIMARY, timing: timingOf(options) };
   const machine = createPrimary(machineOptions);
   const attempts = new AttemptLog(machine);
-  const losses = new ReplicaLosses(() => machine.scoreboard());
   const running = (): readonly JobSpec[] | null => (machine.epoch === 0 ? null : machine.jobs());
   const runner = new MachineRunner(machine, {
     role: 'primary',
@@ -184,7 +182,7 @@ async function serve(
   const routes = [
     ...primaryRoutes(stores, runStores, attempts, running),
     probeRoute(secret, log),
-    failedReplicasRoute(losses),
+    failedReplicasRoute(() => machine.scoreboard(now())),
     clusterLogsRoute(secret, () => machine.scoreboard()),
   ];
   const { listen } = options;

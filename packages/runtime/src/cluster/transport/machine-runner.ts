@@ -39,7 +39,8 @@ export interface MachineRunnerOptions {
 /** The arguments after `now` of a machine's method. */
 type Arguments<Method> = Method extends (now: number, ...rest: infer Rest) => void ? Rest : never;
 
-function now(): number {
+/** The clock of the state machines, in microseconds. */
+export function now(): number {
   return Math.floor(performance.now() * 1000);
 }
 

@@ -102,7 +102,7 @@ function totals(status: ClusterView): Node {
 function jobs(status: ClusterView, selected: JobView | undefined): Node {
   const rows = status.jobs.map((job) => {
     const { maps, mapsDone, mapProgress, reduces, reducesDone, reduceProgress } = job.progress;
-    const link = { href: `#${job.id}`, 'aria-current': String(job === selected) };
+    const link = { href: `#${job.id}`, title: job.name, 'aria-current': String(job === selected) };
     return [
       h(
         'div',
@@ -192,18 +192,15 @@ function attempts(status: ClusterView): Node {
   return section('tasks', 'Running tasks', content, status.omitted.attempts);
 }
 
-/** Lists the replicas that are lost, and then the attempts that have failed. */
+/** Lists the replicas that are or were lost, and then the attempts that have failed. */
 function failures(status: ClusterView): Node {
-  const lostReplicas = status.replicas
-    .filter(({ state }) => state === 'lost')
-    .map((replica) =>
-      h(
-        'li',
-        {},
-        h('div', {}, `Replica ${replica.address}`),
-        h('div', { class: 'bad' }, `Lost, ${describeHeartbeat(replica)}`),
-      ),
-    );
+  const lostReplicas = status.replicas.flatMap((replica) => {
+    const { address, state, lossAgeMilliseconds: age } = replica;
+    const item = (text: string): Node =>
+      h('li', {}, h('div', {}, `Replica ${address}`), h('div', { class: 'bad' }, text));
+    if (state === 'lost') return item(`Lost, ${describeHeartbeat(replica)}`);
+    return age === null ? [] : item(`Lost ${duration(age)} ago, and has returned`);
+  });
   const failedAttempts = status.failures.map(({ attempt, job, replica, error }) => {
     const place = ` of ${jobName(status, job)} on ${replicaName(status, replica)}`;
     return h(

@@ -39,6 +39,8 @@ export interface ReplicaView {
   readonly mapOutputs: number;
   /** Null if the replica has not contacted the primary since the primary started. */
   readonly heartbeatAgeMilliseconds: number | null;
+  /** The time since the replica was last declared lost. Null if this primary has never done so. */
+  readonly lossAgeMilliseconds: number | null;
 }
 
 export interface JobView {
