@@ -170,6 +170,8 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
           })
           .sort();
       await expect.poll(shown, WAIT).toEqual(Object.entries(expected).sort());
+      const totals = (await page.locator('.connection strong').allInnerTexts()).map(parseFloat);
+      expect(totals).toEqual(Object.values(expected).sort((a, b) => a - b));
       if (kind === '') await textOf(page, '#results').toContain('No connection');
       expect(await page.locator('#map .line').count()).toBe(found[0]?.length ?? 0);
     }
@@ -178,16 +180,30 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
     expect((await fetch(`${url}api/connections?from=0-9&to=nowhere`)).status).toBe(404);
   });
 
-  test('takes the short way around a ring, and keeps the trip after a reload', async () => {
+  test('takes the short way around a ring, and keeps the selected trip after a reload', async () => {
     const page = await open();
-    const expectShortWay = () =>
-      expect
-        .poll(() => page.locator('.connection:has(:checked)').allInnerTexts(), WAIT)
-        .toEqual([expect.stringMatching(/Linden Road\s+1 stop[^]*Mill Road\s+1 stop/)]);
+    const selected = () => page.innerText('.connection:has(:checked)');
     await search(page, 'Alder Gate', 'Mill Road');
-    await expectShortWay();
+    expect(await selected()).toMatch(/Linden Road\s+1 stop[^]*Mill Road\s+1 stop/);
+    await page.locator('.connection').nth(1).click();
+    const second = await selected();
     await page.reload();
-    await expectShortWay();
+    expect(await selected()).toBe(second);
+  });
+
+  test('names a stop of a link that it does not know', async () => {
+    const page = await open();
+    await page.goto(`${url}#from=0-9&to=nowhere`);
+    await textOf(page, '#results').toContain('No stop is named “nowhere”');
+  });
+
+  test('writes on an orange badge in black, which has the higher contrast', async () => {
+    const page = await open();
+    await page.goto(`${url}#from=1-12&to=2-11`);
+    await textOf(page, '.leg b').toBe('13');
+    expect(await page.evaluate(`getComputedStyle(document.querySelector('.leg b')).color`)).toBe(
+      'color(srgb-linear 0 0 0)',
+    );
   });
 
   test('follows a link that is pasted into the open tab, and names the limit on transfers', async () => {
@@ -201,14 +217,17 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
     expect(await page.inputValue('#to')).toBe('Mill Road');
   });
 
-  test('keeps the trip in view when the window gets narrower', async () => {
+  test('keeps the trip and its long labels in view when the window gets narrower', async () => {
     const page = await open();
-    await search(page, 'Alder Gate', 'Mill Road');
+    await page.goto(`${url}#from=0-9&to=19-4`);
     await page.locator('#map .line').first().waitFor();
-    await page.setViewportSize({ width: 740, height: 800 });
-    const isInView = `[...document.querySelectorAll('#map .marker')].every((marker) => {
-      const [{ x }, map] = [marker, document.querySelector('#map')].map((e) => e.getBoundingClientRect());
-      return x > map.left && x < map.right;
+    await page.evaluate(
+      `document.querySelector('.leaflet-tooltip b').append(' Platform'.repeat(9))`,
+    );
+    await page.setViewportSize({ width: 375, height: 800 });
+    const isInView = `[...document.querySelectorAll('.leaflet-tooltip')].every((label) => {
+      const [box, map] = [label, document.querySelector('#map')].map((e) => e.getBoundingClientRect());
+      return box.left >= map.left && box.right <= map.right && box.top >= map.top;
     })`;
     await expect.poll(() => page.evaluate(isInView), WAIT).toBe(true);
   });
@@ -253,7 +272,7 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
     await page.click('#rebuild');
     await textOf(page, '#status').toBe('Canceled. Showing the previous result.');
     await search(page, 'Baker Bridge', 'Canal Bridge');
-    await cardsOf(page).toEqual(['M1 to Canal Bridge 2 stops']);
+    await cardsOf(page).toEqual(['2 stops, direct M1 to Canal Bridge 2 stops']);
   });
 
   test('reads the quirks of real feeds, and warns about what it skips', async () => {
@@ -288,7 +307,7 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
     );
     // Route Z is white in the feed, and one of its stop times is listed twice.
     await search(page, '"old" harbor', 'ZOO');
-    await cardsOf(page).toEqual(['Z to Zoo 1 stop']);
+    await cardsOf(page).toEqual(['1 stop, direct Z to Zoo 1 stop']);
     expect(await page.evaluate(`getComputedStyle(document.querySelector('.line')).stroke`)).toMatch(
       /^oklch\(0\.75 /,
     );
@@ -296,13 +315,17 @@ describe('the trip planner', { tags: 'needs-chromium' }, () => {
     // The transfer is from a boarding area to another platform, and route 1 serves Église only on
     // its way out.
     await search(page, 'market (MARKET-west)', 'église');
-    await cardsOf(page).toEqual(['Harbor Loop to Central Station 1 stop 1 to Église 1 stop']);
+    await cardsOf(page).toEqual([
+      '2 stops, one transfer Harbor Loop to Central Station 1 stop 1 to Église 1 stop',
+    ]);
     await search(page, 'The "Old" Mill', 'Église');
-    await cardsOf(page).toEqual(['1 to Église 2 stops']);
+    await cardsOf(page).toEqual(['2 stops, direct 1 to Église 2 stops']);
     await page.click('#swap');
-    await cardsOf(page).toEqual(['1 to Airport 1 stop 1 to The "Old" Mill 2 stops']);
+    await cardsOf(page).toEqual([
+      '3 stops, one transfer 1 to Airport 1 stop 1 to The "Old" Mill 2 stops',
+    ]);
     await search(page, '"Old" Harbor', html);
-    await cardsOf(page).toEqual([`Z to Zoo 1 stop ghost to ${html} 1 stop`]);
+    await cardsOf(page).toEqual([`2 stops, one transfer Z to Zoo 1 stop ghost to ${html} 1 stop`]);
     expect(await page.locator('img').count()).toBe(0);
   });
 

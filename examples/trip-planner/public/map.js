@@ -12,6 +12,8 @@ const [network, journey] = [L.featureGroup().addTo(map), L.layerGroup().addTo(ma
 map.createPane('journey');
 const ABOVE = { renderer: L.svg({ pane: 'journey' }), interactive: false };
 const DOT = { color: '#7c8aa5', weight: 1.5, fillColor: '#fff', fillOpacity: 1 };
+/** Room for the label of a stop at the edge. style.css limits the size of a label. */
+const PADDING = { paddingTopLeft: [70, 80], paddingBottomRight: [70, 30] };
 let [stops, routes] = [new Map(), new Map()];
 
 const locate = (ids) => ids.map((id) => stops.get(id).position).filter(Boolean);
@@ -27,7 +29,7 @@ map.on('resize', () => refit());
 function fit(ids, margin) {
   const bounds = L.latLngBounds(locate(ids));
   if (!bounds.isValid()) return;
-  refit = () => map.fitBounds(bounds.pad(margin), { maxZoom: 16, animate: false });
+  refit = () => map.fitBounds(bounds.pad(margin), { ...PADDING, maxZoom: 16, animate: false });
   refit();
 }
 
@@ -35,7 +37,7 @@ export function drawNetwork(newStops, newRoutes, onStopClick) {
   [stops, routes] = [newStops, newRoutes];
   const size = stops.size > 400 ? 2 : 4;
   network.clearLayers();
-  fit([...stops.keys()], 0.07);
+  fit([...stops.keys()], 0);
   for (const { id, patterns } of routes.values())
     line(id, patterns, { weight: size, interactive: false }).addTo(network);
   for (const stop of [...stops.values()].filter(({ position }) => position)) {
@@ -48,7 +50,7 @@ export function drawNetwork(newStops, newRoutes, onStopClick) {
 export function drawJourney([from, to], legs) {
   const visited = legs.flatMap((leg) => leg.stops);
   journey.clearLayers();
-  fit(visited, 0.3);
+  fit(visited, 0.1);
   for (const leg of legs)
     line(leg.route, [leg.stops], { ...ABOVE, weight: 6, className: 'line' }).addTo(journey);
   for (const position of locate(visited))

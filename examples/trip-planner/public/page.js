@@ -10,6 +10,8 @@ let [stops, routes, byName, byLabel] = [new Map(), new Map(), new Map(), new Map
 /** The stops that the text in an input can mean. */
 const matches = ({ value }) => byLabel.get(value) ?? byName.get(fold(value)) ?? [];
 const chosen = (input) => (matches(input).length === 1 ? matches(input)[0] : undefined);
+const link = () => new URLSearchParams(location.hash.slice(1));
+const routesOf = (legs) => legs.map((leg) => leg.route);
 let builtAt;
 let latestSearch = 0;
 
@@ -55,14 +57,17 @@ async function loadNetwork() {
   await search();
 }
 
-/** Returns the label of the stop that the address names for an input. */
-function linkedStop({ id }) {
-  return stops.get(new URLSearchParams(location.hash.slice(1)).get(id))?.label ?? '';
+/** Returns the label of the stop that the address names, or its id, for `search` to report. */
+function linkedStop(input) {
+  const id = link().get(input.id);
+  return stops.get(id)?.label ?? id ?? '';
 }
 
 async function search() {
   const ends = [from, to].map(chosen);
-  rememberTrip();
+  const isLinked = [from, to].every((input) => link().get(input.id) === chosen(input)?.id);
+  const linkedRoutes = isLinked ? link().getAll('route') : [];
+  rememberTrip(linkedRoutes);
   const thisSearch = ++latestSearch;
   const say = (text) => $('results').replaceChildren(element('p', {}, text));
   drawJourney(ends, []);
@@ -84,27 +89,18 @@ async function search() {
     return say(
       'No connection with at most one transfer. A stop nearby, or across the street, may have one.',
     );
-  $('results').replaceChildren();
-  for (const [legs, group] of Map.groupBy(found, (connection) => connection.length)) {
-    $('results').append(
-      element('h2', {}, legs === 1 ? 'Direct' : 'One transfer'),
-      ...group.map((connection) => card(ends, connection)),
-    );
-  }
-  $('results').append(
-    element(
-      'p',
-      {},
-      'Only trips with at most one transfer were tried. More may give a shorter one.',
-    ),
-  );
-  $('results').querySelector('input').click();
+  const note = 'Only trips with at most one transfer were tried. More may give a shorter one.';
+  const cards = found.map((legs) => card(ends, legs));
+  $('results').replaceChildren(...cards, element('p', {}, note));
+  const linked = found.findIndex((legs) => routesOf(legs).join('\n') === linkedRoutes.join('\n'));
+  (cards[linked] ?? cards[0]).querySelector('input').click();
 }
 
-/** Keeps the chosen stops in the address, so that the trip survives a reload and can be shared. */
-function rememberTrip() {
+/** Keeps the stops and routes in the address, so that a trip survives a reload and can be shared. */
+function rememberTrip(routeIds) {
   const ends = [from, to].filter(chosen).map((input) => [input.id, chosen(input).id]);
-  history.replaceState(null, '', `#${new URLSearchParams(ends)}`);
+  const trip = new URLSearchParams([...ends, ...routeIds.map((id) => ['route', id])]);
+  history.replaceState(null, '', `#${trip}`);
 }
 
 function card(ends, legs) {
@@ -123,9 +119,14 @@ function card(ends, legs) {
   const radio = element('input', {
     type: 'radio',
     name: 'connection',
-    onchange: () => drawJourney(ends, legs),
+    onchange() {
+      rememberTrip(routesOf(legs));
+      drawJourney(ends, legs);
+    },
   });
-  return element('label', { className: 'connection' }, radio, ...rows);
+  const total = count(legs.flatMap((leg) => leg.stops.slice(1)).length, 'stop');
+  const title = element('strong', {}, `${total}, ${legs.length === 1 ? 'direct' : 'one transfer'}`);
+  return element('label', { className: 'connection' }, radio, title, ...rows);
 }
 
 function showStatus({ state, progress, notice = '', error = '', on = 'this machine' }) {
