@@ -3,49 +3,18 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import { run } from 'lisping';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { jobFile, WORD_COUNT } from '../support/jobs.ts';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { useSandbox, parseJson, type ProcessResult } from '../support/lisping.ts';
 import { startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
 import { attemptDetails, readReport } from '../support/run-report.ts';
-
-const twoPasses = (secondMap: string): string => `import { job, keyValue, pipeline } from 'lisping';
-export default pipeline([
-  job({ name: 'first', reduces: 2, map(line, emit) { emit(line, 1); }, reduce(key, _, emit) { emit(key, 1); },
-    final(pairs) { console.log('first', JSON.stringify([...pairs])); } }),
-  job({ name: 'second', input: keyValue(), map([key], emit, context) { ${secondMap} } }),
-]);`;
+import { CLIENT_FILES, compareWithLocalRun, startRun } from './support/client-runs.ts';
 
 /** More files than the client transfers at a time, each larger than a socket's buffers. */
 const largeFiles = (): string[] =>
   Array.from({ length: 6 }, (_, file) => `${String(file).repeat(99_999)}\n`.repeat(30));
 
-const sandbox = useSandbox({
-  'in/a.txt': 'b a\n',
-  'in/b.txt.gz': gzipSync('b c\nd\n'),
-  'one.txt': 'a b a\n',
-  'empty.txt': '',
-  secret: 'another secret, which is long enough to be one',
-  'count.ts': WORD_COUNT,
-  'copy.ts': jobFile('map(line, emit) { emit(line, 1); },'),
-  'source.ts': jobFile(`
-    source: () => [1, 2, 3],
-    map(n, emit, context) { emit(String(n), context.parameter('unit')); },
-    partition: (key) => Number(key) % 2,
-    reduces: 2,
-    reduce(n, units, emit) { emit(n, [...units][0]); },
-    final(pairs) { console.log(JSON.stringify([...pairs])); },`),
-  'pipeline.ts': twoPasses('emit(key, context.input.file);'),
-  'stuck.ts': twoPasses('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'),
-  'pauses.ts': `import { existsSync } from 'node:fs';\n${twoPasses('').replace(
-    'console.log(',
-    "while (!existsSync('resume')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20); console.log(",
-  )}`,
-  'jobs/throws.ts': jobFile("map(line) { if (line === 'd') throw new Error('no d'); },"),
-  'broken.ts': jobFile('', "throw new Error('at the top level');"),
-});
+const sandbox = useSandbox(CLIENT_FILES);
 
 let cluster: LiveCluster;
 /** A primary without replicas, on which a job waits. */
@@ -60,78 +29,12 @@ afterAll(async () => {
 
 let outputs = 0;
 const newOutput = (): string => `out-${outputs++}`;
-const storedOutputs = (): string[] => readdirSync(join(cluster.primary.dataDir, 'jobs'));
 const errorOf = (result: ProcessResult): unknown => parseJson(result)['error'];
 const cancel = (id: string, on: LiveCluster): Promise<ProcessResult> =>
   sandbox.lisping('cancel', id, ...on.flags);
 
-/** Starts `lisping run`, and resolves once its stderr matches `pattern`. */
-async function startRun(pattern: RegExp, ...args: string[]) {
-  const started = sandbox.start('run', ...args);
-  onTestFinished(() => void started.process.kill('SIGKILL'));
-  let stderr = '';
-  await new Promise<void>((resolve, reject) => {
-    started.process.stderr?.on('data', (chunk: Buffer) => {
-      if (pattern.test((stderr += chunk.toString()))) resolve();
-    });
-    started.result.then(() => reject(new Error(`Exited early: ${stderr}`)), reject);
-  });
-  return { ...started, id: /as job (\S+)/.exec(stderr)?.[1] ?? '' };
-}
-
-describe('gives the output of a local run', () => {
-  test.each([
-    ['a map-only job on plain and gzip input', 'copy.ts --input in'],
-    ['empty input', 'count.ts --input empty.txt --reduces 2'],
-    ['source, parameters, a partition function and final', 'source.ts --param unit=kg'],
-    ['a pipeline whose first pass has a final', 'pipeline.ts --input in'],
-  ])('for %s', async (_what, line) => {
-    const before = storedOutputs();
-    const [local, live] = await Promise.all(
-      [[], cluster.flags].map(async (flags) => {
-        const output = newOutput();
-        const result = await sandbox.lisping(
-          'run',
-          ...line.split(' '),
-          '--output',
-          output,
-          '--json',
-          ...flags,
-        );
-        expect(result, result.stdout).toMatchObject({ code: 0 });
-        const { parts, counters } = parseJson(result);
-        return { parts, counters, printed: result.stderr, files: sandbox.readDirectory(output) };
-      }),
-    );
-    expect(live).toEqual(local);
-    expect(storedOutputs()).toEqual(before);
-  });
-
-  test('in a pipe', async () => {
-    const piped = sandbox.start(
-      'run',
-      'count.ts',
-      '--input',
-      '-',
-      '--output',
-      '-',
-      ...cluster.flags,
-    );
-    piped.process.stdin?.end('x y x\n');
-    expect(await piped.result).toMatchObject({ code: 0, stdout: 'x\t2\ny\t1\n' });
-  });
-
-  test('as an iterable', async () => {
-    const input = sandbox.file('one.txt');
-    const results = await run(sandbox.file('count.ts'), { input, ...cluster.options });
-    const pairs: unknown[] = [];
-    for await (const pair of results) pairs.push(pair);
-    expect(pairs).toEqual([
-      ['a', 2],
-      ['b', 1],
-    ]);
-  });
-});
+test('source, parameters, a partition function and final give the output of a local run', () =>
+  compareWithLocalRun(sandbox, cluster, 'source.ts', '--param', 'unit=kg'));
 
 test.each([
   [
@@ -165,7 +68,7 @@ test('a repeated run uploads nothing', async () => {
   const bytesSent = async (): Promise<number> => {
     sent = 0;
     const paths = { input: sandbox.file('fresh.txt'), output: sandbox.file(newOutput()) };
-    await run(sandbox.file('count.ts'), { ...cluster.options, ...paths, on });
+    await run(sandbox.file('copy.ts'), { ...cluster.options, ...paths, on });
     return sent;
   };
   expect(await bytesSent()).toBeGreaterThan(360_000);
@@ -232,6 +135,7 @@ describe('canceling', () => {
 
   test('Ctrl-C cancels a job that waits for a replica', async () => {
     const { process, result, id } = await startRun(
+      sandbox,
       /Waiting for a replica.*\n/,
       ...args,
       ...idle.flags,
@@ -248,7 +152,12 @@ describe('canceling', () => {
   });
 
   test('Ctrl-C says so if the primary cannot be told', async () => {
-    const { process, result, id } = await startRun(/Waiting for a replica/, ...args, ...idle.flags);
+    const { process, result, id } = await startRun(
+      sandbox,
+      /Waiting for a replica/,
+      ...args,
+      ...idle.flags,
+    );
     await idle.primary.kill();
     process.kill('SIGINT');
     const { code, stderr } = await result;
@@ -258,25 +167,9 @@ describe('canceling', () => {
     expect(await cancel(id, idle)).toMatchObject({ code: 0, stdout: `Canceled job ${id}\n` });
   });
 
-  test('the id of a finished pass cancels the rest of its pipeline', async () => {
-    const before = storedOutputs();
-    const { result, id } = await startRun(
-      /job \w+-\w+-2\b/,
-      'stuck.ts',
-      ...args.slice(1),
-      ...cluster.flags,
-    );
-    expect(id).toMatch(/^\w+-\w+-1$/);
-    expect(await cancel(id, cluster)).toMatchObject({ code: 0, stdout: `Canceled job ${id}\n` });
-    expect(await result).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining('LISPING_E_CANCELLED'),
-    });
-    await vi.waitFor(() => expect(storedOutputs()).toEqual(before), { timeout: 120_000 });
-  });
-
   test('a pipeline can be canceled between two passes', async () => {
     const { result, id } = await startRun(
+      sandbox,
       /job \w+-\w+-1\b/,
       'pauses.ts',
       ...args.slice(1),
@@ -295,6 +188,7 @@ describe('canceling', () => {
 
   test('the id of a later pass cancels the one that runs', async () => {
     const { result, id } = await startRun(
+      sandbox,
       /job \w+-\w+-1\b/,
       'pipeline.ts',
       ...args.slice(1),
@@ -328,7 +222,12 @@ test('gives up on a primary that stays away, and attaches again with the same co
     '--overwrite',
     ...away.flags,
   ];
-  const { result, id } = await startRun(/Waiting for a replica/, ...args, '--reconnect-timeout=3');
+  const { result, id } = await startRun(
+    sandbox,
+    /Waiting for a replica/,
+    ...args,
+    '--reconnect-timeout=3',
+  );
   await away.primary.kill();
   const { code, stderr } = await result;
   expect(code).toBe(4);

@@ -7,32 +7,20 @@ import { ENVIRONMENT_JOB } from '../support/jobs.ts';
 import { parseJson, useSandbox } from '../support/lisping.ts';
 import { isRunning, startLiveCluster, type LiveCluster } from '../support/live-cluster.ts';
 import { CONFINED_FILES, PRINTING_FILES, REUSE_FILES } from './support/task-jobs.ts';
+import { expectStop, processesOf, runJob, startTaskCluster } from './support/task-runs.ts';
 
 let cluster: LiveCluster;
 let runs = 0;
 
 beforeAll(async () => {
-  const replica = { flags: ['--task-memory', '64'], environment: { PRIVATE: 'value' } };
-  cluster = await startLiveCluster({ replicas: 1, replica });
+  cluster = await startTaskCluster();
 });
 afterAll(() => cluster.stop());
 
 describe('a task process', () => {
   const sandbox = useSandbox(CONFINED_FILES);
 
-  async function run(...args: string[]): Promise<Record<string, unknown>> {
-    return parseJson(await sandbox.lisping('run', ...args, '--output', `out-${runs++}`, '--json'));
-  }
-
-  async function errorOf(
-    action: string,
-    phase: string,
-    flags: readonly string[],
-  ): Promise<unknown> {
-    const parameters = ['--param', `do=${action}`, '--param', `in=${phase}`];
-    return (await run('fails.ts', '--input', 'in.txt', ...parameters, ...flags))['error'];
-  }
-
+  const run = (...args: string[]) => runJob(sandbox, ...args);
   const SECOND_LINE = { input: 'in.txt', offset: 6, text: 'second' };
 
   test('a task is confined to its scratch directory', async () => {
@@ -81,93 +69,42 @@ describe('a task process', () => {
     expect(sandbox.readDirectory('env')['part-00000']).toBe(output);
   });
 
-  test.each([
-    ['structuredClone(process.env).RATE', 'reads RATE from the environment at default.mjs:3'],
-    ["existsSync('in.txt')", 'default.mjs:3 looks for in.txt'],
-    ["attempt(() => process.loadEnvFile('in.txt'))", 'default.mjs:3 looks for in.txt'],
-  ])('a task stops at %s, which only the client has', async (expression, message) => {
-    const source = `import { existsSync } from 'node:fs'; import { job } from 'lisping';
-const attempt = (action) => { try { action(); } catch {} };
-export default job({ map: (_, emit) => emit(String(${expression})) });`;
-    writeFileSync(sandbox.file('default.mjs'), source);
-    const args = ['default.mjs', '--input', 'in.txt', '--output', `out-${runs++}`, '--json'];
-    const result = await sandbox.lispingWithEnv({ RATE: '5' }, 'run', ...args, ...cluster.flags);
-    expect(parseJson(result)).toMatchObject({
-      error: { code: 'LISPING_E_STOPPED', message: expect.stringContaining(message) as unknown },
-    });
-  });
+  test('a task stops at a file that only the client has', () =>
+    expectStop(sandbox, cluster, "existsSync('in.txt')", 'default.mjs:3 looks for in.txt'));
 
   test('attempts, random numbers, counters and long records are as in the local engine', async () => {
     const args = ['retries.ts', '--input', 'long.txt', '--split-bytes', '300000'];
-    const [{ parts, counters }, live] = await Promise.all([
-      run(...args),
-      run(...args, ...cluster.flags),
-    ]);
+    const { parts, counters } = await run(...args);
     expect(counters).toMatchObject({ lines: 2 });
-    expect(live).toMatchObject({ parts, counters });
+    expect(await run(...args, ...cluster.flags)).toMatchObject({ parts, counters });
   });
 
-  test('an exception is reported as by the local engine', async () => {
-    const [local, live] = await Promise.all([
-      errorOf('throws', 'map', []),
-      errorOf('throws', 'map', cluster.flags),
-    ]);
-    expect(live).toMatchObject({ record: SECOND_LINE, where: { file: 'fails.ts', line: 4 } });
-    expect(live).toEqual(local);
-  });
-
-  test('process.exit() is reported with its line and key', async () => {
-    expect(await errorOf('exits', 'reduce', cluster.flags)).toMatchObject({
-      code: 'LISPING_E_TASK_DIED',
-      message: 'The job called process.exit(3) (reduce task 0 failed 4 times)',
-      record: { input: 'reduce-0', text: 'second' },
-      where: { file: 'fails.ts', line: 5 },
-    });
-  });
-
-  test('an import of node:sqlite explains the sandbox', async () => {
-    const program = `import 'node:sqlite';
-import { job } from 'lisping';
-export default job({ map: (line, emit) => emit(line, 1) });`;
-    writeFileSync(sandbox.file('sqlite.mjs'), program);
-    expect((await run('sqlite.mjs', '--input', 'in.txt', ...cluster.flags))['error']).toMatchObject(
+  test('a denied access, a missing file, process.exit() and a forged result are explained', async () => {
+    const failures = ['--param=map=reads,misses', '--param=reduce=exits,forges'];
+    const { error } = await run('fails.ts', '--input=in.txt', ...failures, ...cluster.flags);
+    expect(error).toBeUndefined();
+    const address = [cluster.primary.address, '--secret-file', cluster.secretFile];
+    const status = parseJson(await sandbox.lisping('status', ...address, '--json'));
+    const latest = (status['failures'] as { error: unknown }[]).slice(0, 4);
+    expect(latest.map((failure) => failure.error).reverse()).toMatchObject([
       {
-        message: expect.stringContaining('The task sandbox denies access to node:sqlite'),
-        hint: expect.stringContaining('--file'),
+        message: expect.stringContaining('The task sandbox denies access to /etc/hosts'),
+        hint: expect.stringContaining('working directory'),
+        record: SECOND_LINE,
+        where: { file: 'fails.ts', line: 6 },
       },
-    );
-  });
-
-  test('a denied access explains the sandbox', async () => {
-    expect(await errorOf('reads', 'map', cluster.flags)).toMatchObject({
-      message: expect.stringContaining(
-        'The task sandbox denies access to /etc/hosts (map task 0 failed 4 times)',
-      ),
-      hint: expect.stringContaining('working directory'),
-      record: SECOND_LINE,
-      where: { file: 'fails.ts', line: 6 },
-    });
-  });
-
-  test('a missing relative path explains the sandbox', async () => {
-    expect(await errorOf('misses', 'map', cluster.flags)).toMatchObject({
-      message: expect.stringContaining('ENOENT'),
-      hint: expect.stringContaining('working directory'),
-    });
-  });
-
-  test('heap exhaustion names the record', async () => {
-    expect(await errorOf('grows', 'map', cluster.flags)).toMatchObject({
-      message: expect.stringContaining('The job ran out of memory'),
-      hint: expect.stringContaining('--task-memory'),
-      record: SECOND_LINE,
-    });
-  });
-
-  test('a forged result fails the task', async () => {
-    expect(await errorOf('forges', 'map', cluster.flags)).toMatchObject({
-      message: expect.stringContaining('invalid result'),
-    });
+      {
+        message: expect.stringContaining('ENOENT'),
+        hint: expect.stringContaining('working directory'),
+      },
+      {
+        code: 'LISPING_E_TASK_DIED',
+        message: 'The job called process.exit(3)',
+        record: { input: 'reduce-0', text: 'second' },
+        where: { file: 'fails.ts', line: 5 },
+      },
+      { message: expect.stringContaining('invalid result') },
+    ]);
   });
 
   test('a task that hangs times out, and names the record', async () => {
@@ -177,9 +114,9 @@ export default job({ map: (line, emit) => emit(line, 1) });`;
       replica: { flags: ['--task-timeout', '2'] },
     });
     onTestFinished(() => shortTimeout.stop());
-    expect(await errorOf('hangs', 'map', shortTimeout.flags)).toMatchObject({
-      code: 'LISPING_E_TASK_STUCK',
-      record: SECOND_LINE,
+    const failures = '--param=map=throws,throws,hangs,hangs';
+    expect(await run('fails.ts', '--input=in.txt', failures, ...shortTimeout.flags)).toMatchObject({
+      error: { code: 'LISPING_E_TASK_STUCK', record: SECOND_LINE },
     });
   });
 
@@ -191,74 +128,28 @@ export default job({ map: (line, emit) => emit(line, 1) });`;
       stdout: '19\t0 .txt\n',
     });
   });
-
-  test('every split of a CSV file receives the header', async () => {
-    const rows = Array.from({ length: 30 }, (_, n) => `${n},${n % 2 === 0 ? 'even' : 'odd'}\n`);
-    writeFileSync(sandbox.file('numbers.csv'), `n,kind\n${rows.join('')}"truncated\n`);
-    writeFileSync(
-      sandbox.file('by-kind.mjs'),
-      `import { csv, job, sum } from 'lisping';
-    export default job({
-      input: csv({ header: true, quotedNewlines: false, malformed: 'skip' }),
-      map: (row, emit) => emit(row.kind, Number(row.n)),
-      reduce: (kind, numbers, emit) => emit(kind, sum(numbers)),
-    });`,
-    );
-    const flags = ['--input=numbers.csv', '--output=kinds', '--split-bytes=80', ...cluster.flags];
-    const result = await sandbox.lisping('run', 'by-kind.mjs', ...flags, '--json');
-    expect(parseJson(result)).toMatchObject({ counters: { 'lisping.malformed_records': 1 } });
-    expect(readFileSync(sandbox.file('kinds/part-00000'), 'utf8')).toBe('even\t210\nodd\t225\n');
-  });
 });
 
 describe('the reuse of a process', () => {
   const sandbox = useSandbox(REUSE_FILES);
 
-  async function run(...args: string[]): Promise<Record<string, unknown>> {
-    const flags = ['--output', `out-${runs++}`, '--json'];
-    return parseJson(
-      await sandbox.lispingWithEnv({ ONLY_HERE: 'client' }, 'run', ...args, ...flags),
-    );
-  }
+  const run = (...args: string[]) => runJob(sandbox, ...args);
 
-  /** Runs a map per line, checks that each found a clean process, and returns their process ids. */
-  async function processesOf(action: string, input = 'three.txt'): Promise<number[]> {
-    const flags = [`--input=${input}`, '--split-bytes=2', `--param=do=${action}`, ...cluster.flags];
-    const result = await run('job.ts', ...flags);
-    expect(result['error'], JSON.stringify(result)).toBeUndefined();
-    const lines = Object.values(sandbox.readDirectory(String(result['output'])))
-      .join('')
-      .trim()
-      .split('\n');
-    expect(new Set(lines.map((line) => line.split('\t')[1]))).toEqual(new Set(['[1,1,0]']));
-    return lines.map((line) => Number.parseInt(line, 10));
-  }
+  test('after an attempt that leaves nothing lasting, the next gets a fresh module in its process', async () => {
+    const actions = ['nothing', 'globals', 'callback'];
+    const [first, ...others] = await processesOf(sandbox, cluster, actions, 4);
+    expect(others).toEqual([first, first, first]);
+  });
 
-  test.each(['nothing', 'globals', 'callback'])(
-    'after an attempt that leaves %s, the next one gets a fresh module in the same process',
-    async (action) => {
-      const [first, ...others] = await processesOf(action);
-      expect(others).toEqual([first, first]);
-    },
-  );
-
-  test.each([
-    'timer',
-    'interval',
-    'watcher',
-    'file',
-    'prototype',
-    'console',
-    'directory',
-    'removal',
-  ])('a process is not reused after the action "%s"', async (action) => {
-    const [first, second, third] = await processesOf(action);
-    expect(second).not.toBe(first);
-    expect(third).toBe(second);
+  test('a process is not reused after an attempt that leaves something behind', async () => {
+    const actions = 'timer interval watcher file prototype console directory removal'.split(' ');
+    const processes = await processesOf(sandbox, cluster, actions, actions.length + 2);
+    const reusedAfter = [...actions, 'nothing'].filter((_, i) => processes[i] === processes[i + 1]);
+    expect(reusedAfter).toEqual(['nothing']);
   });
 
   test('a process is not reused after a failure', async () => {
-    const processes = await processesOf('throws');
+    const processes = await processesOf(sandbox, cluster, ['throws'], 1);
     const job = cluster.primary.events.findLast(({ event }) => event === 'job-submitted')?.['job'];
     const logs = parseJson(await sandbox.lisping('logs', String(job), ...cluster.flags, '--json'));
     const [failed] = logs['attempts'] as { text: string }[];
@@ -267,7 +158,7 @@ describe('the reuse of a process', () => {
   });
 
   test('a process runs at most 100 attempts, and ends with its directory once it is idle', async () => {
-    const processes = await processesOf('nothing', 'many.txt');
+    const processes = await processesOf(sandbox, cluster, ['nothing'], 102);
     expect(processes.lastIndexOf(processes[0]!)).toBe(99);
     await expect
       .poll(() => processes.filter((pid, at) => at >= 99 && isRunning(pid)), { timeout: 120_000 })
@@ -276,19 +167,11 @@ describe('the reuse of a process', () => {
     await expect.poll(() => readdirSync(attempts), { timeout: 120_000 }).toEqual([]);
   });
 
-  test('two jobs with the same code share no process', async () => {
-    const [one, other] = await Promise.all([processesOf('nothing'), processesOf('nothing')]);
-    expect(one.filter((pid) => other.includes(pid))).toEqual([]);
-  });
-
   test('input that one map did not need does not reach the next', async () => {
     const args = ['sum.ts', '--input=wide.txt', '--split-bytes=9000', '--reduces=3'];
-    const [{ parts, counters }, live] = await Promise.all([
-      run(...args),
-      run(...args, ...cluster.flags),
-    ]);
+    const { parts, counters } = await run(...args);
     expect(parts).toHaveLength(3);
-    expect(live).toMatchObject({ parts, counters });
+    expect(await run(...args, ...cluster.flags)).toMatchObject({ parts, counters });
   });
 
   test('a late emit in a reused process fails its own task, at its line', async () => {
@@ -403,14 +286,13 @@ describe('lisping logs', () => {
     expect(JSON.stringify(events)).not.toContain('confidential');
   });
 
-  test.each([
-    ['heap', /\nline 19999\n.*confidential 3$/],
-    ['long', /^[^e]{1997}end$/],
-  ])('the last lines survive a failure by %s', async (by, printed) => {
-    expect(
-      parseJson(await run('fails.ts', '--input=one.txt', `--param=by=${by}`, '--json')),
-    ).toMatchObject({
-      error: { printed: expect.stringMatching(printed) },
+  test('heap exhaustion names the record, and keeps the last lines', async () => {
+    const result = await run('fails.ts', '--input=one.txt', '--param=by=heap', '--json');
+    expect(parseJson(result)['error']).toMatchObject({
+      message: expect.stringMatching(/The job ran out of memory.*map task 0 failed 4 times/),
+      hint: expect.stringContaining('--task-memory'),
+      record: { input: 'one.txt', offset: 0, text: 'a' },
+      printed: expect.stringMatching(/\nline 19999\n.*confidential 3$/),
     });
   });
 

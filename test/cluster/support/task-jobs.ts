@@ -46,6 +46,7 @@ export default job({
     }
   },
 });`,
+  // The parameters `map` and `reduce` list how the attempts of that phase fail, one after another.
   'fails.ts': `import * as fs from 'node:fs';
 import { job } from 'lisping';
 const actions = {
@@ -53,12 +54,11 @@ const actions = {
   exits: () => process.exit(3),
   reads: () => fs.readFileSync('/etc/hosts'),
   hangs: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
-  grows: () => { for (const all = []; ; ) all.push(new Array(100_000).fill(1)); },
   misses: () => fs.readFileSync('in.txt'),
   forges: () => fs.writeSync(3, '{"kind":"mapped","segments":[],"counters":{}}\\n'),
 };
 const act = (phase, record, context) => {
-  if (record === 'second' && context.parameter('in') === phase) actions[context.parameter('do')]();
+  if (record === 'second') actions[context.parameter(phase, '').split(',')[context.attempt]]?.();
 };
 export default job({
   map(line, emit, context) { act('map', line, context); emit(line, 1); },
@@ -82,11 +82,10 @@ export default job({
  */
 export const REUSE_FILES = {
   'three.txt': 'a\nb\nc\n',
-  'many.txt': 'a\n'.repeat(102),
   // Each map is sent more read-ahead than it needs.
   'wide.txt': Array.from({ length: 30_000 }, (_, line) => `${line}\n`).join(''),
   'node_modules/counter/index.js': 'let count = 0;\nexports.next = () => ++count;',
-  // Each map reports the state in which it finds its process. The first one then changes it.
+  // Each map reports the state in which it finds its process. It then performs its action, if any.
   'job.ts': `import { pbkdf2 } from 'node:crypto';
 import * as fs from 'node:fs';
 import { next } from 'counter';
@@ -111,7 +110,7 @@ export default job({
   mapCleanup(emit, context) {
     const left = [globalThis.left, process.env.LEFT, process.listeners('left')[0], ...fs.readdirSync('.')];
     emit(process.pid, JSON.stringify([++count, next(), left.filter(Boolean).length]));
-    if (context.task === 0) actions[context.parameter('do')](context);
+    actions[context.parameter('do').split(',')[context.task] ?? 'nothing'](context);
   },
 });`,
   'sum.ts': `import { job, sum } from 'lisping';
