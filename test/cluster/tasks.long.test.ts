@@ -80,9 +80,10 @@ describe('a task process', () => {
   });
 
   test('a denied access, a missing file, process.exit() and a forged result are explained', async () => {
-    const failures = ['--param=map=reads,misses', '--param=reduce=exits,forges'];
-    const { error } = await run('fails.ts', '--input=in.txt', ...failures, ...cluster.flags);
-    expect(error).toBeUndefined();
+    const failures = '--param=reduce=reads,misses,exits,forges';
+    expect(await run('fails.ts', '--input=in.txt', failures, ...cluster.flags)).toMatchObject({
+      error: { message: expect.stringContaining('(reduce task 0 failed 4 times)') },
+    });
     const address = [cluster.primary.address, '--secret-file', cluster.secretFile];
     const status = parseJson(await sandbox.lisping('status', ...address, '--json'));
     const latest = (status['failures'] as { error: unknown }[]).slice(0, 4);
@@ -90,7 +91,7 @@ describe('a task process', () => {
       {
         message: expect.stringContaining('The task sandbox denies access to /etc/hosts'),
         hint: expect.stringContaining('working directory'),
-        record: SECOND_LINE,
+        record: { text: 'second' },
         where: { file: 'fails.ts', line: 6 },
       },
       {

@@ -179,7 +179,7 @@ function replicaCard(replica: ReplicaView, running: readonly AttemptView[]): Nod
 function attempts(status: ClusterView): Node {
   const rows = status.attempts.map((attempt) => [
     h('code', {}, attempt.id),
-    jobName(status, attempt.job),
+    h('div', {}, jobName(status, attempt.job)),
     replicaName(status, attempt.replica),
     meter(attempt.kind, attempt.progress, `${Math.floor(100 * attempt.progress)}%`),
     duration(attempt.runningMilliseconds),
