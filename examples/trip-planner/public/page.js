@@ -96,7 +96,7 @@ async function search() {
   (cards[linked] ?? cards[0]).querySelector('input').click();
 }
 
-/** Keeps the stops and routes in the address, so that a trip survives a reload and can be shared. */
+/** Keeps the stops and routes in the address, so that a trip can be reloaded and shared. */
 function rememberTrip(routeIds) {
   const ends = [from, to].filter(chosen).map((input) => [input.id, chosen(input).id]);
   const trip = new URLSearchParams([...ends, ...routeIds.map((id) => ['route', id])]);

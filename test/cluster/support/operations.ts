@@ -58,7 +58,7 @@ export async function statusOf(
   return (await sandbox.lisping('status', primary.address, '--secret-file', secretFile)).stdout;
 }
 
-/** Changes a part that the first pass of a job has committed, and expects the client to refuse it. */
+/** Changes a part that the first pass has committed, and expects the client to refuse it. */
 export async function expectCorruption(
   sandbox: Sandbox,
   job: string,
@@ -76,7 +76,7 @@ export async function expectCorruption(
   const attached = startRun(sandbox, cluster, job, ...flags, '--attach', id, '--json');
   expect(parseJson(await attached.result)['error']).toMatchObject({
     code: 'LISPING_E_CLUSTER_CORRUPT',
-    message: expect.stringContaining(message),
+    message: expect.stringContaining(message) as unknown,
   });
   expect(existsSync(sandbox.file(attached.output))).toBe(false);
 }
