@@ -95,7 +95,7 @@ export const WARNINGS = {
   LISPING_W_EMPTY_OUTPUT: {
     severity: 'doubt',
     summary: 'The program wrote no output',
-    hint: 'Find the filter or join that drops every row: the summary of a run counts the rows of each step. If the input has no records, check the --input paths. If it is really empty, as on a quiet day, nothing is wrong.',
+    hint: 'If the input has no records, check the --input paths, unless it is really empty, as on a quiet day. Otherwise, find the filter or join that drops every row: the summary of a run counts the rows of each step.',
   },
   LISPING_W_ENCODING: {
     severity: 'stop',
@@ -411,7 +411,7 @@ export const VARIANTS = {
     code: 'LISPING_W_EMPTY_INPUT',
     severity: 'stop',
     summary: 'A file is empty, although its format has a header even without records',
-    hint: 'Check that the export has finished and has succeeded. To mark an export as complete, create a file called _SUCCESS beside it.',
+    hint: 'Check that the export has finished and has succeeded. To mark an export as complete, write a file called _SUCCESS beside it each time. A marker that is over an hour older than the file does not count.',
   },
   'LISPING_W_INPUT_SKIPPED.empty': {
     code: 'LISPING_W_INPUT_SKIPPED',

@@ -40,7 +40,7 @@ export function createWarning(kind: WarningKind, message: string, hint?: string)
   const isOfLine =
     code === 'LISPING_W_MISSING_COLUMN' ? LINE_VARIANTS.test(kind) : LINE_WARNINGS.includes(code);
   const excuse = isOfLine
-    ? ` If the line is right, write \`// lisping-allow ${code}\` above it.`
+    ? ` If the line is right, write \`// lisping-allow ${code}\` on a line of its own above it, which excuses only that line.`
     : '';
   return {
     code,

@@ -372,6 +372,6 @@ function emptyOutputWarnings(
   const [failed] = output?.named?.length ? listFailedExports(inputs) : [];
   const hint =
     failed &&
-    `The input "${failed}" has only files of 0 bytes, so its export may have failed. The load has left no empty partition, and the next job will wait for it. If the export is complete, create a file called _SUCCESS beside it.`;
+    `The input "${failed}" has only files of 0 bytes, so its export may have failed. The load has left no empty partition, and the next job will wait for it. If the export is complete, write a new file called _SUCCESS beside it.`;
   return [createWarning('LISPING_W_EMPTY_OUTPUT', 'The output has no rows', hint)];
 }

@@ -105,7 +105,7 @@ function emptyInputWarning(input: string, { name }: StoppableTable): Warning {
   const warning = createWarning(
     'LISPING_W_EMPTY_INPUT',
     `${subject} has no records, and the run would replace rows of ${name}`,
-    'Nothing was changed. Check that the export has finished and has succeeded, and check the --input paths. If the input is meant to be empty, pass `--allow-shrink`, which deletes the old rows.',
+    'Nothing was changed. Check that the export has finished and has succeeded, and check the --input paths. If the old rows are meant to go, pass `--allow-shrink`, which deletes them. An `--allow` helps only if other inputs still give rows.',
   );
   return input === '' ? warning : { ...warning, input };
 }
