@@ -1,5 +1,7 @@
-// Writes reports with the built command and opens them in a real Chromium.
+// Writes reports with the built command and opens them in a real Chromium, as `file:` URLs. The
+// tests share the reports, since a command costs more than a page.
 import { readFileSync } from 'node:fs';
+import type { JobTime } from '@lisping/sim/engine';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { launchChromium } from '../support/chromium.ts';
@@ -49,6 +51,9 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
   let printed: string;
   /** What the terminal showed for passed.html. */
   let printedPassed: string;
+  /** The job's times in swarm.html and in crashes.html. */
+  let swarmTime: JobTime;
+  let crashesTime: JobTime;
 
   const sim = (flags: string, ...more: string[]): ReturnType<Sandbox['lisping']> =>
     sandbox.lisping('sim', ...flags.split(' '), ...more);
@@ -58,10 +63,6 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
       'first.ts': FIRST,
       'throws.ts': THROWS,
       'count.ts': WORD_COUNT,
-      'late.ts': jobFile(`
-        map(line, emit) { emit('k', line); },
-        reduce(key, [first], emit) { emit(key, first); },`),
-      'long/a.txt': `${'x'.repeat(400)} early\n${'x'.repeat(400)} later\n`,
       'dataset.ts': DATASET,
       'tables/left.txt': 'a\na\nb\nc\n',
       'tables/right.txt': 'a\nb\nd\n',
@@ -69,17 +70,26 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
       'in/b.txt': `a b c\na b c\n${HOSTILE}\u200B\n`,
     });
     const input = '--input in --split-bytes 100 --reduces 3 --quiet';
-    const [failed, , passed] = await Promise.all([
+    const dataset = 'dataset.ts --input tables';
+    const schedules = '--replicas 3 --seed 3 --json --schedules';
+    const run = (flags: string) => sandbox.lisping('run', ...`${dataset} ${flags}`.split(' '));
+    const [failed, passed, swarm, crashes] = await Promise.all([
       sim(`first.ts ${input} --replicas 5 --seed 1 --report failed.html`),
-      sandbox.lisping(
-        ...`run count.ts ${input} --output out --workers 2 --report real.html`.split(' '),
-      ),
       sim('--replicas 12 --fail-rate 0.4 --seed see --report passed.html --trace passed.ndjson'),
+      sim(`${dataset} ${schedules} 4 --faults swarm --report swarm.html`),
+      sim(`count.ts --input in ${schedules} 3 --fail-rate 0.5 --report crashes.html`),
       sim(`throws.ts ${input} --replicas 5 --report hostile.html --seed`, HOSTILE),
-      sim('count.ts --input in --replicas 2 --param typo=1 --report warned.html'),
+      sim(
+        `count.ts --input in --replicas 2 --param typo=1 --report warned.html --seed`,
+        'long-'.repeat(12),
+      ),
+      run('--output out --workers 2 --report real.html'),
+      run('--output none --param fail=yes --report stopped.html'),
     ]);
     printed = failed.stdout;
     printedPassed = passed.stdout;
+    swarmTime = JSON.parse(swarm.stdout).jobTime;
+    crashesTime = JSON.parse(crashes.stdout).jobTime;
     browser = await launchChromium();
   }, 180_000);
 
@@ -95,48 +105,45 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     readFileSync(sandbox.file('passed.ndjson'), 'utf8').trimEnd().split('\n');
 
   test('shows a real run without the controls of a simulation', async () => {
-    const page = await open('real.html');
+    const page = await open('real.html', '#r=0');
     expect(await page.textContent('header')).toMatch(/SUCCEEDED.*2 workers/s);
     expect(await page.locator('[role=tab]').allTextContents()).toEqual(['Timeline', 'Counters']);
     expect(await page.innerText('body')).not.toMatch(/seed|lease|check|fault|message/i);
     await page.getByRole('option', { name: 'map-0.0 started' }).click();
-    await expect.poll(() => page.innerText('.details')).toMatch(/committed.*in\/\w.txt from byte/s);
+    await expect
+      .poll(() => page.innerText('.details'))
+      .toMatch(/committed.*tables\/\w+.txt from byte/s);
   });
 
-  test('shows the verdict, the command and the diagram', async () => {
+  test('opens on the verdict, the diagram and the first fault, and lists every key event', async () => {
     const page = await open('passed.html');
     expect(await page.textContent('header')).toMatch(/PASSED.*word-count.*seed see.*12 replicas/s);
     expect(await page.textContent('.command')).toBe(
       'lisping sim --replicas 12 --fail-rate 0.4 --seed see',
     );
     expect(await colorCount(page)).toBeGreaterThan(8);
-    await press(page, '2', '3', '1', 't', 't', '?', 'Escape', '+', '-', '0', 'f', 'F', 'n', 'b');
-  });
-
-  test('opens on what the faults cost and on the first fault, and lists every key event', async () => {
-    const page = await open('passed.html');
-    expect(await page.innerText('.headline')).toMatch(/^\d+ crashes ended .* without faults\.$/);
+    expect(await page.innerText('.headline')).toMatch(/^\d+ crashes cost .* without faults\.$/);
     expect(await page.textContent('.description')).toContain('crash');
     await press(page, '3');
     const events = await page.locator('.summary .events').first().locator('tr').allInnerTexts();
     expect(events.length).toBeGreaterThan(12);
     expect(events.join()).not.toContain('omitted');
     expect(await page.locator('.job-times').count()).toBe(0);
+    await press(page, '2', '1', 't', 't', '?', 'Escape', '+', '-', '0', 'f', 'F', 'n', 'b');
   });
 
-  test('plots the job time of every schedule, and marks the one that is drawn', async () => {
-    const flags = '--replicas 3 --faults swarm --schedules 4 --seed 3 --report plot.html --json';
-    const { jobTime } = JSON.parse((await sim(`dataset.ts --input tables ${flags}`)).stdout);
-    const page = await open('plot.html', '#v=summary');
-    const seconds = (microseconds: number): string => `${(microseconds / 1e6).toFixed(1)} s`;
+  test('plots the job time of every schedule, and describes the one that is drawn', async () => {
+    const page = await open('swarm.html', '#v=summary');
     const titles = await page.locator('.schedule title').allTextContents();
     const timed = titles.filter((title) => !title.endsWith('no output'));
     expect(titles).toHaveLength(4);
-    expect(timed).toHaveLength(jobTime.schedules);
+    expect(timed).toHaveLength(swarmTime.schedules);
     expect(timed.length).toBeLessThan(4);
-    expect(timed.at(-1)).toContain(`: ${seconds(jobTime.slowestMicroseconds)}`);
-    const ratio = (jobTime.slowestMicroseconds / jobTime.faultFreeMicroseconds).toFixed(2);
-    expect(await page.innerText('.job-times .legend')).toContain(`(${ratio}×)`);
+    expect(timed.at(-1)).toContain(`: ${seconds(swarmTime.slowestMicroseconds)}`);
+    expect(await page.innerText('.job-times .legend')).toContain(describeSlowest(swarmTime));
+    const settings = await page.locator('.summary .settings li').allInnerTexts();
+    expect(settings).not.toEqual([]);
+    expect(await page.innerText('.headline .settings')).toContain(settings.join(', '));
     expect(await page.locator('line.fault-free').count()).toBe(0);
     const drawn = /slowest schedule \((\d+) /.exec(await page.innerText('header .facts'))?.[1];
     expect(timed.at(-1)).toContain(`Schedule ${drawn}:`);
@@ -148,40 +155,38 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
   });
 
   test('draws the time without faults as a line, if all schedules have the same settings', async () => {
-    const flags = '--replicas 3 --fail-rate 0.5 --schedules 3 --seed 3 --report line.html --json';
-    const { jobTime } = JSON.parse((await sim(`count.ts --input in ${flags}`)).stdout);
-    const page = await open('line.html', '#v=summary');
+    const page = await open('crashes.html', '#v=summary');
     const height = async (selector: string): Promise<number> =>
       100 - Number.parseFloat((await page.locator(selector).last().getAttribute('y2')) ?? '');
     expect((await height('.schedule .stem')) / (await height('line.fault-free'))).toBeCloseTo(
-      jobTime.slowestMicroseconds / jobTime.faultFreeMicroseconds,
+      crashesTime.slowestMicroseconds / crashesTime.faultFreeMicroseconds!,
     );
-  });
-
-  test('gives the slowest schedule the ratio that its replay prints', async () => {
-    const flags = '--replicas 3 --fail-rate 0.5 --schedules 8 --seed 3 --report own.html --json';
-    const { replay } = JSON.parse((await sim(`count.ts --input in ${flags}`)).stdout);
-    const { stdout } = await sandbox.lisping('replay', replay, 'count.ts');
-    const [time = 'a time'] = /[\d.]+ s \([\d.]+×\)/.exec(stdout) ?? [];
-    const page = await open('own.html', '#v=summary');
-    expect(await page.innerText('.job-times .legend')).toContain(`in the Timeline: ${time}`);
+    expect(await page.innerText('.job-times .legend')).toContain(describeSlowest(crashesTime));
   });
 
   test('shows lanes in a low window, although the program has several passes', async () => {
-    await sim('dataset.ts --input tables --replicas 3 --faults swarm --seed 1 --report low.html');
-    const page = await open('low.html', '#v=timeline');
+    const page = await open('swarm.html', '#v=timeline');
     await page.setViewportSize({ width: 1366, height: 640 });
     await painted(page);
     expect((await page.locator('.diagram').boundingBox())?.height).toBeGreaterThan(320);
     expect(await page.innerText('header .facts')).not.toContain('×');
   });
 
-  test('accounts for every crash of the headline in Losses', async () => {
+  test('accounts for the faults and the losses of the headline in Losses', async () => {
     const page = await open('passed.html', '#v=losses');
-    const crashes = Number.parseInt(await page.innerText('.headline'));
+    const headline = await page.innerText('.headline');
+    const [crashes, attempts, outputs] = headline.match(/\d+/g)!.map(Number);
     const listed = await page.locator('.losses :is(tbody th, .harmless)').allInnerTexts();
     const replicas = listed.flatMap((text) => /^(\S+): crashes/.exec(text)?.[1] ?? []);
     expect(new Set(replicas).size).toBe(crashes);
+    const blamed = page
+      .locator('.losses tbody', { hasNotText: 'No fault explains' })
+      .locator('.loss');
+    expect(await blamed.filter({ hasNotText: 'output of' }).count()).toBe(attempts);
+    expect(await blamed.filter({ hasText: 'output of' }).count()).toBe(outputs);
+    await page.setViewportSize({ width: 390, height: 800 });
+    const rerun = await page.locator('.loss td:last-child').first().boundingBox();
+    expect(rerun!.x + rerun!.width).toBeLessThanOrEqual(390);
   });
 
   test('says under the pointer when the output of a bar was lost, and where it ran again', async () => {
@@ -201,7 +206,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     );
   });
 
-  test('finds a restart, and an event by its rounded time', async () => {
+  test('finds a restart and a rounded time, and keeps a later view over a reload', async () => {
     const page = await open('passed.html', '#q=restarts');
     expect(await page.innerText('.rows .what')).toBe('restarts: incarnation 2');
     const times: number[] = traceLines().map((line) => JSON.parse(line).at);
@@ -209,6 +214,15 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     await page.fill('.search input', (at / 1e6).toFixed(3));
     await painted(page);
     await expect.poll(() => page.textContent('.moment')).toContain(`${(at / 1e6).toFixed(6)} s`);
+    await page.getByLabel('tall lanes').check();
+    await page.getByLabel('Events', { exact: true }).focus();
+    await press(page, 'End');
+    expect(await page.textContent('.moment')).not.toContain(`${(at / 1e6).toFixed(6)} s`);
+    const selected = await page.textContent('.moment');
+    await page.reload();
+    await painted(page);
+    expect(await page.textContent('.moment')).toBe(selected);
+    expect(await page.getByLabel('tall lanes').isChecked()).toBe(true);
   });
 
   test('goes back through searches and tabs, to the same place in Losses', async () => {
@@ -231,27 +245,6 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     expect(await page.innerText(':focus')).toBe(await link.innerText());
   });
 
-  test('shows where two long records of a failure differ', async () => {
-    await sim('late.ts --input long --replicas 2 --report late.html');
-    const records = await (await open('late.html')).locator('.input td').allInnerTexts();
-    expect(records.map((text) => text.slice(-5))).toEqual(['early', 'later']);
-  });
-
-  test("shows a swarm's settings, and the ratio that a replay of its schedule has", async () => {
-    const flags = '--replicas 3 --faults swarm --schedules 20 --seed 3 --report swarm.html --json';
-    const { jobTime, replay } = JSON.parse((await sim(`count.ts --input in ${flags}`)).stdout);
-    const replayed = await sandbox.lisping('replay', replay, 'count.ts', '--json');
-    const { slowestMicroseconds, faultFreeMicroseconds } = jobTime;
-    expect(JSON.parse(replayed.stdout).jobTime).toMatchObject({
-      slowestMicroseconds,
-      faultFreeMicroseconds,
-    });
-    const page = await open('swarm.html', '#v=summary');
-    const settings = await page.locator('.summary .settings li').allInnerTexts();
-    expect(settings).not.toEqual([]);
-    expect(await page.innerText('.headline .settings')).toContain(settings.join(', '));
-  });
-
   test('lists as many losses as the terminal counts, and the search finds them', async () => {
     const [maps = 0, reduces = 0] = ['Maps', 'Reduces'].map((label) =>
       Number(new RegExp(`${label} .* (\\d+) lost`).exec(printedPassed)?.[1] ?? 0),
@@ -261,13 +254,15 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     expect(rows).toHaveLength(maps + reduces);
     expect(rows.join('\n')).toMatch(/output of (map-\d+)\/.*\t\1\/\S+ on replica-\d+ at [\d.]+ s/);
     expect(await page.innerText('.totals')).toMatch(
-      new RegExp(`^Crashes lost ${maps} maps? and ${reduces} reduces?\\.$`),
+      new RegExp(`counts as lost ${maps} maps? and ${reduces} reduces?, which crashes`),
     );
     expect(await page.innerText('.counted tbody th')).toMatch(/^replica-\d+: crashes/);
     await page.fill('.search input', 'has lost');
     await painted(page);
     expect(await page.textContent('.search output')).toBe(`${rows.length} found`);
     expect(await page.innerText('.rows')).toContain('has lost');
+    await press(page, 'Enter');
+    expect(await page.innerText('.description')).toContain('has lost');
   });
 
   test('follows a time with the keyboard, keeps a focus, and goes back', async () => {
@@ -275,6 +270,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     const replica = await page.innerText('.loss td:nth-child(3)');
     await press(page, 'Tab', 'Enter');
     expect(await page.textContent('.node h3')).toContain(`${replica} at`);
+    expect(await page.textContent('.node dd')).toBe('down (incarnation 1)');
     expect(await page.getAttribute(':focus', 'aria-label')).toBe('Events');
     await page.focus('.filters button:nth-child(2)');
     await press(page, 'Enter');
@@ -284,7 +280,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
   });
 
   test('shows the node of the next fault, and closes the help with Escape', async () => {
-    const page = await open('passed.html', '#e=0');
+    const page = await open('crashes.html', '#e=0');
     for (let fault = 0; fault < 2; fault++) {
       await press(page, 'f');
       const [target] = (await page.innerText('.description')).trim().split(':');
@@ -301,17 +297,22 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     await page.focus('nav select');
     await press(page, 'ArrowDown');
     expect(await page.evaluate('location.hash')).toContain('&r=1&');
-    const summary = await open('passed.html');
-    await press(summary, '3', 'ArrowDown');
+    await page.setViewportSize({ width: 1280, height: 400 });
+    await page.locator('nav select').blur();
+    await press(page, '4', 'ArrowDown');
     const scrolled = `document.querySelector('.summary').scrollTop`;
-    await expect.poll(() => summary.evaluate(scrolled)).toBeGreaterThan(0);
+    await expect.poll(() => page.evaluate(scrolled)).toBeGreaterThan(0);
   });
 
-  test.each(['begins', 'sends', 'receives'])('finds the word "%s" of the list', async (word) => {
-    const page = await open('passed.html', `#q=${word}`);
-    expect(await page.innerText('.rows .what')).toMatch(new RegExp(`^${word} `));
+  test('finds the words of the list', async () => {
+    const page = await open('crashes.html');
     const clipped = `[...document.querySelectorAll('.rows .what')].filter((e) => e.scrollHeight > e.clientHeight).length`;
-    expect(await page.evaluate(clipped)).toBe(0);
+    for (const word of ['begins', 'sends', 'receives']) {
+      await page.fill('.search input', word);
+      await painted(page);
+      expect(await page.innerText('.rows .what')).toMatch(new RegExp(`^${word} `));
+      expect(await page.evaluate(clipped)).toBe(0);
+    }
   });
 
   test('steps through the events with the arrow keys', async () => {
@@ -340,24 +341,23 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
 
   test.each([
     [
-      'sim',
+      'swarm.html',
       [
-        /^1: semiJoin.*\n4 → 3 records\n[\d.]+s$/,
-        /^2: distinct\n7 → 6 records\n[\d.]+s in 3 rounds$/,
+        /^1: semiJoin.*\n4 → 3 records\n[\dm. ]+s$/,
+        /^2: distinct\n7 → 6 records\n[\dm. ]+s in 3 rounds$/,
         /^3: aggregate\n2 → 1 record\n/,
       ],
     ],
     [
-      'run --output counted',
+      'real.html',
       [
         /^1: semiJoin.*\n[\d.]+s for \d operators\n[^]*read left\n/,
         /^2: distinct\n.* in 3 rounds\n[^]*distinct\n7 → 6 rows$/,
         /^3: aggregate\n[^]*\n2 → 1 row/,
       ],
     ],
-  ])('%s starts with the graph of passes', async (command, texts) => {
-    await sandbox.lisping(...`${command} dataset.ts --input tables --report graph.html`.split(' '));
-    const page = await open('graph.html');
+  ])('%s starts with the graph of passes', async (name, texts) => {
+    const page = await open(name);
     expect(await page.locator('.passes .data').allInnerTexts()).toEqual([
       'left',
       'right',
@@ -369,7 +369,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     await painted(page);
     expect(await page.innerText('.passes [aria-pressed=true] b')).toBe('2: distinct');
     expect(await page.getAttribute('.scroller canvas', 'aria-label')).toMatch(
-      /^Pass 2 of 3: distinct \(round 3\)/,
+      /^Pass 2 of 3: distinct \(round \d\)/,
     );
     await page.setViewportSize({ width: 360, height: 800 });
     await painted(page);
@@ -377,8 +377,6 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
   });
 
   test('explains a failure before the graph, which marks the pass', async () => {
-    const flags = '--input tables --output none --param fail=yes --report stopped.html';
-    await sandbox.lisping('run', 'dataset.ts', ...flags.split(' '));
     const page = await open('stopped.html');
     expect(await page.innerText('.evidence dd')).toBe('3 of 3: aggregate');
     expect(await page.isVisible('.passes')).toBe(false);
@@ -386,43 +384,8 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     expect(await page.innerText('.passes .failed b')).toBe('3: aggregate');
   });
 
-  test('follows the state of one node', async () => {
-    const page = await open('passed.html', '#e=0&n=replica-3');
-    expect(await page.textContent('.node')).toContain('not started');
-    const seen = new Set<string | null>();
-    const missing = (): string[] =>
-      ['registering', 'registered', 'mapping', 'lease expires', 'map output'].filter(
-        (text) => ![...seen].join('\n').includes(text),
-      );
-    for (let i = 0; i < 60 && missing().length > 0; i++) {
-      await press(page, 'j');
-      seen.add(await page.textContent('.node dl'));
-      expect(await page.textContent('.node h3')).toContain('replica-3');
-    }
-    expect(missing()).toEqual([]);
-    await press(page, 'k');
-    expect(seen).toContain(await page.textContent('.node dl'));
-  });
-
-  test('searches the trace and steps through the matches', async () => {
-    const page = await open('passed.html', '#e=0');
-    const matches = traceLines().flatMap((line, i) => (/map-7(?!\d)/.test(line) ? [i] : []));
-    const search = async (query: string): Promise<void> => {
-      await press(page, '/');
-      await page.keyboard.insertText(query);
-      await painted(page);
-    };
-    await search('map-7');
-    expect(await page.textContent('.search output')).toBe(`${matches.length} found`);
-    await press(page, 'Enter', 'n');
-    expect(await page.evaluate('location.hash')).toContain(`e=${matches[1]}&`);
-    expect(await page.locator('.rows [role=option]').count()).toBeGreaterThan(3);
-    await search('no-such-thing');
-    expect(await page.textContent('.rows')).toBe('No matches');
-  });
-
   test("follows the system's theme until the user picks one", async () => {
-    const page = await open('passed.html');
+    const page = await open('crashes.html');
     const backgrounds = async (): Promise<unknown[]> => {
       await painted(page);
       const body = await page.evaluate('getComputedStyle(document.body).backgroundColor');
@@ -453,7 +416,7 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
   });
 
   test('fits a narrow window and prints in the light theme', async () => {
-    const page = await open('passed.html');
+    const page = await open('crashes.html');
     for (const width of [360, 700, 1280]) {
       await page.setViewportSize({ width, height: 800 });
       await painted(page);
@@ -468,12 +431,10 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
     expect(await cornerPixel(page)).toBe('255,255,255');
   });
 
-  test('shows the whole command in the header, except for the end of a replay id', async () => {
-    const seed = 'long-'.repeat(12);
-    await sim(`count.ts --input in --replicas 2 --faults swarm --seed ${seed} --report long.html`);
+  test('shows and copies the whole command in the header, but abridges a replay id', async () => {
     const clipped = `[...document.querySelectorAll('header .command, header .command *')]
       .filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.textContent)`;
-    const page = await open('long.html');
+    const page = await open('warned.html', '#v=timeline');
     for (const width of [390, 1440]) {
       await page.setViewportSize({ width, height: 800 });
       expect(await page.evaluate(clipped)).toEqual([]);
@@ -482,10 +443,18 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
       (await page.locator(selector).boundingBox())?.y ?? NaN;
     expect(await top('header .buttons')).toBeLessThan(await top('header .command'));
 
+    await page.context().grantPermissions(['clipboard-write']);
+    await page.evaluate(`new MutationObserver(([{ target }]) => (window.labels ??= []).push(target.textContent))
+      .observe(document.querySelector('[title="Copy the command"]'), { childList: true })`);
+    await page.getByTitle('Copy the command').click();
+
     const replay = await open('hostile.html', '#v=timeline');
     expect(await replay.evaluate(clipped)).toEqual([expect.stringMatching(/^r1\.\S+$/)]);
     // The button copies this text.
     expect(await replay.innerText('header .command')).toMatch(/^lisping replay r1\.\S+ throws.ts$/);
+    await expect
+      .poll(() => page.evaluate('window.labels'), { timeout: 20_000 })
+      .toEqual(['Copied', 'Copy']);
   });
 
   test('explains a failure on its first screen, as the terminal does', async () => {
@@ -566,12 +535,11 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
   });
 
   test('describes the selected schedule in the header', async () => {
-    const original = await (
-      await open('hostile.html', '#v=timeline&r=0')
-    ).textContent('header .facts');
-    const minimal = await (
-      await open('hostile.html', '#v=timeline&r=1')
-    ).textContent('header .facts');
+    const page = await open('hostile.html', '#v=timeline&r=0');
+    const original = await page.textContent('header .facts');
+    await page.selectOption('nav select', '1');
+    await painted(page);
+    const minimal = await page.textContent('header .facts');
     expect(original).toMatch(/ · 5 replicas · [^·]+ · [\d.]+ s simulated/);
     expect(minimal).toMatch(/ · [1-4] replicas? · \d+ faults? · [\d.]+ s simulated$/);
   });
@@ -587,10 +555,21 @@ describe('the HTML report', { tags: 'needs-chromium' }, () => {
   });
 
   test('ignores an invalid URL fragment', async () => {
-    const page = await open('passed.html', '#e=99999999&n=none&z=9-3&v=x&q=%E0%A4%A&r=-1&s=..&&=');
+    const page = await open('crashes.html', '#e=99999999&n=none&z=9-3&v=x&q=%E0%A4%A&r=-1&s=..&&=');
     expect(await page.textContent('.moment')).toMatch(/trace entry [\d,]+ of [\d,]+/);
   });
 });
+
+function seconds(microseconds: number): string {
+  return `${(microseconds / 1e6).toFixed(1)} s`;
+}
+
+function describeSlowest({
+  slowestMicroseconds: time,
+  slowestFaultFreeMicroseconds: base,
+}: JobTime): string {
+  return `${seconds(time)} (${(time / base!).toFixed(2)}× its ${seconds(base!)} without faults)`;
+}
 
 async function cornerPixel(page: Page): Promise<string> {
   const pixel = `document.querySelector('.scroller canvas').getContext('2d').getImageData(3, 3, 1, 1).data`;

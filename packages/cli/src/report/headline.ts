@@ -1,39 +1,43 @@
 // The sentence on which the report of a passed simulation opens: what the faults did and cost.
 import { formatCount, formatSeconds, plural } from '@lisping/core';
 import type { SimReply } from '@lisping/sim/engine';
+import { describeFaultCost, type EncodedRun } from '@lisping/sim/report';
 
-type Figures = Pick<
-  SimReply,
-  'schedules' | 'faults' | 'endedAttempts' | 'cancelled' | 'failedJobs' | 'jobTime'
->;
+type Figures = Pick<SimReply, 'schedules' | 'faults' | 'cancelled' | 'failedJobs' | 'jobTime'>;
 
 /**
- * Returns a sentence such as `5 crashes ended 8 running attempts, and the job took 37.0 s, or 1.48×
- * its 25.0 s without faults.`
+ * Returns a sentence such as `5 crashes cost 8 attempts, and the job took 37.0 s, or 1.48× its
+ * 25.0 s without faults.` Lost work is known only for `runs`, which the page draws. If they are
+ * only some of the schedules or rounds, it gets a sentence of its own.
  */
-export function simHeadline(figures: Figures): string {
+export function simHeadline(
+  figures: Figures,
+  runs: readonly Pick<EncodedRun, 'faults' | 'losses'>[],
+): string {
   const { schedules, faults } = figures;
   const count = Object.values(faults).reduce((a, b) => a + b, 0);
   const scope = schedules === 1 ? '' : ` in ${plural(schedules, 'schedule')}`;
   if (count === 0) return `No fault was injected${scope}, and the job ${describeEnd(figures)}.`;
 
-  const { endedAttempts, jobTime } = figures;
-  const areCrashes = faults['crash'] === count;
-  const injected = areCrashes ? plural(count, 'crash', 'crashes') : plural(count, 'fault');
-  let effect = `${scope} ended ${plural(endedAttempts, 'running attempt')}`;
-  // A fault such as a partition costs time, and has attempts killed, although it ends none itself.
-  if (endedAttempts === 0 && areCrashes) effect = `${scope} ended no running attempt`;
-  else if (endedAttempts === 0) effect = ` ${count === 1 ? 'was' : 'were'} injected${scope}`;
-  const statement = `${injected}${effect}, and the job ${describeEnd(figures)}`;
-  if (jobTime === null) return `${statement}.`;
+  const end = `and the job ${describeEnd(figures)}${describeSlowdown(figures)}`;
+  const cost = describeFaultCost(runs);
+  const isAllDrawn = schedules === 1 && runs.flatMap((run) => run.faults).length === count;
+  if (isAllDrawn) return `${cost}, ${end}.`;
+  const injected = plural(count, 'fault was', 'faults were');
+  return `${injected} injected${scope}, ${end}. In the Timeline, ${cost}.`;
+}
+
+/** Returns the words that compare the job's time with its time without faults, if it has one. */
+function describeSlowdown({ schedules, jobTime }: Figures): string {
+  if (jobTime === null) return '';
   const { meanMicroseconds, slowestMicroseconds, faultFreeMicroseconds, baseline } = jobTime;
-  if (faultFreeMicroseconds === null) return `${statement}.`;
+  if (faultFreeMicroseconds === null) return '';
   const compare = (microseconds: number): string =>
     `or ${(microseconds / faultFreeMicroseconds).toFixed(2)}× its ${formatSeconds(faultFreeMicroseconds, 1)}`;
-  if (baseline === 'mean') return `${statement}, ${compare(meanMicroseconds)} without faults.`;
+  if (baseline === 'mean') return `, ${compare(meanMicroseconds)} without faults`;
   const slowest =
     schedules === 1 ? '' : `. The slowest took ${formatSeconds(slowestMicroseconds, 1)}`;
-  return `${statement}${slowest}, ${compare(slowestMicroseconds)} with the same settings and no faults.`;
+  return `${slowest}, ${compare(slowestMicroseconds)} with the same settings and no faults`;
 }
 
 /** Returns the words after `the job`, such as `took 37.0 s on average`. */

@@ -1,5 +1,5 @@
 // Lays out a failure or a warning for the HTML report, from the data that the terminal prints.
-import { formatCount, type InputBytes, type Warning } from '@lisping/core';
+import { formatCount, quoteRecord, type InputBytes, type Warning } from '@lisping/core';
 import type { LabeledText, ReportedProblem } from '@lisping/sim/report';
 import {
   describeAmount,
@@ -15,7 +15,8 @@ import { escapeControls, escapeLine, escapeRecord } from '../render/terminal/esc
 /** The characters that fit in a row of the page, for a record and for one of two outputs. */
 const RECORD_WIDTH = 70;
 const OUTPUT_WIDTH = 44;
-const RECORD_ROWS = 2;
+/** A record is shown whole, unless it would fill a screen. Its cell scrolls after a few rows. */
+const RECORD_ROWS = 60;
 const LF = 0x0a;
 
 /** `inputs` are the files in which to look up the line numbers of records. */
@@ -23,10 +24,15 @@ export function reportedProblem(failure: Failure, inputs: readonly InputBytes[])
   const { code, message, hint = '', outputs = [] } = failure;
   const { location, record, input } = evidenceOf(failure);
   const facts: LabeledText[] = location === undefined ? [] : [['At', location]];
+  if (record?.[0] === 'Record' && failure.record !== undefined) {
+    const { input: file, offset, text } = failure.record;
+    const position = positionOf({ file, offset, text }, true, inputs);
+    facts.push(['Record', `${escapeLine(position)}: ${quoteRecord(text)}`]);
+  } else if (record !== undefined) facts.push(record);
   return {
     code,
     message: escapeControls(message),
-    facts: record === undefined ? facts : [...facts, record],
+    facts,
     input: input === undefined ? undefined : reportedInput(input, inputs),
     outputs: outputs.length === 0 ? undefined : reportedOutputs(outputs),
     hint,
@@ -44,7 +50,7 @@ function reportedInput(
   const shown = shownRecords(input);
   const texts = shown.map(({ text }) => text);
   const records = shown.map((record) => ({
-    position: escapeLine(positionOf(record, input, inputs)),
+    position: escapeLine(positionOf(record, input.showsOffset ?? false, inputs)),
     text: describeRecord(record.text, texts),
   }));
   return { amount: describeAmount(input), records, omitted: input.count - records.length };
@@ -75,7 +81,7 @@ function reportedOutputs(outputs: NonNullable<Failure['outputs']>): ReportedProb
 /** Returns `file:line`. A record without an offset is placed at the first line with its text. */
 function positionOf(
   { file, offset, text }: FailingInput['records'][number],
-  { showsOffset = false }: FailingInput,
+  showsOffset: boolean,
   inputs: readonly InputBytes[],
 ): string {
   const bytes = inputs.find(({ path }) => path === file)?.bytes;

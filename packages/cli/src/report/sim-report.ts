@@ -40,7 +40,7 @@ export function simulationReport(
     facts,
     failure:
       verdict === 'passed' ? null : { ...reportedFailure(reply, invocation, inputs), commands },
-    headline: verdict === 'passed' ? simHeadline(reply) : undefined,
+    headline: verdict === 'passed' ? simHeadline(reply, runs) : undefined,
     scheduleTimes,
     lost: { maps: reply.tasks.map.lost, reduces: reply.tasks.reduce.lost },
     warnings: [

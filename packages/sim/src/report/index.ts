@@ -5,6 +5,7 @@ export { encodeRealRun } from './write/encode-real-run.ts';
 export type { RealAttempt, RealEvent, RealRun } from './write/encode-real-run.ts';
 export { encodeRun, type ReportRun } from './write/encode-run.ts';
 export type { ClusterSnapshot, ClusterView, ErrorView, JobView } from './format/cluster.ts';
+export { describeFaultCost } from './format/fault-cost.ts';
 export type {
   EncodedRun,
   GraphNode,

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { tracedRun, type Traced } from './support/traced-run.ts';
 import { decodeRun, nodeName, shapeOf, textOf } from '../../src/report/viewer/model.ts';
 import { NodeStates } from '../../src/report/viewer/node-state.ts';
-import { search } from '../../src/report/viewer/search.ts';
+import { findTime, search } from '../../src/report/viewer/search.ts';
 import { spansOf } from '../../src/report/viewer/spans.ts';
 import { firstRun, firstView } from '../../src/report/viewer/view.ts';
 import { describeRecord } from '../../src/report/viewer/describe.ts';
@@ -100,7 +100,7 @@ test('names the job of every bar and record when several jobs run', () => {
     expect(committed).toHaveLength(map.total + reduce.total);
   }
   const both = decodeRun(encodeRun({ ...encoded, ...two, timeline: [] }));
-  const found = search(both, 'map-7 word-count-again').matches ?? [];
+  const found = search(both, 'map-7 word-count-again') ?? [];
   expect(describeRecord(both, found[0] ?? 0)).toMatch(/assign map-7\/1\.0 of word-count-again/);
   const primary = new NodeStates(both, 3 * second).after(both.nodes.indexOf('primary'), both.count);
   expect(primary.committedMaps.size).toBe(2 * map.total);
@@ -256,7 +256,7 @@ describe('search', () => {
         query
           .split(' ')
           .every((word) => new RegExp(`${word}${/\d$/.test(word) ? '(?!\\d)' : ''}`).test(text));
-      const found = [...(search(run, query).matches ?? [])];
+      const found = [...(search(run, query) ?? [])];
       const wanted = texts.flatMap((text, i) => (isThere(text) ? [i] : []));
       expect(found.length).toBeGreaterThan(0);
       expect(found).toEqual(wanted);
@@ -264,15 +264,15 @@ describe('search', () => {
   );
 
   test('jumps to a time', () => {
-    const { record, matches } = search(run, '12.5s');
-    expect(matches).toBeNull();
+    const record = findTime(run, '12.5s');
+    expect(search(run, '12.5s')).toBeNull();
     expect(run.at[record ?? 0]).toBeGreaterThanOrEqual(12_500_000);
     expect(run.at[(record ?? 0) - 1]).toBeLessThan(12_500_000);
   });
 
   test('handles a query without matches, and an empty query', () => {
-    expect(search(run, 'no-such-thing').matches).toHaveLength(0);
-    expect(search(run, '  ')).toEqual({ matches: null, record: null });
+    expect(search(run, 'no-such-thing')).toHaveLength(0);
+    expect(search(run, '  ')).toBeNull();
   });
 });
 

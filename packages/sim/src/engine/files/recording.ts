@@ -76,7 +76,7 @@ export class RunCollector {
       command: this.#command(replay),
       facts: factsOf(
         { seed, replicas, latency: this.#request.latency },
-        plural(faults.length, 'fault'),
+        describeInjected(result),
         passTime(result, events),
       ),
       settings: describeKnobs(knobs),
@@ -120,7 +120,7 @@ export class RunCollector {
       facts: [
         ...factsOf(
           reply.title,
-          describeFaultSource(this.#request, reply.title),
+          describeFaultSource(this.#request, reply),
           // The headline has the times of a job that has succeeded.
           reply.jobTime === null ? time : null,
         ),
@@ -201,11 +201,18 @@ function factsOf(
 }
 
 /** Says where the faults come from. A replay has no fault file, so it counts its faults. */
-function describeFaultSource(request: SimRequest, { faults, failRate }: SimHeader): string {
+function describeFaultSource(request: SimRequest, reply: SimReply): string {
+  const { faults, failRate } = reply.title;
   if (request.faults.kind === 'file') return `faults from ${request.faults.path}`;
   if (faults === 'swarm') return 'swarm';
-  if (faults !== null) return plural(faults, 'fault');
+  if (faults !== null) return describeInjected(reply);
   return failRate > 0 ? `fail rate ${failRate}` : 'no faults';
+}
+
+/** Counts the faults that have acted, as the headline does. A schedule may list more. */
+function describeInjected({ faults }: Pick<SimulationResult, 'faults'>): string {
+  const count = Object.values(faults).reduce((sum, each) => sum + each, 0);
+  return plural(count, 'fault');
 }
 
 /** Returns the data for the plot of job times. A single schedule has no plot. */

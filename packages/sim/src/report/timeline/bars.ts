@@ -20,6 +20,7 @@ export interface Bar {
   readonly id: ReportedAttempt;
   /** The lowest slot that was free at the start, counted from 0. */
   readonly slot: number;
+  /** When the attempt got its slot. Its assignment may have arrived earlier. */
   readonly start: Microseconds;
   /** When a reduce finished its shuffle. It is `null` for a map or an unfinished shuffle. */
   readonly shuffled: Microseconds | null;
@@ -31,65 +32,66 @@ export interface Bar {
 export function taskBars(events: readonly TraceEvent[]): Bar[] {
   const reader = new BarReader();
   for (const event of events) reader.read(event);
-  return withSlots(reader.finished().map(({ worked: _, ...bar }) => bar));
+  return withSlots(reader.finished());
 }
 
-interface OpenBar {
-  readonly node: string;
-  readonly attempt: string;
-  readonly id: ReportedAttempt;
-  start: Microseconds;
+interface OpenBar extends Pick<Bar, 'node' | 'attempt' | 'id' | 'start'> {
   shuffled: Microseconds | null;
-  /** Whether the attempt started any work. A rejected assignment leaves no bar. */
-  worked: boolean;
   end: Microseconds;
   outcome: Outcome;
 }
 
 class BarReader {
-  readonly #open = new Map<string, Map<string, OpenBar>>();
-  readonly #closed: OpenBar[] = [];
-  /**
-   * The bar that the latest `abandon` effect has closed as `killed`. A replica also uses that
-   * effect to delete the directory of a finished attempt, so a report at the same instant overrides
-   * the outcome.
-   */
-  #dropped: OpenBar | null = null;
+  /** By node: the assignments that wait for a slot, or that the replica has rejected. */
+  readonly #waiting = new Map<string, Map<string, ReportedAttempt>>();
+  /** By attempt, in the order in which they started. */
+  readonly #bars = new Map<string, OpenBar>();
+  readonly #running = new Set<OpenBar>();
   readonly #committed = new Set<string>();
   readonly #accepted = new Set<string>();
   #now: Microseconds = 0;
 
   read(event: TraceEvent): void {
-    this.#now = event.at;
+    const { at, node } = event;
+    this.#now = at;
     switch (event.event) {
       case 'delivered':
-        if (event.id !== undefined) this.#begin(event.node, event.subject, event.id);
+        if (event.id === undefined || this.#bars.has(event.subject)) return;
+        this.#waiting.getOrInsertComputed(node, () => new Map()).set(event.subject, event.id);
         return;
-      case 'began':
-        return this.#work(event.node, event.subject, event.effect);
+      case 'began': {
+        const bar = this.#bars.get(event.subject) ?? this.#start(node, event.subject);
+        if (bar !== undefined && event.effect === 'run-reduce') bar.shuffled = at;
+        return;
+      }
+      case 'completed':
+        if (event.result === 'mapped') this.#end(event.subject, 'superseded');
+        return;
       case 'sent':
-        if (event.message === 'location-request') this.#beginShuffle(event.node);
-        if (event.message === 'report')
-          this.#report(event.node, event.subject, outcomeOf(event.detail));
+        if (event.starts !== undefined) this.#startReduce(node, event.starts);
+        if (event.message === 'report') {
+          // A replica that is not registered reports long after the attempt has freed its slot.
+          const bar = this.#bars.get(event.subject);
+          if (bar !== undefined) bar.outcome = outcomeOf(event.detail);
+        }
         if (event.message === 'report-ack' && event.detail === 'accepted') {
           this.#accepted.add(event.subject);
         }
         return;
       case 'dropped':
-        if (event.effect !== 'abandon') return;
-        this.#dropped = this.#close(event.node, event.subject, 'killed');
+        // A replica also abandons the directory of a finished attempt. Its report then says so.
+        if (event.effect === 'abandon') this.#end(event.subject, 'killed');
+        this.#waiting.get(node)?.delete(event.subject);
         return;
       case 'stopped':
-        for (const attempt of this.#open.get(event.node)?.keys() ?? []) {
-          this.#close(event.node, attempt, 'lost');
-        }
+        for (const bar of this.#running) if (bar.node === node) this.#end(bar.attempt, 'lost');
+        this.#waiting.delete(node);
         return;
       case 'journal':
         for (const { kind, subject } of event.entries) {
           if (kind === 'map-committed' || kind === 'part-committed') this.#committed.add(subject);
         }
         return;
-      case 'completed':
       case 'end':
       case 'epoch':
       case 'executed':
@@ -111,64 +113,49 @@ class BarReader {
   }
 
   finished(): OpenBar[] {
-    for (const [node, attempts] of this.#open) {
-      for (const attempt of attempts.keys()) this.#close(node, attempt, 'running');
-    }
-    for (const bar of this.#closed) {
-      if (bar.outcome !== 'superseded') continue;
+    for (const { attempt } of this.#running) this.#end(attempt, 'running');
+    for (const bar of this.#bars.values()) {
       if (this.#committed.has(bar.attempt)) bar.outcome = 'committed';
-      else if (this.#accepted.has(bar.attempt)) bar.outcome = 'duplicate';
+      else if (this.#accepted.has(bar.attempt) && bar.outcome === 'superseded') {
+        bar.outcome = 'duplicate';
+      }
     }
-    return this.#closed.sort((a, b) => a.start - b.start);
+    return [...this.#bars.values()];
   }
 
-  #begin(node: string, attempt: string, id: ReportedAttempt): void {
-    const here = this.#open.getOrInsertComputed(node, () => new Map<string, OpenBar>());
-    if (here.has(attempt)) return;
-    const now = this.#now;
-    here.set(attempt, {
+  #start(node: string, attempt: string): OpenBar | undefined {
+    const id = this.#waiting.get(node)?.get(attempt);
+    if (id === undefined) return undefined;
+    this.#waiting.get(node)?.delete(attempt);
+    const at = this.#now;
+    const bar: OpenBar = {
       node,
       attempt,
       id,
-      start: now,
+      start: at,
       shuffled: null,
-      worked: false,
-      end: now,
+      end: at,
       outcome: 'running',
-    });
+    };
+    this.#bars.set(attempt, bar);
+    this.#running.add(bar);
+    return bar;
   }
 
-  #work(node: string, attempt: string, effect: string): void {
-    const bar = this.#open.get(node)?.get(attempt);
-    if (bar === undefined) return;
-    if (effect === 'run-map') bar.start = this.#now;
-    if (effect === 'run-reduce') bar.shuffled = this.#now;
-    bar.worked = true;
+  /** Starts the latest assignment of a reduce. The replica has rejected any earlier one. */
+  #startReduce(node: string, { job, partition }: { job: string; partition: number }): void {
+    const [attempt] =
+      [...(this.#waiting.get(node) ?? [])].findLast(
+        ([, id]) => id.kind === 'reduce' && id.task === partition && (id.job ?? job) === job,
+      ) ?? [];
+    if (attempt !== undefined) this.#start(node, attempt);
   }
 
-  /** A replica that accepts a reduce asks at once for the locations of the map outputs. */
-  #beginShuffle(node: string): void {
-    for (const bar of this.#open.get(node)?.values() ?? []) {
-      if (bar.id.kind === 'reduce' && bar.start === this.#now) bar.worked = true;
-    }
-  }
-
-  #report(node: string, attempt: string, outcome: Outcome): void {
-    const dropped = this.#dropped;
-    if (dropped?.node === node && dropped.attempt === attempt && dropped.end === this.#now) {
-      dropped.outcome = outcome;
-    } else this.#close(node, attempt, outcome);
-  }
-
-  #close(node: string, attempt: string, outcome: Outcome): OpenBar | null {
-    const bar = this.#open.get(node)?.get(attempt);
-    if (bar === undefined) return null;
-    this.#open.get(node)?.delete(attempt);
-    if (!bar.worked) return null;
+  #end(attempt: string, outcome: Outcome): void {
+    const bar = this.#bars.get(attempt);
+    if (bar === undefined || !this.#running.delete(bar)) return;
     bar.end = this.#now;
     bar.outcome = outcome;
-    this.#closed.push(bar);
-    return bar;
   }
 }
 

@@ -2,7 +2,8 @@
 //
 // For example, a partition cuts a replica off from the primary. The replica's lease expires, so it
 // aborts its attempts, and the primary runs them elsewhere. A fault is blamed only if the trace
-// shows such a consequence, and the fault is of a kind and in a place that can have it.
+// shows such a consequence, the fault is of a kind and in a place that can have it, and it had not
+// ended before the attempt began.
 import type { Microseconds } from '@lisping/core/protocol';
 import type { FaultKind, TraceEvent } from '@lisping/sim';
 import type { Bar } from './bars.ts';
@@ -28,6 +29,8 @@ const PRIMARY_OUTAGES: readonly FaultKind[] = [
   'journal-slow',
   'successor',
 ];
+/** The faults of a node that make its attempts stragglers. */
+const SLOWDOWNS: readonly FaultKind[] = ['slow', 'disk-slow', 'pause'];
 const PRIMARIES = ['primary', 'successor'];
 /** How long after a fault a timeout can still fire because of it. It exceeds every lease. */
 const AFTERMATH: Microseconds = 15_000_000;
@@ -80,34 +83,32 @@ export class CauseFinder {
     }
   }
 
-  /** Explains an attempt whose result was not used. `winner` has finished the task before it. */
-  explainAttempt(bar: Bar, winner: Bar | undefined): Cause {
+  /** Explains an attempt whose result was not used. `isBeaten` if another finished first. */
+  explainAttempt(bar: Bar, isBeaten: boolean): Cause {
     const { node, start, end, outcome, id } = bar;
     const during = this.#spansBetween(start, end);
     if (outcome === 'lost') {
       return { reason: 'Its replica crashed', span: onNode(during, CRASHES, node) };
     }
-    if (outcome === 'failed') {
-      const tasks = ['*', `${id.kind}-${id.task}`];
-      const spans = during.filter(({ fault }) => 'task' in fault && tasks.includes(fault.task));
-      return { reason: 'It failed', span: onNode(spans, ['task'], node) };
-    }
+    const tasks = ['*', `${id.kind}-${id.task}`];
+    const ofTask = during.filter(({ fault }) => 'task' in fault && tasks.includes(fault.task));
+    const taskFault = onNode(ofTask, ['task'], node);
+    if (outcome === 'failed') return { reason: 'It failed', span: taskFault };
     const abortReason = this.#abortReasons.get(bar.attempt);
     if (abortReason === 'output-deleted') {
       const span = onNode(this.#spansBetween(0, end), ['output-deleted'], 'store');
       return { reason: 'The output directory was gone', span };
     }
     if (abortReason === 'lease-expired')
-      return { reason: 'Its lease expired', span: this.#findIsolation(node, end) };
+      return { reason: 'Its lease expired', span: this.#findIsolation(bar, end) };
     if (abortReason !== undefined) return explainAbort(abortReason, during, node);
-    const declared = this.#explainDeclaredLost(node, start, end);
+    const declared = this.#explainDeclaredLost(bar, start, end);
     if (declared !== undefined) return declared;
     const unheard = outcome === 'superseded' ? this.#findLostReport(bar) : undefined;
     if (unheard !== undefined)
       return { reason: 'It finished, but its report did not arrive in time', span: unheard };
-    if (winner !== undefined) {
-      return { reason: `Speculation: ${winner.attempt} finished first`, span: undefined };
-    }
+    if (isBeaten)
+      return { reason: 'Speculation', span: onNode(during, SLOWDOWNS, node) ?? taskFault };
     const ending = this.#jobOutcomes.findLast(({ at }) => at >= start && at <= end)?.outcome;
     if (ending === 'cancelling') {
       const span = onNode(this.#spansBetween(0, end), ['cancel'], 'client');
@@ -127,29 +128,29 @@ export class CauseFinder {
   }
 
   /** Explains why the primary ran a map again at `until`, although its output still existed. */
-  explainOutput({ node, end }: Bar, until: Microseconds): Cause {
+  explainOutput(bar: Bar, until: Microseconds): Cause {
+    const { node, end } = bar;
     const crash = onNode(this.#spansBetween(end, until), CRASHES, node);
     if (crash !== undefined) return { reason: 'Its replica was down', span: crash };
-    const declared = this.#explainDeclaredLost(node, end, until);
+    const declared = this.#explainDeclaredLost(bar, end, until);
     if (declared !== undefined) return declared;
     const fetch = lastIncident(this.#failedFetches, node, end, until);
     if (fetch !== undefined)
       return { reason: 'Fetches of it failed', span: this.#findFetchFault(fetch, end) };
     // A new primary knows only the outputs of the replicas that register in time.
-    return { reason: 'The primary lost track of it', span: this.#findIsolation(node, until) };
+    return { reason: 'The primary lost track of it', span: this.#findIsolation(bar, until) };
   }
 
   /** Returns the fault that has kept the report of a finished attempt from the primary. */
   #findLostReport({ node, attempt, end }: Bar): FaultSpan | undefined {
-    const spans = this.#spansBetween(end, this.#reportedAt.get(attempt) ?? end);
-    return findIsolation(spans, node);
+    return findIsolation(this.#spansBetween(end, this.#reportedAt.get(attempt) ?? end), node);
   }
 
   /** Returns the fault because of which a replica or the primary has timed out at the time `at`. */
-  #findIsolation(node: string, at: Microseconds): FaultSpan | undefined {
+  #findIsolation({ node, start }: Bar, at: Microseconds): FaultSpan | undefined {
     return (
       findIsolation(this.#spansBetween(at, at), node) ??
-      findIsolation(this.#spansBetween(at - AFTERMATH, at), node)
+      findIsolation(this.#spansBetween(Math.max(start, at - AFTERMATH), at), node)
     );
   }
 
@@ -167,10 +168,10 @@ export class CauseFinder {
     );
   }
 
-  #explainDeclaredLost(node: string, from: Microseconds, to: Microseconds): Cause | undefined {
-    const incident = lastIncident(this.#declaredLost, node, from, to);
+  #explainDeclaredLost(bar: Bar, from: Microseconds, to: Microseconds): Cause | undefined {
+    const incident = lastIncident(this.#declaredLost, bar.node, from, to);
     if (incident === undefined) return undefined;
-    const span = this.#findIsolation(node, incident.at);
+    const span = this.#findIsolation(bar, incident.at);
     return { reason: 'The primary declared its replica lost', span };
   }
 

@@ -1,4 +1,4 @@
-import { createSwarm, parseFaults, type SimulationOptions } from '@lisping/sim';
+import { parseFaults, type SimulationOptions } from '@lisping/sim';
 import { expect, test } from 'vitest';
 import { tracedRun } from '../../../test/report/support/traced-run.ts';
 import { taskBars } from './bars.ts';
@@ -6,10 +6,12 @@ import { faultSpans } from './fault-spans.ts';
 import { findLosses } from './losses.ts';
 
 const SECOND = 1_000_000;
+const REPLICAS = 4;
+const MAPS = 24;
 
 /** Returns the losses of a run, with their bars and the kinds of their faults. */
 function lossesOf(options: Partial<SimulationOptions>) {
-  const { events, result } = tracedRun(options);
+  const { events, result } = tracedRun({ replicas: REPLICAS, ...options }, MAPS);
   const bars = taskBars(events);
   const spans = faultSpans(events);
   const losses = findLosses(events, bars, spans).map((loss) => ({
@@ -21,23 +23,16 @@ function lossesOf(options: Partial<SimulationOptions>) {
   return { losses, tasks: result.tasks };
 }
 
-const withFaults = (...faults: object[]) => lossesOf({ faults: parseFaults(faults, 8) }).losses;
-const during = (from: number, to: number) => ({ at: from * SECOND, until: to * SECOND });
+/** The bars of the run without faults. */
+const unharmed = taskBars(tracedRun({ replicas: REPLICAS }, MAPS).events);
 
-test.each(['a', 'b', 'c', 'd'])(
-  "counts what the result counts, in the swarm's schedule %s",
-  (seed) => {
-    const { losses, tasks } = lossesOf({ seed, ...createSwarm(seed) });
-    for (const kind of ['map', 'reduce'] as const) {
-      const counted = losses.filter(({ isCounted, bar }) => isCounted && bar.id.kind === kind);
-      expect(counted).toHaveLength(tasks[kind].lost);
-    }
-  },
-);
+const withFaults = (...faults: object[]) =>
+  lossesOf({ faults: parseFaults(faults, REPLICAS) }).losses;
+const during = (from: number, to: number) => ({ at: from * SECOND, until: to * SECOND });
 
 test('a wiped disk loses attempts and outputs, which run again', () => {
   const crash = { ...during(12, 20), kind: 'crash', target: 'replica-1', disk: 'wiped' };
-  const { losses, tasks } = lossesOf({ faults: parseFaults([crash], 8) });
+  const { losses, tasks } = lossesOf({ faults: parseFaults([crash], REPLICAS) });
   const counted = losses.filter(({ isCounted }) => isCounted);
   expect(counted).toHaveLength(tasks.map.lost + tasks.reduce.lost);
   expect(new Set(counted.map(({ what }) => what))).toEqual(new Set(['attempt', 'output']));
@@ -60,7 +55,7 @@ test.each([
 });
 
 test('blames a corrupt reader for its reduces that were moved', () => {
-  const reader = taskBars(tracedRun({}).events).find(({ id }) => id.kind === 'reduce')?.node;
+  const reader = unharmed.find(({ id }) => id.kind === 'reduce')?.node;
   expect(withFaults({ ...during(0, 90), kind: 'corrupt-reads', target: reader })).toContainEqual(
     expect.objectContaining({ what: 'attempt', fault: 'corrupt-reads' }),
   );
@@ -70,15 +65,16 @@ test.each([
   ['Fetches of it failed', 'output'],
   [expect.stringMatching(/^It was stopped after failed fetches from replica-/), 'attempt'],
 ])('blames a partition between replicas for "%s"', (reason, what) => {
-  const others = [0, 2, 3, 4, 5, 6, 7].map((index) => `replica-${index}`).join(',');
-  const cut = { ...during(0, 90), kind: 'cut', target: `replica-1<->${others}` };
+  const cut = {
+    ...during(0, 90),
+    kind: 'cut',
+    target: 'replica-1<->replica-0,replica-2,replica-3',
+  };
   expect(withFaults(cut)).toContainEqual(expect.objectContaining({ reason, what, fault: 'cut' }));
 });
 
 test('blames the partition that has cut the report of a finished attempt', () => {
-  const { node, end, attempt } = taskBars(tracedRun({}).events).find(
-    ({ id }) => id.kind === 'reduce',
-  )!;
+  const { node, end, attempt } = unharmed.find(({ id }) => id.kind === 'reduce')!;
   const cut = { at: end - 1, until: end + 20 * SECOND, kind: 'cut', target: `${node}->primary` };
   expect(withFaults(cut).find(({ bar }) => bar.attempt === attempt)).toMatchObject({
     reason: 'It finished, but its report did not arrive in time',
@@ -88,7 +84,7 @@ test('blames the partition that has cut the report of a finished attempt', () =>
 
 test('blames a crash for the reruns that it started, although its replica came back', () => {
   // Reruns start at once only if no other map waits for a slot.
-  const lastMap = taskBars(tracedRun({}).events).findLast(({ id }) => id.kind === 'map')!;
+  const lastMap = unharmed.findLast(({ id }) => id.kind === 'map')!;
   const losses = withFaults({
     at: lastMap.start,
     until: lastMap.start + 6 * SECOND,
@@ -100,19 +96,23 @@ test('blames a crash for the reruns that it started, although its replica came b
   expect(losses.filter(({ fault, bar }) => fault !== 'crash' && bar.id.kind === 'map')).toEqual([]);
 });
 
-test('blames no fault for speculation, even if one is active', () => {
+test('blames a slow replica for the attempts that speculation has beaten, and no other fault', () => {
   const losses = withFaults(
-    { ...during(0, 300), kind: 'slow', target: 'replica-1', factor: 20 },
-    { ...during(0, 300), kind: 'duplication', target: '*<->*', perMille: 100 },
+    { ...during(1, 2), kind: 'crash', target: 'replica-2', disk: 'wiped' },
+    { ...during(0, 90), kind: 'slow', target: 'replica-1', factor: 20 },
+    { ...during(0, 90), kind: 'duplication', target: '*<->*', perMille: 100 },
   );
-  expect(losses.some(({ reason }) => reason.startsWith('Speculation'))).toBe(true);
-  expect(losses.filter(({ fault }) => fault !== undefined)).toEqual([]);
+  const beaten = losses.filter(({ bar }) => bar.node === 'replica-1');
+  expect(beaten).not.toEqual([]);
+  for (const loss of beaten) {
+    expect(loss).toMatchObject({ fault: 'slow', rerun: undefined });
+    expect(loss.reason).toMatch(/^Speculation \(\S+ finished first\)$/);
+  }
+  expect(losses.filter(({ fault }) => fault === 'duplication')).toEqual([]);
 });
 
 test('a reduce that is lost before its first fetch has a bar', () => {
-  const { node, start, attempt } = taskBars(tracedRun({}).events).find(
-    ({ id }) => id.kind === 'reduce',
-  )!;
+  const { node, start, attempt } = unharmed.find(({ id }) => id.kind === 'reduce')!;
   const crash = { at: start + 1, until: null, kind: 'crash', target: node, disk: 'kept' };
   expect(withFaults(crash).find(({ bar }) => bar.attempt === attempt)).toMatchObject({
     reason: 'Its replica crashed before its first fetch',

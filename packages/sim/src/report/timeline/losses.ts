@@ -32,20 +32,23 @@ export function findLosses(
     .filter((bar) => !explained.has(bar))
     .flatMap((bar) => findUnused(bar, tasks, causes) ?? []);
   const indexes = new Map(bars.map((bar, index) => [bar, index]));
-  // The fault that has made each rerun necessary. It also explains the loss of that rerun, and of a
-  // reduce that the rerun preempts.
+  // The fault that has made each rerun necessary. While it lasts, it also explains why that rerun
+  // is not used, and the loss of a reduce that the rerun preempts.
   const startedBy = new Map<Bar, FaultSpan>();
   return [...destroyed, ...others]
     .sort((a, b) => a.at - b.at)
-    .map(({ bar, span: ownSpan, ...loss }) => {
-      const preemptingMap = tasks.findPreempting(bar);
-      const span = ownSpan ?? startedBy.get(bar) ?? (preemptingMap && startedBy.get(preemptingMap));
-      const rerun = tasks.findRerun(bar, loss.at);
+    .map(({ bar, span, reason, ...loss }) => {
+      const origin = startedBy.get(bar) ?? startedBy.get(tasks.findPreempting(bar) ?? bar);
+      if (span === undefined && !isUsed(bar) && (origin?.until ?? -1) >= bar.start) {
+        span = origin;
+        if (startedBy.has(bar)) reason = `This rerun was not used. ${reason}`;
+      }
+      const winner = tasks.findWinner(bar);
+      const rerun = winner === undefined ? tasks.findRerun(bar, loss.at) : undefined;
       if (rerun !== undefined && span !== undefined) startedBy.getOrInsert(rerun, span);
       return {
         ...loss,
-        ...(ownSpan === undefined &&
-          startedBy.has(bar) && { reason: `This rerun was not used. ${loss.reason}` }),
+        reason: winner === undefined ? reason : `${reason} (${winner.attempt} finished first)`,
         bar: indexes.get(bar) ?? 0,
         fault: span === undefined ? null : spans.indexOf(span),
         rerun: (rerun && indexes.get(rerun)) ?? null,
@@ -81,7 +84,7 @@ function findDestroyed(
 function findUnused(bar: Bar, tasks: Tasks, causes: CauseFinder): Loss | undefined {
   if (bar.outcome === 'running') return undefined;
   if (!isUsed(bar)) {
-    const cause = causes.explainAttempt(bar, tasks.findWinner(bar));
+    const cause = causes.explainAttempt(bar, tasks.findWinner(bar) !== undefined);
     const isWaiting = bar.outcome === 'lost' && bar.id.kind === 'reduce';
     const reason = isWaiting ? `${cause.reason} before its first fetch` : cause.reason;
     return { ...cause, reason, what: 'attempt', at: bar.end, bar, isCounted: false };
@@ -114,8 +117,9 @@ class Tasks {
     }
   }
 
-  /** Returns the attempt that has finished the task while `bar` was running. */
+  /** Returns the attempt that has finished the task while the unused `bar` was running. */
   findWinner(bar: Bar): Bar | undefined {
+    if (isUsed(bar)) return undefined;
     const start = this.#assignedAt.get(bar.attempt) ?? bar.start;
     return this.#barsOfTask(bar).find(
       (other) => isUsed(other) && other.end <= bar.end && this.#acceptance(other) >= start,
@@ -141,13 +145,15 @@ class Tasks {
   }
 
   /**
-   * Returns the next attempt of the task whose work `bar` has lost at the time `at`. It may have
-   * started earlier, since the primary does not wait for a replica that it cannot reach.
+   * Returns the attempt that does the work again, which `bar` has lost at the time `at`. A copy
+   * that is already running then counts only if it succeeds, since the same fault may end it too.
+   * If that copy is older than `bar`, the task simply goes on.
    */
   findRerun(bar: Bar, at: Microseconds): Bar | undefined {
-    return this.#barsOfTask(bar).find(
-      (other) => other.start > bar.start && (other.end > at || isUsed(other)),
+    const next = this.#barsOfTask(bar).find(
+      (other) => other.end > at && (other.start >= at || isUsed(other)),
     );
+    return next !== undefined && next.start > bar.start ? next : undefined;
   }
 
   #acceptance({ attempt, end }: Bar): Microseconds {

@@ -17,14 +17,14 @@ import { laneOrder } from './lanes.ts';
 import { bindShortcuts, helpDialog, type Shortcut } from './shortcuts.ts';
 import { listedRecords, type Listed } from './listed.ts';
 import { lossesView } from './losses.ts';
-import { lowerBound, ownerOf, type Run } from './model.ts';
+import { lowerBound, ownerOf, recordAt, type Run } from './model.ts';
 import { NodeStates } from './node-state.ts';
 import { Overview } from './overview.ts';
 import { PassGraph } from './pass-graph.ts';
 import { nodePanel, realPanels, recordPanel } from './side-panel.ts';
 import { failureBanner, problemsView } from './problems.ts';
 import { RecordList } from './record-list.ts';
-import { search } from './search.ts';
+import { findTime, search } from './search.ts';
 import { summaryView, type SummaryEvents } from './summary.ts';
 import { readPalette } from './palette.ts';
 import {
@@ -116,6 +116,8 @@ export class App {
       // Only the tabs with a diagram list the matches.
       const tab = hasDiagram(this.#view.tab) ? this.#view.tab : 'timeline';
       this.#change({ query: this.#input.value, tab });
+      const record = findTime(this.#run, this.#input.value);
+      if (record !== null) this.#select(record);
     });
     bindShortcuts(keys, () => hasDiagram(this.#view.tab));
     addEventListener('hashchange', () => {
@@ -156,7 +158,6 @@ export class App {
       this.#side,
       this.#help,
     );
-    this.#input.value = this.#view.query;
     this.#paint();
   }
 
@@ -326,16 +327,16 @@ export class App {
     }
   }
 
-  /** Opens the timeline of a run around a time, and selects the first record from then on. */
+  /**
+   * Opens the timeline of a run around a time. It selects the node's last record of that instant,
+   * so that the side panel shows what a crash, for example, has left behind.
+   */
   #showTime(index: number, at: number, nodeName: string): void {
     this.#hasFollowedLink = true;
     this.#change({ run: index });
     const run = this.#run;
-    const record = Math.min(
-      run.count - 1,
-      lowerBound(run.count, (i) => run.at[i] ?? 0, at),
-    );
     const node = run.nodes.indexOf(nodeName);
+    const record = run.ofNode[node]?.findLast((own) => run.at[own] === at) ?? recordAt(run, at);
     const span = spanWithin(run, at - LINK_MARGIN_MICROSECONDS, at + LINK_MARGIN_MICROSECONDS);
     this.#change({ tab: 'timeline', query: '', ...span });
     this.#select(record, node > 0 ? node : undefined);
@@ -393,11 +394,10 @@ export class App {
     if (query === this.#searched) return;
     this.#searched = query;
     if (this.#input.value !== query) this.#input.value = query;
-    const { matches, record } = search(this.#run, query);
+    const matches = search(this.#run, query);
     this.#matches = matches;
     this.#found.textContent = matches === null ? '' : `${matches.length} found`;
     this.#view = { ...this.#view, list: matches === null ? 'all' : 'matches' };
-    if (record !== null) this.#select(record);
   }
 
   /** A printout has no tabs, so the problems, the summary and the losses follow the diagram. */

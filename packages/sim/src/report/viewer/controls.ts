@@ -60,6 +60,9 @@ export function wrappedCommand(command: string): HTMLElement {
   return h('span', { class: 'wrapped' }, ...words);
 }
 
+/** How long a button says `Copied`. */
+const COPIED_MILLISECONDS = 1500;
+
 /** Returns a command and the button that copies it. */
 export function copyableCommand(command: Child): HTMLElement[] {
   const code = h('code', { class: 'command' }, command);
@@ -67,7 +70,10 @@ export function copyableCommand(command: Child): HTMLElement[] {
     // Some browsers deny clipboard access to file: URLs. Select the text instead.
     const copied = navigator.clipboard?.writeText(code.innerText) ?? Promise.reject(new Error());
     copied.then(
-      () => void (copy.textContent = 'Copied'),
+      () => {
+        copy.textContent = 'Copied';
+        setTimeout(() => copy.replaceChildren('Copy'), COPIED_MILLISECONDS);
+      },
       () => getSelection()?.selectAllChildren(code),
     );
   });

@@ -115,11 +115,11 @@ function scheduleMark(point: Point, data: ScheduleTimes, faultFreeY: string): SV
   );
 }
 
-/** Returns text such as `37.0 s (1.48×)`. */
+/** Returns text such as `37.0 s (1.48× its 25.0 s without faults)`. */
 function describeTime(time: number | null, faultFree: number | null): string {
   if (time === null) return 'no output';
   if (faultFree === null) return formatSeconds(time, 1);
-  return `${formatSeconds(time, 1)} (${(time / faultFree).toFixed(2)}×)`;
+  return `${formatSeconds(time, 1)} (${(time / faultFree).toFixed(2)}× its ${formatSeconds(faultFree, 1)} without faults)`;
 }
 
 function legend(data: ScheduleTimes): HTMLElement {
@@ -134,7 +134,9 @@ function legend(data: ScheduleTimes): HTMLElement {
     'ul',
     { class: 'legend' },
     item('dot', 'one schedule'),
-    faultFree === null ? '' : item('fault-free', `without faults: ${formatSeconds(faultFree, 1)}`),
+    faultFree === null
+      ? ''
+      : item('fault-free', `mean without faults: ${formatSeconds(faultFree, 1)}`),
     item('drawn', `schedule ${formatCount(drawn + 1)}, in the Timeline: ${drawnTime}`),
     endings.length === 0 ? '' : item('cross', `no output: ${endings.join(', ')}`),
   );

@@ -1,5 +1,6 @@
 /** The tab that lists each lost attempt and each lost map output, grouped by its fault. */
 import { formatSeconds, plural } from '@lisping/core/strings';
+import { describeFaultCost, describeLosses } from '../format/fault-cost.ts';
 import type { LostCounts, Report, ReportedLoss } from '../format/report.ts';
 import { h, type Child } from '../page/dom.ts';
 import { nodeName, outcomeOf, textOf, type Run } from './model.ts';
@@ -15,19 +16,16 @@ export function lossesView(
   runs: readonly Run[],
   eventsOf: (run: number) => SummaryEvents,
 ): HTMLElement {
-  const listed = countLost(runs.filter(({ role }) => role === 'original'));
-  const { lost = listed } = report;
-  const isComplete = lost.maps === listed.maps && lost.reduces === listed.reduces;
-  const rest = ` The terminal counts ${describeCounts(lost)}, since it adds up all schedules and rounds.`;
+  const originals = runs.filter(({ role }) => role === 'original');
+  const listed = describeCounts(countLost(originals));
+  const counted = report.lost === undefined ? listed : describeCounts(report.lost);
+  const scope =
+    counted === listed ? 'which crashes of replicas have destroyed' : 'in all schedules and rounds';
+  const note = ` The terminal counts as lost ${counted}, ${scope}.`;
   return h(
     'div',
     { class: 'losses' },
-    h(
-      'p',
-      { class: 'totals' },
-      h('b', {}, `Crashes lost ${describeCounts(listed)}.`),
-      isComplete ? '' : rest,
-    ),
+    h('p', { class: 'totals' }, h('b', {}, `${describeFaultCost(originals)}.`), note),
     ...runs.map((run, index) =>
       h(
         'section',
@@ -41,10 +39,9 @@ export function lossesView(
 
 function tablesOf(run: Run, events: SummaryEvents): HTMLElement[] {
   if (run.losses.length === 0) return [h('p', { class: 'faint' }, 'No work was lost.')];
-  // The headline counts these crashes too.
-  const harmless = run.faults.filter(
-    ({ kind }, index) =>
-      kind.startsWith('crash') && !run.losses.some(({ fault }) => fault === index),
+  // The headline counts these faults too.
+  const harmless = run.faults.filter((_, index) =>
+    run.losses.every(({ fault }) => fault !== index),
   );
   const counted = run.losses.filter(({ isCounted }) => isCounted);
   const others = run.losses.filter(({ isCounted }) => !isCounted);
@@ -59,12 +56,16 @@ function tablesOf(run: Run, events: SummaryEvents): HTMLElement[] {
     ...table(
       'counted',
       counted,
-      'Lost in crashes',
+      'Lost in crashes of replicas',
       h('small', {}, describeCounts(countLost([run]))),
     ),
     ...table('other', others, 'Other work that did not count', h('small', {}, note)),
     ...harmless.map(({ text, at }) =>
-      h('p', { class: 'faint harmless' }, `${text}, at ${formatSeconds(at)}, which lost no work.`),
+      h(
+        'p',
+        { class: 'faint harmless' },
+        `${text}, at ${formatSeconds(at)}, to which no loss is traced.`,
+      ),
     ),
   ];
 }
@@ -106,13 +107,11 @@ function lossTable(
 /** Returns the heading of the losses that have the same fault. */
 function faultRow(run: Run, losses: readonly ReportedLoss[]): HTMLElement {
   const fault = run.faults[losses[0]?.fault ?? -1];
-  const outputs = losses.filter(({ what }) => what === 'output').length;
   // A map that has just synced its output is lost twice, but has done its work once.
   const bars = new Set(losses.map(({ bar }) => bar));
   const work = [...bars].reduce((sum, bar) => sum + durationOf(run, bar), 0);
   const costs = [
-    outputs < losses.length ? plural(losses.length - outputs, 'attempt') : '',
-    outputs > 0 ? plural(outputs, 'output') : '',
+    describeLosses(losses),
     `${formatSeconds(work, 1)} of work`,
     losses.length > ROWS_MAX ? `showing the first ${plural(ROWS_MAX, 'row')}` : '',
   ];
@@ -142,20 +141,21 @@ function lossRow(run: Run, loss: ReportedLoss, events: SummaryEvents): HTMLEleme
     h('td', {}, node),
     h('td', {}, formatSeconds(durationOf(run, bar), 1)),
     h('td', {}, reason),
-    rerun === null ? h('td', { class: 'faint' }, 'no') : rerunCell(run, rerun, events),
+    rerun === null ? h('td', { class: 'faint' }, 'no') : rerunCell(run, rerun, at, events),
   );
 }
 
-function rerunCell(run: Run, bar: number, events: SummaryEvents): HTMLElement {
+function rerunCell(run: Run, bar: number, lostAt: number, events: SummaryEvents): HTMLElement {
   const { bars } = run;
+  const start = bars.start[bar] ?? 0;
   const node = nodeName(run, bars.node[bar]);
   const outcome = outcomeOf(bars, bar);
   const hasCounted = outcome === 'committed' || outcome === 'duplicate';
   return h(
     'td',
     {},
-    `${textOf(run, bars.attempt[bar])} on ${node} at `,
-    timeLink(bars.start[bar] ?? 0, node, events),
+    `${textOf(run, bars.attempt[bar])} on ${node}${start < lostAt ? ', already running since' : ' at'} `,
+    timeLink(start, node, events),
     hasCounted ? '' : ` (${outcome})`,
   );
 }

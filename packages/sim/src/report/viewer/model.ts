@@ -230,6 +230,12 @@ export function lowerBound(count: number, of: (index: number) => number, value: 
   return low;
 }
 
+/** Returns the first record from the time `at` on, or else the last record. */
+export function recordAt(run: Run, at: number): number {
+  const record = lowerBound(run.count, (index) => run.at[index] ?? 0, at);
+  return Math.min(record, run.count - 1);
+}
+
 export function shapeOf(run: Run, record: number): Shape {
   return run.shapes[run.shape[record] ?? 0] ?? ['', '', ''];
 }

@@ -89,7 +89,7 @@ function omission(text: string): HTMLElement {
 
 function inputSection({ amount, records, omitted }: ReportedInput): HTMLElement {
   const rows = records.map(({ position, text }) =>
-    h('tr', {}, h('th', { scope: 'row' }, h('div', {}, position)), h('td', {}, text)),
+    h('tr', {}, h('th', { scope: 'row' }, h('div', {}, position)), h('td', {}, h('div', {}, text))),
   );
   return section(
     'Input',

@@ -4,38 +4,29 @@
  * as `12.5` or `12.5s`, jumps to that time instead.
  */
 import { describeShape } from './describe.ts';
-import { lowerBound, type Run } from './model.ts';
+import { recordAt, type Run } from './model.ts';
 
-export interface Found {
-  /** The matching records in order, or `null` if the query is empty or a time. */
-  readonly matches: Uint32Array | null;
-  /** The record to jump to, if the query is a time. */
-  readonly record: number | null;
+const TIME = /^\s*(\d+(?:\.(\d+))?)\s*s?\s*$/i;
+
+/** Returns the record to jump to, or `null` if the query is not a time. */
+export function findTime(run: Run, query: string): number | null {
+  const [, time, decimals] = TIME.exec(query) ?? [];
+  if (time === undefined) return null;
+  // A printed time may have been rounded up.
+  const rounding = decimals === undefined ? 0 : 0.5 / 10 ** decimals.length;
+  return recordAt(run, (Number(time) - rounding) * 1e6);
 }
 
-const TIME = /^(\d+(?:\.(\d+))?)\s*s?$/;
-
-export function search(run: Run, query: string): Found {
-  const words = query
-    .trim()
-    .toLowerCase()
-    .split(/\s+/)
-    .filter((word) => word !== '');
-  if (words.length === 0) return { matches: null, record: null };
-  const [, time, decimals] = TIME.exec(words.join(' ')) ?? [];
-  if (time !== undefined) {
-    // A printed time may have been rounded up.
-    const rounding = decimals === undefined ? 0 : 0.5 / 10 ** decimals.length;
-    const at = (Number(time) - rounding) * 1e6;
-    const record = lowerBound(run.count, (index) => run.at[index] ?? 0, at);
-    return { matches: null, record: Math.min(record, run.count - 1) };
-  }
+/** Returns the matching records in order, or `null` if the query is empty or a time. */
+export function search(run: Run, query: string): Uint32Array | null {
+  const words = query.toLowerCase().match(/\S+/g);
+  if (words === null || TIME.test(query)) return null;
   const wanted = words.map((word) => new SearchTerm(run, word));
   const matches: number[] = [];
   for (let i = 0; i < run.count; i++) {
     if (wanted.every((word) => word.isIn(i))) matches.push(i);
   }
-  return { matches: Uint32Array.from(matches), record: null };
+  return Uint32Array.from(matches);
 }
 
 /**

@@ -3,15 +3,13 @@ import { legend } from './controls.ts';
 import { button, h } from '../page/dom.ts';
 import type { Layers } from './draw/work.ts';
 import type { Run } from './model.ts';
-import type { Tab, View } from './view.ts';
+import { LAYERS, type Tab, type View } from './view.ts';
 
 /**
  * A real run with fewer task slots than this has room for tall lanes anyway, so it gets no "tall
  * lanes" checkbox.
  */
 const CROWDED_SLOTS = 20;
-
-const LAYERS = ['tasks', 'messages', 'heartbeats', 'fetches'] as const;
 
 interface ToolBarEvents {
   readonly onLayer: (name: keyof Layers, isShown: boolean) => void;

@@ -7,6 +7,7 @@ import type { Layers } from './draw/work.ts';
 import type { Report } from '../format/report.ts';
 import { lowerBound, nodeName, outcomeOf, textOf, type Run } from './model.ts';
 import { describeRecord } from './describe.ts';
+import { findTime } from './search.ts';
 
 const TABS = [
   'problems',
@@ -62,7 +63,7 @@ export interface View {
   readonly showsInternal: boolean;
 }
 
-const LAYERS = ['tasks', 'messages', 'heartbeats', 'fetches'] as const;
+export const LAYERS = ['tasks', 'messages', 'heartbeats', 'fetches'] as const;
 
 export function hashOf(view: View, run: Run): string {
   const fields: [string, string][] = [
@@ -73,6 +74,7 @@ export function hashOf(view: View, run: Run): string {
     ['z', `${Math.round(view.from)}-${Math.round(view.to)}`],
     ['s', LAYERS.filter((layer) => view.layers[layer]).join('.')],
   ];
+  if (view.isTall) fields.push(['t', '1']);
   if (view.showsInternal) fields.push(['i', '1']);
   if (view.query !== '') fields.push(['q', view.query]);
   return `#${fields.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&')}`;
@@ -85,11 +87,7 @@ export function viewOfHash(
   runs: readonly Run[],
   tabs: readonly Tab[],
 ): View {
-  const fields = new Map<string, string>();
-  for (const part of hash.replace(/^#/, '').split('&')) {
-    const equals = part.indexOf('=');
-    if (equals > 0) fields.set(part.slice(0, equals), decoded(part.slice(equals + 1)));
-  }
+  const fields = new URLSearchParams(hash.slice(1));
   const whole = (name: string, below: number): number | null => {
     const value = Number(fields.get(name) ?? Number.NaN);
     return Number.isInteger(value) && value >= 0 && value < below ? value : null;
@@ -100,15 +98,17 @@ export function viewOfHash(
   const node = run.nodes.indexOf(fields.get('n') ?? '');
   const [from = Number.NaN, to = Number.NaN] = (fields.get('z') ?? '').split('-').map(Number);
   const hasSpan = fields.has('z') && from < to && from >= -run.end && to <= 2 * run.end;
+  const query = fields.get('q') ?? '';
   const layers = fields.get('s')?.split('.');
   return {
     ...view,
     run: number,
     tab: tabs.find((tab) => tab === fields.get('v')) ?? view.tab,
-    record: whole('e', run.count) ?? Math.min(view.record, run.count - 1),
+    record: whole('e', run.count) ?? findTime(run, query) ?? Math.min(view.record, run.count - 1),
     node: node > 0 ? node : view.node,
     ...(hasSpan ? { from, to } : {}),
-    query: fields.get('q') ?? '',
+    query,
+    isTall: fields.get('t') === '1',
     showsInternal: fields.get('i') === '1',
     layers:
       layers === undefined
@@ -120,14 +120,6 @@ export function viewOfHash(
             fetches: layers.includes('fetches'),
           },
   };
-}
-
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return '';
-  }
 }
 
 /**

@@ -49,6 +49,8 @@ export type TraceEvent = { readonly at: Microseconds; readonly node: string } & 
       readonly fate: Fate;
       /** For the report of an aborted attempt, such as `lease-expired`. */
       readonly abortReason?: string;
+      /** For the first `location-request` of a reduce, which it sends as it gets a slot. */
+      readonly starts?: { readonly job: string; readonly partition: number };
     }
   /** A message reached `node`. It is `undelivered` if no process was running there. */
   | {
@@ -191,6 +193,8 @@ function simpleHooks(write: Write, jobs: number): Observer {
         fate,
         ...(message.kind === 'report' &&
           message.outcome.kind === 'aborted' && { abortReason: message.outcome.reason }),
+        ...(message.kind === 'location-request' &&
+          message.cursor === 0 && { starts: { job: message.job, partition: message.partition } }),
       }),
     undelivered: (at, node, from, message) =>
       write(arrival('undelivered', at, node, from, message, jobs)),
