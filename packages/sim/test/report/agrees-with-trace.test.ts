@@ -2,15 +2,16 @@
 // viewer does, and takes the facts from the events, without the code in `report/timeline`.
 import { createSwarm, type TraceEvent } from '@lisping/sim';
 import { caseCount, SEED } from '@lisping/test-support/cases';
+import { IS_FULL_RUN } from '@lisping/test-support/tiers';
 import { expect, test } from 'vitest';
 import { describeFaultCost } from '../../src/report/format/fault-cost.ts';
 import { decodeRun, nodeName, outcomeOf, textOf, type Run } from '../../src/report/viewer/model.ts';
 import { encodeRun } from '../../src/report/write/encode-run.ts';
 import { tracedRun } from './support/traced-run.ts';
 
-const SCHEDULES = caseCount(200, { quick: 6 });
+const SCHEDULES = caseCount(IS_FULL_RUN ? 300 : 100, { quick: 6 });
 
-test(`the report agrees with the trace in ${SCHEDULES} schedules`, { timeout: 180_000 }, () => {
+test(`the report agrees with the trace in ${SCHEDULES} schedules`, { timeout: 300_000 }, () => {
   let blamed = 0;
   for (let index = 0; index < SCHEDULES; index++) {
     const seed = `${SEED}-${index}`;
