@@ -52,35 +52,35 @@ export interface Program extends ProgramOutline {
   createEmptyFile(request: EmptyFileRequest): Promise<Uint8Array>;
 }
 
-export interface PartitionRequest {
+interface PartitionRequest {
   /** The name of the input. */
   readonly input: string;
   readonly directories: readonly InputDirectory[];
 }
 
-export interface PartitionVerdicts {
+interface PartitionVerdicts {
   /** The verdict on each requested directory. */
   readonly verdicts: readonly PartitionVerdict[];
   /** The `ProgramFacts.parametersRead`, plus the parameters that the filters have read. */
   readonly parametersRead: readonly string[];
 }
 
-export interface CountRequest {
+interface CountRequest {
   readonly pass: number;
   readonly file: FileRef;
 }
 
-export interface EmptyFileRequest {
+interface EmptyFileRequest {
   readonly pass: number;
   readonly target: TableTarget;
 }
 
-export interface FilesRequest {
+interface FilesRequest {
   readonly pass: number;
   readonly files: readonly FileRef[];
 }
 
-export interface ValidityRequest extends FilesRequest {
+interface ValidityRequest extends FilesRequest {
   /** The locations of the side files, which the function of a `tryMap` may read. */
   readonly sideFiles: Readonly<Record<string, string>>;
 }
@@ -100,7 +100,7 @@ export interface InvalidFile {
   readonly problem: string | undefined;
 }
 
-export interface SplitRequest {
+interface SplitRequest {
   readonly pass: number;
   readonly files: readonly { readonly file: FileRef; readonly splitBytes: number }[];
 }

@@ -1,3 +1,4 @@
+// A synchronous write that also works on a pipe.
 import { writeSync } from 'node:fs';
 import { errorCode } from '@lisping/core';
 
