@@ -45,7 +45,10 @@ test('a primary has the jobs and the unfetched output, even after a torn write',
     failed: 'failed',
     unfinished: 'running',
   });
-  expect(jobs.find(({ name }) => name === 'unfinished')?.progress).toMatchObject({ mapsDone: 1 });
+  // Its map counts as done only once a replica has its output, but the counters are the journal's.
+  expect(jobs.find(({ name }) => name === 'unfinished')?.counters).toMatchObject({
+    'lisping.map_input_records': 1,
+  });
   expect(parts).toMatchObject([{ part: { name: 'part-00000', sha256: sha256Of('a\t2\nb\t1\n') } }]);
 });
 
