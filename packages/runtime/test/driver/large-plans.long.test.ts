@@ -4,7 +4,7 @@ import { expectPlan, plan, SMALL_FILES, TERABYTE, totals } from './support/large
 
 test.each([
   ['aggregate', ['8192/1000', '1/1'], 1],
-  ['join', ['16384/8192'], 8192],
+  ['join', ['64/1', '16384/8192'], 8192],
   ['sort', ['8192/1', '8192/4096'], 4096],
 ] as const)('1 TiB in 8,192 files: %s', (name, tasks, parts) =>
   expectPlan(name, TERABYTE, { tasks, parts }),
