@@ -67,7 +67,7 @@ export interface RunRequest extends PlanRequest {
    * output.
    */
   readonly fixedTableBytes?: number | undefined;
-  /** Only tests set it, for the same reason. */
+  /** Only tests set it, so that a small join spreads its hot keys. */
   readonly hotKeyMinimums?: HotKeyMinimums | undefined;
   /** The warnings from before the first pass, such as those about the job file. */
   readonly warnings: readonly Warning[];
@@ -428,10 +428,7 @@ class Run {
       cursor.step++;
       if (result.isDiscarded === true) {
         this.#switchToScans(plan);
-        return await this.#runPass(outline, {
-          quota,
-          sampling,
-        });
+        return await this.#runPass(outline, { quota, sampling });
       }
       const wallMilliseconds = Math.round(performance.now() - began);
       this.finished.push({ plan, result, headers, wallMilliseconds });

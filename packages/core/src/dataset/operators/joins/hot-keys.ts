@@ -28,8 +28,11 @@ const COMPARED_PROBES_MIN = 4;
 /** The settings of a sample that runs without the driver, as when a failure is minimized. */
 const NO_SAMPLE: KeySample = { reduces: 1, rowsPerProbe: null, hotRowsMin: Infinity };
 
-/** A row of the sample's output. A bucket's pieces go to consecutive tasks from `firstSlot`. */
-type HotBucket = readonly [bucket: number, side: JoinSide, firstSlot: number, pieces: number];
+/**
+ * A row of the sample's output. The pieces of all buckets are numbered consecutively, and a piece's
+ * "position" in that sequence, modulo the number of reduces, is its task.
+ */
+type HotBucket = readonly [bucket: number, side: JoinSide, firstPosition: number, pieces: number];
 
 /** What one probe has seen: the rows of each bucket, for one side. */
 type Histogram = readonly [
@@ -126,7 +129,7 @@ function chooseHotBuckets(
   const sides = sumHistograms(histograms);
   const hot: HotBucket[] = [];
   let isSkewed = false;
-  let slot = 0;
+  let position = 0;
   for (let bucket = 0; bucket < BUCKETS; bucket++) {
     const loadOf = (side: JoinSide): number => sides[side].buckets.get(bucket)?.load ?? 0;
     const side = type === 'inner' && loadOf('other') > loadOf('left') ? 'other' : 'left';
@@ -142,15 +145,15 @@ function chooseHotBuckets(
     isSkewed ||= certainLoad > share;
     // With no more pieces than rows, there are never more copies than pairs of rows.
     const pieces = Math.min(reduces, count.rows, Math.ceil(count.load / (PIECE_SHARE * share)));
-    hot.push([bucket, side, slot, pieces]);
-    slot += pieces;
+    hot.push([bucket, side, position, pieces]);
+    position += pieces;
   }
   return isSkewed ? hot : [];
 }
 
 /**
- * One piece of a hot key. Its shuffle key is `PIECE`, the slot, the spread side, the piece's number
- * and the join key, such as `*35:l:3:$7`. No encoded key starts with that character.
+ * One piece of a hot key. Its shuffle key is `PIECE`, its position, the spread side, its number in
+ * the bucket and the join key, such as `*35:l:3:$7`. No encoded key starts with that character.
  */
 export interface Piece {
   readonly spread: JoinSide;
@@ -174,10 +177,10 @@ export function parsePiece(key: string): Piece | undefined {
 /** Returns the reduce task of a piece's shuffle key, or undefined for any other key. */
 export function partOfPiece({ bytes, length }: ByteWriter, parts: number): number | undefined {
   if (length === 0 || bytes[0] !== PIECE.charCodeAt(0)) return undefined;
-  let slot = 0;
+  let position = 0;
   for (let at = 1; bytes[at] !== ':'.charCodeAt(0); at++)
-    slot = 10 * slot + bytes[at]! - '0'.charCodeAt(0);
-  return slot % parts;
+    position = 10 * position + bytes[at]! - '0'.charCodeAt(0);
+  return position % parts;
 }
 
 /** The pieces of a hot bucket: the side that is spread, and the prefix of each piece's keys. */
@@ -192,9 +195,9 @@ export function readHotKeys({
 }: Task): ((key: ByteWriter) => Pieces | undefined) | undefined {
   const buckets = new Map<number, Pieces>();
   readSide((row) => {
-    const [bucket, spread, firstSlot, length] = row as HotBucket;
+    const [bucket, spread, firstPosition, length] = row as HotBucket;
     const prefixOf = (piece: number): string =>
-      `${PIECE}${firstSlot + piece}:${spread[0]}:${piece}:`;
+      `${PIECE}${firstPosition + piece}:${spread[0]}:${piece}:`;
     buckets.set(bucket, { spread, prefixes: Array.from({ length }, (_, at) => prefixOf(at)) });
   });
   return buckets.size === 0 ? undefined : (key) => buckets.get(bucketOf(key));
