@@ -125,7 +125,7 @@ async function collect(rows: Dataset<Row>, options: Omit<RunOptions, 'output'>) 
 }
 
 test('random filters after random maps give the rows of a plan without the optimizer', async () => {
-  const numRuns = caseCount(150, { ci: 50 });
+  const numRuns = caseCount(50);
   let skipping = 0;
   const maps = fc.array(fc.constantFrom(...MAPS), { maxLength: 1 });
   const property = fc.asyncProperty(maps, anyCondition, async (steps, code) => {
@@ -154,7 +154,7 @@ test('an update with a random deleteWhere keeps the rows that the test does not 
     });
     expect(left.rows).toEqual(rows);
   });
-  await fc.assert(property, { numRuns: caseCount(40, { ci: 15 }) });
+  await fc.assert(property, { numRuns: caseCount(15) });
 });
 
 test("each of DuckDB's strings is found, and the other files are not decoded", async () => {

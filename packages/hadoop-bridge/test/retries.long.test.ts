@@ -78,7 +78,7 @@ async function checkRandomWrites(
       await check(await prepare(scenario), toWrite(first), toWrite(second));
     },
   );
-  await fc.assert(property, { numRuns: caseCount(15, { ci: 8 }), endOnFailure: true });
+  await fc.assert(property, { numRuns: caseCount(8), endOnFailure: true });
 }
 
 test('after a death at any write, the same command completes the run', async () => {

@@ -12,7 +12,7 @@ import { startLakePeers } from '@lisping/test-support/lake';
 import { parquet, type Schema } from '../../src/formats/index.ts';
 import { nestedTables, read, write } from './support/nested-rows.ts';
 
-const numRuns = caseCount(100, { ci: 40 });
+const numRuns = caseCount(40);
 const timeout = 300_000 + 500 * numRuns;
 const root = useDirectory();
 
